@@ -3,6 +3,7 @@
 #include <janus/store.hpp>
 
 #include "postgresql/database_watch.hpp"
+#include "postgresql/member_table_cache.hpp"
 #include "postgresql/schema.hpp"
 #include "store/threaded_member_table.hpp"
 
@@ -32,14 +33,22 @@ void queue_table_writes(Pipeline& server, TableRequest const& request)
         SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
         ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
                  {request.heartbeat_node, request.report});
-    // The row lock orders this update with a late heartbeat. Either the heartbeat comes first and
+    Pipeline::Array silent_nodes;
+    Pipeline::Array silent_counters;
+    for (auto const& [node, counter] : request.silent) {
+        silent_nodes.add(node);
+        silent_counters.add(counter);
+    }
+    // The row locks order this update with a late heartbeat. Either the heartbeat comes first and
     // prevents the update, or its node reads that it has been declared dead.
     server.queue(R"(
         UPDATE janus_members SET version = version + 1, document = $1
-        WHERE version = $2 AND length($1::bytea) > 0 AND $4::bigint = coalesce(
-            (SELECT counter FROM janus_heartbeats WHERE node = $3 FOR UPDATE), $4)
+        WHERE version = $2 AND length($1::bytea) > 0 AND (
+            SELECT coalesce(bool_and(counter = ($4::bigint[])[array_position($3::bigint[], node)]), true)
+            FROM (SELECT node, counter FROM janus_heartbeats WHERE node = ANY ($3::bigint[])
+                  ORDER BY node FOR UPDATE) AS silent)
         RETURNING 1)",
-                 {request.document, request.version, request.silent, request.silent_counter});
+                 {request.document, request.version, silent_nodes, silent_counters});
     Pipeline::Array forgotten;
     for (std::uint64_t const node : request.forgotten) {
         forgotten.add(node);
@@ -71,18 +80,6 @@ try {
     }
 }
 
-std::vector<Heartbeat> heartbeats_in(Pipeline::Rows const& rows)
-{
-    std::vector<Heartbeat> heartbeats;
-    for (int i = 0; i < rows.count(); ++i) {
-        heartbeats.push_back({.node = rows.number(0, i),
-                              .counter = rows.number(1, i),
-                              .age = static_cast<std::int64_t>(rows.number(2, i)),
-                              .report = std::string(rows.bytes(3, i))});
-    }
-    return heartbeats;
-}
-
 class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
@@ -106,6 +103,7 @@ public:
         // The session is opened even if no heartbeat may be sent, because finding a new primary
         // also frees the session for rows from waiting for the former one.
         if (!session_.is_usable()) {
+            cache_ = {};
             session_.open();
             is_restored_ = is_recovered_to_target(session_.server());
             session_.queue_takeover(number_);
@@ -178,18 +176,15 @@ private:
         enum Statement : std::size_t { update = 1, members = 3, heartbeats, before, after };
         Pipeline& server = session_.server();
         queue_table_writes(server, request);
-        server.queue("SELECT version, document FROM janus_members");
-        server.queue(R"(
-            SELECT node, counter, (extract(epoch FROM now() - at) * 1000)::bigint, report
-            FROM janus_heartbeats)");
+        cache_.queue_reads(server);
         server.queue(synchronous_query);
         server.send();
         server.queue(session_.access().sees_standbys ? replication_query : synchronous_query);
         std::vector<Pipeline::Rows> const rows = server.commit();
         TableResult result{.was_replaced = rows[update].count() == 1,
                            .version = rows[members].number(0),
-                           .document = std::string(rows[members].bytes(1)),
-                           .heartbeats = heartbeats_in(rows[heartbeats]),
+                           .document = cache_.update_document(rows[members]),
+                           .heartbeats = cache_.update_heartbeats(rows[heartbeats]),
                            .timeline = session_.timeline(),
                            .is_restored = is_restored_};
         bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
@@ -214,6 +209,7 @@ private:
 
     std::shared_ptr<SessionGroup> const group_;
     Session session_;
+    MemberTableCache cache_;
     std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
     bool is_restored_ = false; // see `TableResult::is_restored`
     bool has_tables_ = true;   // false if a reader has found a store that no cluster has used

@@ -1,5 +1,7 @@
 #include "sim/model_server.hpp"
 
+#include <algorithm>
+
 namespace janus::detail {
 
 void ModelServer::restore(Snapshot snapshot)
@@ -12,9 +14,10 @@ TableResult ModelServer::exchange(TableRequest const& request, Duration now)
 {
     Table::Row& own = table.heartbeats[request.heartbeat_node];
     own = {{request.heartbeat_node, own.heartbeat.counter + 1, 0, false, request.report}, now};
-    auto const silent = table.heartbeats.find(request.silent);
-    bool const has_spoken = silent != table.heartbeats.end() &&
-                            silent->second.heartbeat.counter != request.silent_counter;
+    bool const has_spoken = std::ranges::any_of(request.silent, [this](auto const& silent) {
+        auto const row = table.heartbeats.find(silent.node);
+        return row != table.heartbeats.end() && row->second.heartbeat.counter != silent.counter;
+    });
     bool const replaces =
         !request.document.empty() && request.version == table.version && !has_spoken;
     if (replaces) {

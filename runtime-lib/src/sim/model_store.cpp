@@ -99,23 +99,29 @@ void ModelStore::catch_up()
     }
 }
 
-void ModelStore::delete_the_dead()
+void ModelStore::set_membership(MembershipView view)
 {
     ModelServer::Table& table = primary_.table;
-    std::erase_if(table.membership.members, [](Member const& member) { return !member.is_live(); });
-    std::erase_if(table.heartbeats,
-                  [&](auto const& one) { return !table.membership.is_live(one.first); });
+    table.membership = std::move(view);
     table.document = table.membership.document();
     ++table.version;
 }
 
+void ModelStore::delete_the_dead()
+{
+    MembershipView view = membership();
+    std::erase_if(view.members, [](Member const& member) { return !member.is_live(); });
+    std::erase_if(primary_.table.heartbeats,
+                  [&](auto const& one) { return !view.is_live(one.first); });
+    set_membership(std::move(view));
+}
+
 void ModelStore::set_rebalancing_paused(bool is_paused)
 {
-    ModelServer::Table& table = primary_.table;
-    table.membership.settings.is_rebalancing_paused = is_paused;
-    ++table.membership.view;
-    table.document = table.membership.document();
-    ++table.version;
+    MembershipView view = membership();
+    view.settings.is_rebalancing_paused = is_paused;
+    ++view.view;
+    set_membership(std::move(view));
 }
 
 void ModelStore::heal()

@@ -74,6 +74,8 @@ public:
     /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
     /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
     void lose_standby(Duration time, bool takes_over);
+    /// Replaces the view, as a tool would.
+    void set_membership(MembershipView view);
     /// Deletes former members from the table, as an operator might.
     void delete_the_dead();
     /// Does what `janusc cluster pause-rebalancing` and `resume-rebalancing` do.

@@ -124,9 +124,11 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
     there->is_dialled = true;
     there->back = back;
     back->back = there;
-    std::erase_if(pipes_, [](auto const& pipe) { return pipe.expired(); });
-    pipes_.push_back(there);
-    pipes_.push_back(back);
+    for (std::shared_ptr<Pipe> const& pipe : {there, back}) {
+        auto& of_link = pipes_[{pipe->from, pipe->to}];
+        std::erase_if(of_link, [](auto const& known) { return known.expired(); });
+        of_link.push_back(pipe);
+    }
     timeline_.at(timeline_.now() + delay(), to, [this, address, there, back] {
         auto stream = std::make_unique<SimStream>(*this, there, back);
         if (Net::Accepted const accepted = listeners_.at(address).second) {
@@ -139,6 +141,7 @@ void SimNetwork::connect(std::size_t from, std::string const& address, Net::Conn
 
 void SimNetwork::write(std::shared_ptr<Pipe> const& pipe, std::string_view bytes)
 {
+    written_bytes_ += bytes.size();
     if (stalls && random_.next() % 16 == 0) {
         pipe->last_due = std::max(pipe->last_due, timeline_.now() + 500'000'000);
     }
@@ -261,8 +264,8 @@ void SimNetwork::heal()
 
 void SimNetwork::resume(Link link)
 {
-    for (std::weak_ptr<Pipe> const& each : pipes_) {
-        if (auto const pipe = each.lock(); pipe && Link(pipe->from, pipe->to) == link) {
+    for (std::weak_ptr<Pipe> const& each : pipes_[link]) {
+        if (auto const pipe = each.lock()) {
             pipe->stuck_since = 0;
             deliver_soon(pipe);
         }
@@ -272,11 +275,11 @@ void SimNetwork::resume(Link link)
 void SimNetwork::refuse(std::size_t from, std::size_t to, Duration time)
 {
     refused_.add({from, to}, time);
-    for (std::weak_ptr<Pipe> const& each : pipes_) {
-        auto const pipe = each.lock();
-        if (pipe &&
-            Link(pipe->from, pipe->to) == (pipe->is_dialled ? Link(from, to) : Link(to, from))) {
-            reset(pipe);
+    for (Link const& link : {Link(from, to), Link(to, from)}) {
+        for (std::weak_ptr<Pipe> const& each : pipes_[link]) {
+            if (auto const pipe = each.lock(); pipe && pipe->is_dialled == (link.first == from)) {
+                reset(pipe);
+            }
         }
     }
 }
@@ -284,9 +287,11 @@ void SimNetwork::refuse(std::size_t from, std::size_t to, Duration time)
 void SimNetwork::reset()
 {
     ++resets_;
-    for (std::weak_ptr<Pipe> const& each : pipes_) {
-        if (std::shared_ptr<Pipe> const pipe = each.lock()) {
-            reset(pipe);
+    for (auto const& [link, pipes] : pipes_) {
+        for (std::weak_ptr<Pipe> const& each : pipes) {
+            if (std::shared_ptr<Pipe> const pipe = each.lock()) {
+                reset(pipe);
+            }
         }
     }
 }

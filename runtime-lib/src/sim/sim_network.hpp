@@ -60,6 +60,7 @@ public:
     bool doubles_ends = false;
     // Returns the number of open streams; each connection has two.
     std::size_t open_streams() const noexcept { return open_streams_; }
+    std::uint64_t written_bytes() const noexcept { return written_bytes_; }
 
 private:
     class NodeNet;
@@ -111,9 +112,10 @@ private:
     Timeline& timeline_;
     SeededRandom random_;
     std::size_t open_streams_ = 0;
+    std::uint64_t written_bytes_ = 0;
     int last_port_ = 40'000;
     std::map<std::string, std::pair<std::size_t, Net::Accepted>> listeners_;
-    std::vector<std::weak_ptr<Pipe>> pipes_;
+    std::map<Link, std::vector<std::weak_ptr<Pipe>>> pipes_;
     ExpiringSet<Link> cut_{timeline_, [this](Link link) { resume(link); }};
     ExpiringSet<Link> refused_{timeline_};
     std::uint64_t resets_ = 0;

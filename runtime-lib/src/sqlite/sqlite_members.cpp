@@ -54,19 +54,29 @@ private:
                 " DO UPDATE SET counter = counter + 1, day = julianday(), report = ?2");
             heartbeat.bind(1, request.heartbeat_node).bind_blob(2, request.report).step();
         }
-        SqliteStatement replace(connection_,
-                                "UPDATE members SET version = version + 1, document = ?1"
-                                " WHERE version = ?2 AND length(?1) > 0 AND NOT EXISTS"
-                                " (SELECT 1 FROM heartbeats WHERE node = ?3 AND counter <> ?4)");
-        replace.bind_blob(1, request.document).bind(2, request.version);
-        replace.bind(3, request.silent).bind(4, request.silent_counter).step();
-        bool const was_replaced = connection_.changes() == 1;
+        bool const was_replaced = try_replace_document(request);
         for (std::uint64_t const node : request.forgotten) {
             SqliteStatement(connection_, "DELETE FROM heartbeats WHERE node = ?")
                 .bind(1, node)
                 .step();
         }
         return was_replaced;
+    }
+
+    bool try_replace_document(TableRequest const& request)
+    {
+        for (auto const& [node, counter] : request.silent) {
+            SqliteStatement risen(connection_,
+                                  "SELECT 1 FROM heartbeats WHERE node = ?1 AND counter <> ?2");
+            if (risen.bind(1, node).bind(2, counter).step()) {
+                return false;
+            }
+        }
+        SqliteStatement replace(connection_,
+                                "UPDATE members SET version = version + 1, document = ?1"
+                                " WHERE version = ?2 AND length(?1) > 0");
+        replace.bind_blob(1, request.document).bind(2, request.version).step();
+        return connection_.changes() == 1;
     }
 
     void read(TableResult& result)

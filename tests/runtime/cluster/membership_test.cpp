@@ -111,6 +111,20 @@ TEST_CASE("a vote whose retraction a failover has lost does not count", "[cluste
     });
 }
 
+TEST_CASE("a member grants no lease while another node can carry its ballot", "[cluster]")
+{
+    check_needs_rule(janus::detail::bugs::grants_despite_ballot, [](auto bug) {
+        StoreCluster sim(3, Replication::none, bug);
+        sim.world.cut(2, 1);
+        sim.world.run_for(janus::seconds(5));
+        sim.world.network().heal();
+        sim.world.store().cut(2); // so that its ballot stays in the table
+        separate(sim.world, 0, 1);
+        sim.world.run_for(janus::seconds(5));
+        return sim.count(Member::dead) == 1 && sim.world.violation().empty();
+    });
+}
+
 TEST_CASE("a node that still writes to the former primary stops before its removal", "[cluster]")
 {
     StoreCluster sim(3, Replication::asynchronous);

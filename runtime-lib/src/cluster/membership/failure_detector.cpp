@@ -23,12 +23,18 @@ constexpr Duration removed_member_counts = seconds(5);
 constexpr Duration max_tick_gap = seconds(1);
 // A vote is retracted only if the member replies this promptly, so that a slow member is evicted.
 constexpr Duration prompt_reply = seconds(1);
+// The lease is recalculated at every tick, so only a grant that ends this soon is renewed at once.
+constexpr Duration urgent_grant_margin = seconds(1);
+// About this many members send a new view to a member that needs it. If all members did, one change
+// among 256 members would send 65,000 copies.
+constexpr std::size_t view_senders = 8;
 
 // Returns the latest time that more than half of the given times reach.
 BootTime reached_by_majority(std::vector<BootTime> instants)
 {
-    std::ranges::sort(instants, std::greater());
-    return instants[instants.size() / 2];
+    auto const middle = instants.begin() + std::ssize(instants) / 2;
+    std::ranges::nth_element(instants, middle, std::greater());
+    return *middle;
 }
 
 } // namespace
@@ -42,7 +48,6 @@ FailureDetector::Contact* FailureDetector::find(NodeId member)
 void FailureDetector::update_contacts()
 {
     MembershipView const& view = owner_.view();
-    std::erase_if(removals_, [&](BootTime at) { return now() - at >= removed_member_counts; });
     std::erase_if(contacts_, [&](auto const& known) {
         bool const is_gone = !view.is_live(known.first);
         if (is_gone && known.second.counts) {
@@ -57,8 +62,9 @@ void FailureDetector::update_contacts()
         if (member.is_live() && member.id != self_ && !contacts_.contains(member.id)) {
             add_contact(member);
         }
-        if (member.status == Member::active && member.id != self_) {
-            find(member.id)->counts = true;
+        if (Contact* const contact = find(member.id)) {
+            contact->is_active = member.status == Member::active;
+            contact->counts = contact->counts || contact->is_active;
         }
     }
 }
@@ -79,10 +85,14 @@ void FailureDetector::add_contact(Member const& member)
 
 void FailureDetector::tick()
 {
-    update_contacts();
+    std::erase_if(removals_, [&](BootTime at) { return now() - at >= removed_member_counts; });
     bool const was_suspended = now() - std::exchange(ticked_at_, now()) > max_tick_gap;
     std::uint64_t const digest = owner_.view().digest();
     bool const has_new_view = std::exchange(view_digest_, digest) != digest;
+    if (has_new_view) {
+        update_contacts();
+    }
+    bool const is_announcer = std::exchange(announces_view_, false) || is_small_cluster();
     bool const is_active = owner_.view().is_active(self_);
     has_been_active_ = has_been_active_ || is_active;
     for (auto& [id, contact] : contacts_) {
@@ -94,8 +104,10 @@ void FailureDetector::tick()
         if (std::min(silence_of(contact), now() - contact.dialled_at) > grant_duration) {
             contact.connection->close();
         }
-        bool const needs_reply = !is_active || contact.received_grant_until < now();
-        bool const is_probe_due = has_new_view || now() - contact.probed_at >= probe_interval ||
+        bool const needs_reply = contact.received_grant_until < now() ||
+                                 (!is_active && now() - contact.confirmed_at >= reply_lifetime);
+        bool const is_probe_due = (has_new_view && is_announcer) ||
+                                  now() - contact.probed_at >= probe_interval ||
                                   (needs_reply && contact.heard_at >= contact.probed_at);
         if (contact.connection->is_open() && is_probe_due) {
             send_probe(contact);
@@ -107,14 +119,27 @@ void FailureDetector::tick()
     }
 }
 
+bool FailureDetector::is_small_cluster() const noexcept
+{
+    return contacts_.size() <= view_senders;
+}
+
 // A node that has not been confirmed keeps its view to itself, because it may have read that view
 // from a copy of the store, and members of the previous release would believe it.
-ProbeFrame FailureDetector::frame_for(std::uint64_t their_view_version) const
+bool FailureDetector::should_send_view(std::uint64_t their_view_version, bool reads_table) const
+{
+    if (!has_been_active_ || their_view_version >= owner_.view().view) {
+        return false;
+    }
+    Random& random = context_.peers.runtime().random();
+    return is_small_cluster() || (!reads_table && random.next() % contacts_.size() < view_senders);
+}
+
+ProbeFrame FailureDetector::make_frame(bool with_view) const
 {
     MembershipView const& view = owner_.view();
-    bool const sends_view = has_been_active_ && their_view_version < view.view;
     return {.view = view.view,
-            .membership = Bytes(sends_view ? view.document() : ""),
+            .membership = Bytes(with_view ? view.document() : ""),
             .view_digest = view_digest_,
             .timeline = owner_.timeline_of_view(),
             .reaches_store = owner_.reaches_store()};
@@ -123,7 +148,8 @@ ProbeFrame FailureDetector::frame_for(std::uint64_t their_view_version) const
 void FailureDetector::send_probe(Contact& contact)
 {
     contact.probed_at = now();
-    ProbeFrame probe = frame_for(contact.view_version);
+    bool const reads_table = !contact.counts || now() - contact.reached_store_at < reply_lifetime;
+    ProbeFrame probe = make_frame(should_send_view(contact.view_version, reads_table));
     probe.sent = contact.probed_at.nanoseconds;
     contact.connection->send(probe);
 }
@@ -132,7 +158,7 @@ void FailureDetector::send_probe(Contact& contact)
 // passed on only if it lists this node as gone, because giving up a membership is always safe.
 void FailureDetector::pass_on_newer_view(ProbeFrame const& frame)
 {
-    if (frame.view <= owner_.view().view) {
+    if (frame.view <= owner_.view().view || frame.membership.view().empty()) {
         return;
     }
     std::optional<MembershipView> newer = MembershipView::read(frame.membership.view());
@@ -157,13 +183,14 @@ void FailureDetector::look_up_newer_view(ProbeFrame const& probe)
 // uses the same store.
 ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
 {
-    if (owner_.view().find(prober) != nullptr) {
+    if (probe.view > owner_.view().view && owner_.view().find(prober) != nullptr) {
         pass_on_newer_view(probe);
     }
     look_up_newer_view(probe);
-    ProbeFrame reply = frame_for(probe.view);
-    reply.sent = probe.sent;
     Contact* const contact = find(prober);
+    bool const reads_table = probe.reaches_store && probe.timeline == owner_.timeline_of_view();
+    ProbeFrame reply = make_frame(should_send_view(probe.view, reads_table));
+    reply.sent = probe.sent;
     if (contact == nullptr || probe.view_digest != view_digest_) {
         return reply;
     }
@@ -188,7 +215,8 @@ ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
 bool FailureDetector::may_grant_to(NodeId member, Contact const& contact) const
 {
     Duration const grace_period = owner_.view().find(member)->grace_period;
-    return owner_.may_grant_lease() && !contact.has_vote && silence_of(contact) < reply_lifetime &&
+    bool const has_vote = contact.has_vote && !context_.should_inject(bugs::grants_despite_ballot);
+    return owner_.may_grant_lease() && !has_vote && silence_of(contact) < reply_lifetime &&
            now() - contact.same_timeline_at + grant_duration < grace_period;
 }
 
@@ -210,8 +238,11 @@ void FailureDetector::on_reply(NodeId member, ProbeFrame const& reply)
         contact->confirmed_at = now();
     }
     if (reply.view_digest == view_digest_ && reply.grants_lease) {
-        contact->received_grant_until = sent_at + usable_grant_duration;
-        owner_.on_grants_changed();
+        BootTime const former_end =
+            std::exchange(contact->received_grant_until, sent_at + usable_grant_duration);
+        if (is_small_cluster() || former_end - now() < urgent_grant_margin) {
+            owner_.on_grants_changed();
+        }
     }
 }
 
@@ -236,7 +267,7 @@ BootTime FailureDetector::lease_granted_until() const
     std::vector<BootTime> active{BootTime::forever()};
     std::vector<BootTime> all{BootTime::forever()};
     for (auto const& [id, contact] : contacts_) {
-        if (owner_.view().is_active(id)) {
+        if (contact.is_active) {
             active.push_back(contact.received_grant_until);
         }
         if (contact.counts) {
@@ -323,10 +354,10 @@ bool FailureDetector::must_retract() const
     });
 }
 
-void FailureDetector::on_view_written(MembershipView const& written)
+void FailureDetector::on_new_table_version(MembershipView const& stored)
 {
     for (auto& [id, contact] : contacts_) {
-        if (written.is_live(id) && !written.find(id)->votes.contains(self_)) {
+        if (contact.has_vote && stored.is_live(id) && !stored.find(id)->votes.contains(self_)) {
             contact.has_vote = false;
         }
     }

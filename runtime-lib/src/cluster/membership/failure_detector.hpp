@@ -69,17 +69,21 @@ public:
     bool votes_against(NodeId member) const;
     // Returns whether a member that this node has voted against replies again.
     bool must_retract() const;
-    // Resumes the lease grants for the members against which `written` has no vote of this node.
-    void on_view_written(MembershipView const& written);
+    // Resumes the lease grants for the members against which `stored` has no vote of this node.
+    // Call it when the table has a later version than any for which this node has voted.
+    void on_new_table_version(MembershipView const& stored);
+    // Makes the next tick probe all members if the view has changed. The view's writer calls it.
+    void announce_next_view() noexcept { announces_view_ = true; }
     // Returns the number of active members, plus removed members whose grants may still be valid.
     std::size_t electorate() const;
 
 private:
     struct Contact {
         std::shared_ptr<ProbeConnection> connection;
-        bool counts = false;            // it counts for majorities: it is active, or confirmed
-        bool has_vote = false;          // the table may hold this node's vote against it
-        std::uint64_t view_version = 0; // as it last reported
+        bool counts = false; // it counts for majorities: it is active, or confirmed
+        bool is_active = false;
+        bool has_vote = false;                // the table may hold this node's vote against it
+        std::uint64_t view_version = 0;       // as it last reported
         std::uint64_t timeline = no_timeline; // the timeline in its last reply
         BootTime dialled_at;
         BootTime probed_at;
@@ -99,7 +103,9 @@ private:
     void send_probe(Contact& contact);
     void on_reply(NodeId member, ProbeFrame const& reply);
     void on_lost(NodeId member);
-    ProbeFrame frame_for(std::uint64_t their_view_version) const;
+    bool is_small_cluster() const noexcept;
+    bool should_send_view(std::uint64_t their_view_version, bool reads_table) const;
+    ProbeFrame make_frame(bool with_view) const;
     void pass_on_newer_view(ProbeFrame const& frame);
     void look_up_newer_view(ProbeFrame const& probe);
     bool may_grant_to(NodeId member, Contact const& contact) const;
@@ -115,6 +121,7 @@ private:
     std::uint64_t view_digest_ = 0;           // as of the last tick
     std::set<std::uint64_t> looked_up_views_; // the digests for which the table was read early
     bool has_been_active_ = false;
+    bool announces_view_ = false;
 };
 
 } // namespace janus::detail

@@ -20,8 +20,11 @@ void Heartbeats::observe(std::vector<Heartbeat> all, MembershipView const& view,
 {
     // A failover may restore a member whose heartbeat is then deleted. That member must still count
     // as silent.
+    std::vector<NodeId> stored(all.size());
+    std::ranges::transform(all, stored.begin(), &Heartbeat::node);
+    std::ranges::sort(stored);
     for (Member const& member : view.members) {
-        if (member.is_live() && std::ranges::count(all, member.id, &Heartbeat::node) == 0) {
+        if (member.is_live() && !std::ranges::binary_search(stored, member.id)) {
             all.push_back({.node = member.id});
         }
     }

@@ -25,9 +25,13 @@ public:
     // Discards all observations, so that every measurement starts again.
     void restart() { all_.clear(); }
 
+    // Returns the number of nodes that use the table, including those that wait to join.
+    std::size_t size() const noexcept { return all_.size(); }
     std::uint64_t counter_of(NodeId node) const { return find(node).last.counter; }
     // Returns the timeline from the node's NodeReport, or 0 if it has not reported any.
     std::uint64_t timeline_of(NodeId node) const { return find(node).report.timeline; }
+    // Returns the changes that the node asks for in its NodeReport.
+    RequestedChanges const& requested_by(NodeId node) const { return find(node).report.requested; }
     // Returns whether the store has proof that the node's process is gone.
     bool has_ended(NodeId node) const { return find(node).last.has_ended; }
     // Returns whether the node's counter has changed since the measurement started.

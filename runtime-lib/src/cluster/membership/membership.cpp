@@ -56,8 +56,8 @@ std::string names_and_addresses(List<NodeId> const& members, MembershipView cons
 Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock,
                        Lease& lease)
     : context_(store, peers, clock), lease_(lease), self_(std::move(settings.identity)),
-      report_(std::move(settings.report)), grace_period_(settings.grace_period), table_(context_),
-      failover_(context_, table_, [this] {
+      report_(std::move(settings.report)), grace_period_(settings.grace_period),
+      table_(context_, [this] { poll(); }), failover_(context_, table_, [this] {
           table_.make_heartbeat_due();
           poll();
       })
@@ -283,16 +283,27 @@ void Membership::send_heartbeat()
     bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
     bool const can_propose =
         table_.has_read() && is_view_valid_ && !is_behind && failover_.is_recovered();
-    TableRequest request = can_propose ? propose() : TableRequest();
-    if (request.document.empty() && !table_.is_heartbeat_due() && !is_behind) {
+    TableRequest request;
+    RequestedChanges requested;
+    if (can_propose) {
+        Proposal const proposal = propose();
+        request = proposal.request();
+        requested = proposal.requested_changes();
+    }
+    bool const has_new_ballot = requested.ballot && requested.ballot != reported_ballot_;
+    if (request.document.empty() && !table_.is_heartbeat_due() && !is_behind && !has_new_ballot) {
         return;
     }
+    reported_ballot_ = requested.ballot;
     NodeReport report = report_();
+    report.requested = std::move(requested);
     report.unreachable = detector_->missing_grants();
     report.timeline = failover_.recovered_timeline();
     request.heartbeat_node = self_.id();
     request.report = report.bytes();
-    bool const is_settled = view_.is_active(self_.id()) && !failover_.is_delaying_writes();
+    // Two members that report their ballots at the same moment may each miss that of the other.
+    bool const is_settled =
+        view_.is_active(self_.id()) && !failover_.is_delaying_writes() && !has_new_ballot;
     table_.send(std::move(request), is_settled ? heartbeat_interval : joining_heartbeat_interval,
                 [this, known_version = view_.view](TableClient::Outcome const& outcome) {
                     on_heartbeat(outcome, known_version);
@@ -300,13 +311,13 @@ void Membership::send_heartbeat()
                 });
 }
 
-TableRequest Membership::propose()
+Proposal Membership::propose()
 {
     Proposal proposal(context_, self_, table_, failover_);
     bool const is_adopted = proposal.adopt_timeline();
     // Any other change was decided for the stored view, so it must not be combined with a removal.
     if (proposal.remove_the_dead()) {
-        return proposal.request();
+        return proposal;
     }
     if (Leaving const* const leaving = std::get_if<Leaving>(&phase_)) {
         proposal.leave(leaving->reason);
@@ -329,7 +340,7 @@ TableRequest Membership::propose()
         proposal.update_own_entry(grace_period_.to_record(), goal_ == Goal::drain);
         proposal.vote(*detector_);
     }
-    return proposal.request();
+    return proposal;
 }
 
 // `known_version` is the version of the view that this node knew when it sent the request.
@@ -355,9 +366,12 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
     } else if (outcome.kind == TableClient::Outcome::rolled_back ||
                stored.view < std::min(known_version, view_.view)) {
         invalidate_view(LogLevel::error, lost_writes); // such as after restoring a backup
-    } else if (outcome.kind == TableClient::Outcome::replaced) {
-        detector_->on_view_written(stored);
-        failover_.on_view_written();
+    } else if (table_.state().version != outcome.previous.version) {
+        detector_->on_new_table_version(stored);
+        if (outcome.kind == TableClient::Outcome::replaced) {
+            detector_->announce_next_view();
+            failover_.on_view_written();
+        }
     }
     failover_.on_heartbeat();
     learn(stored);
@@ -460,8 +474,7 @@ void Membership::on_newer_view(MembershipView view)
 
 void Membership::on_table_outdated()
 {
-    table_.make_heartbeat_due();
-    send_heartbeat();
+    table_.read_early();
 }
 
 } // namespace janus::detail

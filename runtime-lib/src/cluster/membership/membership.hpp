@@ -77,7 +77,7 @@ private:
     void poll();
     void update_lease();
     void send_heartbeat();
-    TableRequest propose();
+    Proposal propose();
     void on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t known_version);
     void on_new_timeline(TableState const& previous);
     void learn(MembershipView view);
@@ -107,6 +107,7 @@ private:
     bool is_view_valid_ = true; // false once the store may have lost a part of that view's history
     Phase phase_ = Applying{};
     Goal goal_ = Goal::serve;
+    std::optional<Ballot> reported_ballot_; // as of the last request
     std::atomic<bool> is_cut_off_from_store_{false};
     PolledTask<> life_ = run();
 };

@@ -36,6 +36,8 @@ struct Member {
     String reason;              // one word that explains why it ended
     std::int64_t joined_at = 0; // milliseconds since 1970, for display
     std::int64_t ended_at = 0;
+    // False if it runs a Janus that allows only 64 members. The document encodes it in `actors`.
+    bool supports_large_cluster = false;
 
     bool is_live() const noexcept { return status <= active; }
     // Returns whether it withdrew because it could not reach all members. It will try again.
@@ -87,7 +89,9 @@ struct ClusterSettings {
 };
 
 struct MembershipView {
-    static constexpr std::size_t max_members = 64;
+    static constexpr std::size_t max_members = 256;
+    // The limit of earlier versions of Janus. Up to this size, they can read the document.
+    static constexpr std::size_t former_max_members = 64;
 
     // The version. Votes, grace periods and the adopted timeline change without incrementing it.
     std::uint64_t view = 0;
@@ -106,6 +110,10 @@ struct MembershipView {
     bool is_live(NodeId id) const;
     bool is_active(NodeId id) const;
     std::size_t count(Member::Status status) const;
+    std::size_t count_live() const { return count(Member::joining) + count(Member::active); }
+    // Returns whether earlier versions of Janus allow no cluster of this size. No member runs such
+    // a version then.
+    bool is_large() const { return count_live() > former_max_members; }
 
     // Returns whether this view can succeed `earlier`: no live member is missing, and no status has
     // moved backwards.
@@ -116,12 +124,34 @@ struct MembershipView {
     // different timelines have given the same version.
     std::uint64_t digest() const;
 
+    // Appends a member, and forgets a few former members if there are many. Invalidates all
+    // pointers to members.
+    void add(Member member);
     // Ends a membership and removes the member's votes. Invalidates all pointers to members.
     void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
     // Declares all live members dead on the authority of an operator who has restored the store.
     void evict_all(std::int64_t now);
 
     friend bool operator==(MembershipView const&, MembershipView const&) = default;
+};
+
+// All votes of one member. A ballot stands for a write of those votes by compare-and-swap, which
+// another node may carry out as a part of its own write.
+struct Ballot {
+    std::uint64_t table_version = 0; // the ballot is invalid for any other version of the table
+    std::uint64_t view_digest = 0;
+    std::vector<bool> is_against; // for each live member, in order; may have padding
+
+    friend bool operator==(Ballot const&, Ballot const&) = default;
+};
+
+// The changes to the view that a member asks for, so that one write can serve many members.
+struct RequestedChanges {
+    std::optional<Ballot> ballot;
+    bool is_draining = false;
+    String reason_to_leave; // empty unless the member has given up its lease for good
+
+    friend bool operator==(RequestedChanges const&, RequestedChanges const&) = default;
 };
 
 // What a node reports about itself with each heartbeat.
@@ -131,6 +161,7 @@ struct NodeReport {
     List<NodeId> unreachable;
     List<NodeId> disconnected;  // the members to which it has no working data connection
     std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
+    RequestedChanges requested; // valid only on that timeline
 
     // Returns an empty report if the bytes are invalid.
     static NodeReport read(std::string_view bytes);

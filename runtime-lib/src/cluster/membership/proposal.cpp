@@ -1,5 +1,7 @@
 #include "membership/proposal.hpp"
 
+#include <map>
+
 #include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
@@ -16,7 +18,57 @@ constexpr Duration max_silence_while_joining = seconds(4);
 Proposal::Proposal(MembershipContext& context, Identity const& self, TableClient const& table,
                    Failover const& failover)
     : context_(context), self_(self), table_(table), failover_(failover), next_(table.view())
-{}
+{
+    carry_ballots();
+}
+
+Ballot const* Proposal::valid_ballot_of(Member const& member, std::uint64_t view_digest) const
+{
+    std::optional<Ballot> const& ballot = table_.heartbeats().requested_by(member.id).ballot;
+    if (!ballot || member.status != Member::active || member.id == self_.id() ||
+        ballot->table_version != table_.state().version || ballot->view_digest != view_digest) {
+        return nullptr;
+    }
+    bool const is_for_timeline =
+        failover_.has_reported(member.id) || context_.should_inject(bugs::counts_old_votes);
+    return is_for_timeline ? &*ballot : nullptr;
+}
+
+// Every write carries the ballots, because it makes them invalid.
+void Proposal::carry_ballots()
+{
+    std::uint64_t const digest = next_.digest();
+    std::map<NodeId, Ballot const*> ballots;
+    for (Member const& member : next_.members) {
+        if (Ballot const* const ballot = valid_ballot_of(member, digest)) {
+            ballots[member.id] = ballot;
+        }
+    }
+    std::size_t position = 0;
+    for (Member& member : next_.members) {
+        if (ballots.empty() || !member.is_live()) {
+            continue;
+        }
+        member.votes = member.votes.filter([&](NodeId voter) { return !ballots.contains(voter); });
+        for (auto const& [voter, ballot] : ballots) {
+            if (position < ballot->is_against.size() && ballot->is_against[position]) {
+                member.votes.push(voter);
+            }
+        }
+        ++position;
+    }
+}
+
+void Proposal::carry_drains()
+{
+    for (Member& member : next_.members) {
+        if (member.status == Member::active && !member.is_draining &&
+            table_.heartbeats().requested_by(member.id).is_draining) {
+            member.is_draining = true;
+            ++next_.view;
+        }
+    }
+}
 
 // The votes of the former timeline are dropped, because their retraction may have been lost.
 bool Proposal::adopt_timeline()
@@ -42,17 +94,20 @@ bool Proposal::adopt_timeline()
 
 bool Proposal::remove_the_dead()
 {
+    if (next_.count_live() == 0) { // the adoption may have evicted all members
+        return next_.view != table_.view().view;
+    }
     Heartbeats const& heartbeats = table_.heartbeats();
     for (Member const& member : table_.view().members) {
-        if (!next_.is_live(member.id) || member.id == self_.id()) {
+        if (!member.is_live() || member.id == self_.id()) {
             continue;
         }
         if (self_.has_been(member.id)) {
             next_.remove(member.id, Member::dead, "rejoining", context_.wall_time());
         } else if (self_.has_replaced(member) || heartbeats.has_ended(member.id)) {
             next_.remove(member.id, Member::dead, "proof", context_.wall_time());
-        } else if (silent_member_ == 0 && is_silent(member)) {
-            silent_member_ = member.id;
+        } else if (is_silent(member)) {
+            silent_.push_back({member.id, heartbeats.counter_of(member.id)});
             next_.remove(member.id, Member::dead, "silence", context_.wall_time());
         }
     }
@@ -72,15 +127,21 @@ bool Proposal::is_silent(Member const& member) const
     return silence > Heartbeats::time_to_outlast(member.grace_period);
 }
 
-std::string Proposal::conflict_with(Member const& member) const
+std::string Proposal::conflict_with(Member const& member, std::size_t active) const
 {
     if (next_.settings.name.view() != context_.peers.cluster()) {
         return fmt::format("its store is used by the cluster '{}'\n"
                            "Check --cluster, or give each cluster a store of its own.",
                            next_.settings.name.view());
     }
-    if (next_.count(Member::active) >= MembershipView::max_members) {
-        return "it already has the maximum of 64 members\nDrain a node first.";
+    if (active >= MembershipView::max_members) {
+        return fmt::format("it already has the maximum of {} members\nDrain a node first.",
+                           MembershipView::max_members);
+    }
+    if (active >= MembershipView::former_max_members && !member.supports_large_cluster) {
+        return fmt::format("node '{}' runs an earlier Janus, which allows only {} members\n"
+                           "Upgrade all nodes before you add more.",
+                           member.name.view(), MembershipView::former_max_members);
     }
     if (!self_.numbers_its_name && member.name == self_.description.name) {
         return fmt::format("it already has a node named '{}'\nChoose another name with --node.",
@@ -110,8 +171,9 @@ std::string Proposal::apply_to_join(Duration grace_period)
 {
     // A conflicting member may be dead, so only one that still sends heartbeats causes a refusal.
     Member const* awaited = nullptr;
+    std::size_t const active = next_.count(Member::active);
     for (Member const& member : next_.members) {
-        std::string const conflict = member.is_live() ? conflict_with(member) : "";
+        std::string const conflict = member.is_live() ? conflict_with(member, active) : "";
         if (!conflict.empty() && table_.heartbeats().has_just_risen(member.id)) {
             return conflict;
         }
@@ -144,9 +206,9 @@ std::string Proposal::apply_to_join(Duration grace_period)
     self.name = free_name();
     self.grace_period = grace_period;
     self.joined_at = context_.wall_time();
+    self.supports_large_cluster = true;
     next_.settings.name = cluster;
-    next_.members.push_back(std::move(self));
-    ++next_.view;
+    next_.add(std::move(self));
     return {};
 }
 
@@ -165,28 +227,67 @@ void Proposal::update_own_entry(Duration grace_period, bool is_draining)
         return;
     }
     Member& self = *next_.find(self_.id());
+    must_write_ = must_write_ || self.grace_period != grace_period;
     self.grace_period = grace_period;
     if (is_draining && !self.is_draining) {
-        self.is_draining = true;
+        requested_.is_draining = self.is_draining = true;
         ++next_.view;
+        carry_drains();
     }
 }
 
+// A member that has not reported the present timeline must write back before it leaves.
 void Proposal::leave(String reason)
 {
-    if (next_.is_live(self_.id())) {
-        next_.remove(self_.id(), Member::left, std::move(reason), context_.wall_time());
-    }
-}
-
-void Proposal::vote(FailureDetector const& detector)
-{
-    NodeId const self = self_.id();
-    if (!next_.is_active(self)) {
+    if (!next_.is_live(self_.id())) {
         return;
     }
-    // A vote whose write had an unknown outcome may still be applied until the version changes.
+    requested_.reason_to_leave = reason;
+    next_.remove(self_.id(), Member::left, std::move(reason), context_.wall_time());
+    for (Member const& member : table_.view().members) {
+        String const& its_reason = table_.heartbeats().requested_by(member.id).reason_to_leave;
+        if (!its_reason.is_empty() && next_.is_live(member.id) &&
+            failover_.has_reported(member.id)) {
+            next_.remove(member.id, Member::left, its_reason, context_.wall_time());
+        }
+    }
+    carry_drains();
+}
+
+void Proposal::cast_own_votes(FailureDetector const& detector)
+{
+    NodeId const self = self_.id();
+    Ballot ballot{table_.state().version, table_.view().digest(), {}};
+    bool has_changed = false;
+    for (Member& member : next_.members) {
+        if (!member.is_live()) {
+            continue;
+        }
+        bool const is_against = detector.votes_against(member.id);
+        ballot.is_against.push_back(is_against);
+        if (is_against && !member.votes.contains(self)) {
+            member.votes.push(self);
+            has_changed = true;
+        } else if (!is_against && member.votes.contains(self)) {
+            member.votes = member.votes.filter([self](NodeId voter) { return voter != self; });
+            has_changed = must_write_ = true;
+        }
+    }
+    if (has_changed) {
+        requested_.ballot = std::move(ballot);
+    }
+    // A ballot, or a write whose outcome is unknown, may still be applied until the version
+    // changes.
     must_write_ = must_write_ || detector.must_retract();
+}
+
+// The electorate does not shrink with each removal, because a removed member's grants still count.
+void Proposal::vote(FailureDetector const& detector)
+{
+    if (!next_.is_active(self_.id())) {
+        return;
+    }
+    cast_own_votes(detector);
     // A joining member that has not reported the present timeline may be active on the former.
     std::size_t electorate = detector.electorate();
     for (Member const& member : next_.members) {
@@ -194,28 +295,20 @@ void Proposal::vote(FailureDetector const& detector)
             ++electorate;
         }
     }
-    for (Member& member : next_.members) {
-        bool const is_against = detector.votes_against(member.id);
-        if (is_against && !member.votes.contains(self)) {
-            member.votes.push(self);
-        } else if (!is_against && member.votes.contains(self)) {
-            member.votes = member.votes.filter([self](NodeId voter) { return voter != self; });
-        }
-        if (is_against && static_cast<std::size_t>(member.votes.len()) * 2 >= electorate) {
+    for (Member const& member : table_.view().members) {
+        if (member.is_live() && detector.votes_against(member.id) &&
+            static_cast<std::size_t>(next_.find(member.id)->votes.len()) * 2 >= electorate) {
             next_.remove(member.id, Member::dead, "votes", context_.wall_time());
-            return;
         }
     }
 }
 
 TableRequest Proposal::request() const
 {
-    if (!must_write_ && next_ == table_.view()) {
+    if (!table_.may_swap() || (!must_write_ && next_.view == table_.view().view)) {
         return {};
     }
-    return {.document = next_.document(),
-            .silent = silent_member_,
-            .silent_counter = table_.heartbeats().counter_of(silent_member_)};
+    return {.document = next_.document(), .silent = silent_};
 }
 
 } // namespace janus::detail

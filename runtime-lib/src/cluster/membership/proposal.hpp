@@ -1,6 +1,7 @@
 #pragma once
 // Proposal is a change to the stored membership view, which this node writes by compare-and-swap.
-// It starts as a copy of the view that the table last returned.
+// It starts as the view that the table last returned, with the ballots that members have reported
+// for that view.
 
 #include <string>
 
@@ -29,15 +30,23 @@ public:
     void activate();
     void update_own_entry(Duration grace_period, bool is_draining);
     void leave(String reason);
-    // Casts and retracts this node's votes, and removes a member that has enough votes.
+    // Casts and retracts this node's votes, and removes the members that have enough votes. A new
+    // vote that removes no member causes no write, and is only reported as a ballot.
     void vote(FailureDetector const& detector);
 
-    // Returns the request that writes the proposal. It is only a heartbeat if nothing has changed.
+    // Returns the request that writes the proposal. It is only a heartbeat if nothing needs to be
+    // written, or if this node is backing off.
     TableRequest request() const;
+    // Returns the parts of the proposal that another node may write for this one.
+    RequestedChanges const& requested_changes() const noexcept { return requested_; }
 
 private:
+    void carry_ballots();
+    void carry_drains();
+    Ballot const* valid_ballot_of(Member const& member, std::uint64_t view_digest) const;
+    void cast_own_votes(FailureDetector const& detector);
     bool is_silent(Member const& member) const;
-    std::string conflict_with(Member const& member) const;
+    std::string conflict_with(Member const& member, std::size_t active) const;
     String free_name() const;
 
     MembershipContext& context_;
@@ -45,8 +54,9 @@ private:
     TableClient const& table_;
     Failover const& failover_;
     MembershipView next_;
-    NodeId silent_member_ = 0; // its removal requires that its counter is still the same
-    bool must_write_ = false;  // the view is written even if it is unchanged
+    RequestedChanges requested_;
+    std::vector<TableRequest::Silent> silent_; // removed, if their counters are still the same
+    bool must_write_ = false; // the view is written even if its version is unchanged
 };
 
 } // namespace janus::detail

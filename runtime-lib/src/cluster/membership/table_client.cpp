@@ -10,12 +10,53 @@ namespace {
 // After a longer gap between two successful heartbeats, the other nodes may not have reached the
 // store either, so their silence during the gap is not held against them.
 constexpr Duration max_heartbeat_gap = seconds(3);
+// The pauses of a node grow by this time with each node that uses the table, so that all nodes
+// together add about 1,000 requests per second to their heartbeats.
+constexpr Duration pause_per_node = milliseconds(1);
+// The backoff after a lost swap doubles twice, which makes it one second with 256 nodes.
+constexpr std::int64_t max_backoff_factor = 4;
+
+Duration pause_among(Heartbeats const& nodes)
+{
+    return pause_per_node * static_cast<std::int64_t>(std::max<std::size_t>(nodes.size(), 1));
+}
 
 } // namespace
 
-TableClient::TableClient(MembershipContext& context)
-    : context_(context), table_(context.store.open_members())
+TableClient::TableClient(MembershipContext& context, std::function<void()> on_due)
+    : context_(context), on_due_(std::move(on_due)), table_(context.store.open_members())
 {}
+
+void TableClient::read_early()
+{
+    if (std::exchange(is_early_read_planned_, true)) {
+        return;
+    }
+    Duration const wait = read_early_at_ + pause_among(heartbeats_) - context_.now();
+    context_.peers.net().after(std::max(wait, Duration()).millis(), [this] {
+        is_early_read_planned_ = false;
+        read_early_at_ = context_.now();
+        make_heartbeat_due();
+        on_due_();
+    });
+}
+
+// The first loss is retried at once, because it usually means only that the last read was old.
+void TableClient::on_swap_lost()
+{
+    if (!swap_backoff_) {
+        Duration const pause = pause_among(heartbeats_);
+        swap_backoff_.emplace(pause, pause * max_backoff_factor);
+        return;
+    }
+    swapping_ = Swapping::backing_off;
+    Duration const wait = swap_backoff_->next(context_.peers.runtime().random());
+    context_.peers.net().after(wait.millis(), [this] {
+        swapping_ = Swapping::must_read;
+        make_heartbeat_due();
+        on_due_();
+    });
+}
 
 void TableClient::send(TableRequest request, Duration interval, Done done)
 {
@@ -25,11 +66,24 @@ void TableClient::send(TableRequest request, Duration interval, Done done)
     request.forgotten = heartbeats_.obsolete(view_);
     is_sending_ = true;
     next_heartbeat_ = context_.now() + interval;
-    auto finish = [this, self = request.heartbeat_node, sent_at = context_.now(),
+    bool const is_swap = !request.document.empty();
+    JANUS_ASSERT(!is_swap || may_swap());
+    if (may_swap() && !is_swap) {
+        swap_backoff_.reset(); // nothing is left to write
+    } else if (swapping_ == Swapping::must_read) {
+        swapping_ = Swapping::allowed;
+    }
+    auto finish = [this, self = request.heartbeat_node, sent_at = context_.now(), is_swap,
                    done = std::move(done)](TableResult result) {
         TableState const previous = state_;
         is_sending_ = false;
-        done({on_result(std::move(result), self, sent_at), previous});
+        Outcome::Kind const kind = on_result(std::move(result), self, sent_at);
+        if (kind == Outcome::replaced) {
+            swap_backoff_.reset();
+        } else if (kind == Outcome::read && is_swap) {
+            on_swap_lost();
+        }
+        done({kind, previous});
     };
     table_->exchange(std::move(request), [&net = context_.peers.net(), finish](TableResult result) {
         net.after(0, [finish, result = std::move(result)]() mutable { finish(std::move(result)); });

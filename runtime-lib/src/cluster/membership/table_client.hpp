@@ -7,6 +7,7 @@
 
 #include "membership/heartbeats.hpp"
 #include "membership/membership_context.hpp"
+#include "seams/backoff.hpp"
 
 namespace janus::detail {
 
@@ -36,13 +37,18 @@ public:
     };
     using Done = std::function<void(Outcome const&)>;
 
-    // It may be constructed on any thread. Throws StoreError.
-    explicit TableClient(MembershipContext& context);
+    // `on_due` is called when a timer has made a heartbeat due. It may be constructed on any
+    // thread. Throws StoreError.
+    TableClient(MembershipContext& context, std::function<void()> on_due);
 
     // Returns whether a request may be sent. After a failure, only a due heartbeat may be sent.
     bool can_send() const { return !is_sending_ && (!has_failed_ || is_heartbeat_due()); }
     bool is_heartbeat_due() const { return context_.now() >= next_heartbeat_; }
     void make_heartbeat_due() { next_heartbeat_ = context_.now(); }
+    // Makes a heartbeat due as soon as the size of the cluster allows, and calls `on_due` then.
+    void read_early();
+    // Returns false while this node backs off, because other nodes keep replacing the document.
+    bool may_swap() const noexcept { return swapping_ == Swapping::allowed; }
     // Sends a request that was computed for `view()`. The next heartbeat is due after `interval`.
     void send(TableRequest request, Duration interval, Done done);
 
@@ -53,15 +59,24 @@ public:
     Heartbeats const& heartbeats() const noexcept { return heartbeats_; }
 
 private:
+    // After a backoff the table is read again, because a swap for the old version would be lost.
+    enum class Swapping : std::uint8_t { allowed, backing_off, must_read };
+
+    void on_swap_lost();
     Outcome::Kind on_result(TableResult result, NodeId self, BootTime sent_at);
     void on_failure(std::string const& failure);
 
     MembershipContext& context_;
+    std::function<void()> const on_due_;
     TableState state_;
     MembershipView view_;
     std::string document_; // the encoding of `view_`
     Heartbeats heartbeats_;
     BootTime next_heartbeat_;
+    BootTime read_early_at_;
+    bool is_early_read_planned_ = false;
+    Swapping swapping_ = Swapping::allowed;
+    std::optional<RetryBackoff> swap_backoff_; // exists after a swap was lost
     bool is_sending_ = false;
     bool has_failed_ = false;
     std::unique_ptr<MemberTable> const table_; // last, because its thread calls back

@@ -20,6 +20,7 @@ inline constexpr PlantedBug votes_during_lease_grant{"votes_during_lease_grant",
 inline constexpr PlantedBug trusts_server_clock{"trusts_server_clock", PlantedBug::always};
 inline constexpr PlantedBug adopts_timeline_early{"adopts_timeline_early", PlantedBug::always};
 inline constexpr PlantedBug counts_old_votes{"counts_old_votes", PlantedBug::always};
+inline constexpr PlantedBug grants_despite_ballot{"grants_despite_ballot", PlantedBug::always};
 
 // -- placement
 inline constexpr PlantedBug replies_without_lease{"replies_without_lease"};

@@ -25,7 +25,8 @@ struct PeerAcceptor::Incoming {
 
 void PeerAcceptor::accept(std::unique_ptr<Stream> stream)
 {
-    constexpr std::size_t max_unauthenticated = 256;
+    // Each of 255 other members may open two connections to a joining node at the same moment.
+    constexpr std::size_t max_unauthenticated = 512;
     if (unauthenticated_.size() == max_unauthenticated) {
         peers_.rejections().add(Rejected::unauthenticated,
                                 "a connection is closed: it has not completed the handshake");

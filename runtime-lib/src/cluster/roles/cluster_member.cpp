@@ -181,8 +181,13 @@ void ClusterMember::update_peers(ViewChange const& change)
             peers_.lost(member.id);
         }
     }
+    bool const has_own_status_changed =
+        is_new_member || before.is_active(self) != after.is_active(self);
     for (Member const& member : after.members) {
-        if (member.is_live() && member.id != self) {
+        Member const* const known = before.find(member.id);
+        bool const is_news =
+            has_own_status_changed || known == nullptr || known->status != member.status;
+        if (member.is_live() && member.id != self && is_news) {
             // Two nodes are certain to know each other only when both are active.
             bool const may_dial = after.is_active(self) && member.status == Member::active;
             peers_.joined(member.id, may_dial ? member.address.to_std() : "");

@@ -13,16 +13,19 @@ namespace janus::detail {
 
 // Describes one transaction. Its steps run in the order of these fields.
 struct TableRequest {
+    struct Silent {
+        std::uint64_t node = 0;
+        std::uint64_t counter = 0;
+    };
+
     std::uint64_t heartbeat_node = 0; // the node whose counter is incremented, or 0 for none
     std::string report = {};          // that node's report about itself
 
     // A non-empty document replaces the stored one, provided that the stored one has `version`.
     std::string document = {};
     std::uint64_t version = 0;
-    // If `silent` names a node, the replacement also requires that its heartbeat counter still
-    // equals `silent_counter`.
-    std::uint64_t silent = 0;
-    std::uint64_t silent_counter = 0;
+    // The replacement also requires that each of these nodes has this counter, or no heartbeat.
+    std::vector<Silent> silent = {};
 
     std::vector<std::uint64_t> forgotten = {}; // nodes whose heartbeats are deleted
     // The timeline that this update was computed for, or 0 for any. On another timeline only the

@@ -116,8 +116,7 @@ void frozen_node_cannot_block_its_removal(Setting& s)
     auto const table = s.store->open_members();
     REQUIRE(exchange_with(*table, {.heartbeat_node = 2}).failure == "");
     FrozenNode const node(s, "UPDATE janus_heartbeats SET counter = 2 WHERE node = 2");
-    TableRequest const removal{
-        .heartbeat_node = 1, .document = "dead", .silent = 2, .silent_counter = 1};
+    TableRequest const removal{.heartbeat_node = 1, .document = "dead", .silent = {{2, 1}}};
     TableResult result = exchange_with(*table, removal);
     CHECK((!result.was_replaced && result.heartbeats.size() == 2));
     for (int i = 0; i < 200 && !result.was_replaced; ++i) {

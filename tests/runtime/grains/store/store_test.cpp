@@ -376,8 +376,25 @@ TEMPLATE_TEST_CASE("the membership table rejects a racing change and a death aft
     CHECK((!lost.was_replaced && lost.version == 1 && lost.document == "one"));
     CHECK((lost.heartbeats.at(0).report == "well" && !lost.heartbeats[0].has_ended));
     for (std::uint64_t const seen : {1U, 2U}) {
-        CHECK(exchange({.document = "dead", .version = 1, .silent = me, .silent_counter = seen})
+        CHECK(exchange({.document = "dead", .version = 1, .silent = {{me + 9, 5}, {me, seen}}})
                   .was_replaced == (seen == 2));
     }
     CHECK(exchange({.heartbeat_node = me + 1, .forgotten = {me}}).heartbeats.size() == 1);
+
+    // An engine may keep what it has read, but it must see every change by another process.
+    auto const other = store->open_members();
+    for (std::uint64_t round = 0; round < 4; ++round) {
+        std::string const text = round == 2 ? "" : std::string(300, static_cast<char>(round));
+        std::promise<TableResult> written;
+        other->exchange({me + 2, text, "view " + text, 2 + round},
+                        [&written](TableResult found) { written.set_value(found); });
+        REQUIRE(wait_for(written.get_future()).was_replaced);
+        for (TableResult const& read : {exchange({}), exchange({})}) {
+            auto const row =
+                std::ranges::find(read.heartbeats, me + 2, &janus::detail::Heartbeat::node);
+            REQUIRE(row != read.heartbeats.end());
+            CHECK((read.document == "view " + text && row->report == text));
+            CHECK(row->counter == round + 1);
+        }
+    }
 }
