@@ -30,9 +30,10 @@ run_seeds() { # PROGRAM SEEDS
 command_sim() {
     local preset=clang seeds=1000 arguments=()
     ! choose_build "${1:-}" || shift
-    [[ "${1:-}" == supervision || "${1:-}" == cluster || "${1:-}" == grains ]] ||
-        fail "sim: expected 'supervision', 'cluster' or 'grains' (see ./dev --help)" 2
+    [[ "${1:-}" =~ ^(supervision|cluster|grains|membership)$ ]] ||
+        fail "sim: expected 'supervision', 'cluster', 'grains' or 'membership' (see ./dev --help)" 2
     local target="sim_$1"
+    [[ "$1" != membership ]] || seeds=1 # one seed takes minutes
     shift
     while (($# > 0)); do
         case "$1" in

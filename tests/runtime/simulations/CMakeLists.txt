@@ -45,6 +45,20 @@ if(JANUS_PLANTED_BUGS)
   set_tests_properties("${bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
 endif()
 
+janus_folder_sources(membership_sources "${CMAKE_CURRENT_SOURCE_DIR}/membership")
+add_executable(sim_membership ${membership_sources})
+janus_own_target(sim_membership)
+janus_compile_together(sim_membership ${membership_sources})
+target_compile_options(sim_membership PRIVATE $<$<CONFIG:Release>:-O2>
+  $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
+target_link_libraries(sim_membership PRIVATE janus_private_headers janus::runtime)
+janus_include_fmt(sim_membership)
+set(members "${JANUS_TEST_PREFIX}simulations/the membership of")
+add_test(NAME "${members} 12 nodes" COMMAND sim_membership --nodes 12)
+add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only growth)
+set_tests_properties("${members} 12 nodes" "${members} 66 nodes"
+  PROPERTIES LABELS simulations TIMEOUT 600)
+
 set(model "${JANUS_TEST_PREFIX}simulations/the model of posts")
 add_test(NAME "${model}" COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/posts_model.py")
 set_tests_properties("${model}" PROPERTIES LABELS simulations TIMEOUT 300)

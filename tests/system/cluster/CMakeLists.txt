@@ -25,3 +25,14 @@ foreach(part sqlite postgresql renamed sqlite=100000)
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 1200 SKIP_RETURN_CODE 77
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
+
+# A hundred unoptimised nodes would need more than a few cores only to probe each other.
+add_executable(many_nodes EXCLUDE_FROM_ALL)
+janus_add_sources(many_nodes SOURCES many_nodes.jan)
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  set_target_properties(many_nodes PROPERTIES EXCLUDE_FROM_ALL OFF)
+  set(test "${JANUS_TEST_PREFIX}cluster/many_nodes")
+  add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/many_nodes.py")
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 3600 SKIP_RETURN_CODE 77
+    RUN_SERIAL ON)
+endif()
