@@ -183,8 +183,9 @@ void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)>
 {
     constexpr std::size_t page = 128;
     for (StoreKey from{type, {}};; from.key += '\0') {
-        auto found =
-            all_at_once<ListResult>(1, [&](auto, auto done) { store_->list(from, page, done); });
+        auto found = all_at_once<ListResult>(1, [&](auto, auto done) {
+            std::invoke(type.empty() ? &Store::list : &Store::list_type, *store_, from, page, done);
+        });
         ListResult const& listed = succeeded(found[0]);
         auto const is_of_type = [&](StoreKey const& key) {
             return type.empty() || key.type == type;

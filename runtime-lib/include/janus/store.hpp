@@ -191,6 +191,8 @@ public:
     /// Makes requests fail while the server is on another timeline than the given one. The timeline
     /// changes when a standby takes over.
     virtual void stay_on(std::uint64_t timeline) = 0;
+    /// Returns false if the store refuses to work with standbys that can lack commits.
+    virtual bool can_lose_commits() const { return true; }
 
 protected:
     ~StoreTimelines() = default;
@@ -235,7 +237,11 @@ struct StoreFeatures {
 ///
 /// Any thread may call a store. A method that takes `done` returns at once, and calls `done`
 /// exactly once, either inside the call or on a thread of the store. Failures are reported through
-/// the `StoreStatus` of the result.
+/// the `StoreStatus` of the result. The store's threads run one such callback at a time. Only the
+/// requests for one key keep their order.
+///
+/// A store that spans several servers divides its rows into *shards*, by a hash of `StoreKey::key`.
+/// Each shard can be slow or unavailable alone. A listing of all shards fails if one of them does.
 class Store {
 public:
     /// Receives a row.
@@ -263,6 +269,24 @@ public:
     /// Lists up to `limit` rows whose next reminder is between `from` and `until`, earliest first.
     /// Both times are inclusive, in milliseconds since 1970.
     virtual void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) = 0;
+    /// Works like `list`, but may omit the rows of other types than that of `from`. The runtime's
+    /// records of schemas and renames are in no shard, so listing them this way needs none.
+    virtual void list_type(StoreKey from, std::size_t limit, Listed done)
+    {
+        list(std::move(from), limit, std::move(done));
+    }
+    /// Works like `due` for the rows of one shard, and does not depend on the other shards.
+    virtual void due_in_shard(std::size_t /* shard */, std::int64_t from, std::int64_t until,
+                              std::size_t limit, Listed done)
+    {
+        due(from, until, limit, std::move(done));
+    }
+    /// Sends an empty request, which waits in line with the other requests for a shard.
+    virtual void probe(std::size_t /* shard */, Listed done) { list({}, 0, std::move(done)); }
+    /// Calls `done` after all earlier requests, except those that wait for a locked row.
+    virtual void flush(Listed done) { list({}, 0, std::move(done)); }
+    /// Returns the number of shards, which never changes, even if shards move between servers.
+    virtual std::size_t shard_count() const { return 1; }
     /// Reads a row and makes this process its owner, even if nothing is stored yet. Fails with
     /// `elsewhere` if another process owns the row and is alive. Taking a row over from a process
     /// that has ended raises its epoch.

@@ -142,7 +142,7 @@ json::object NodeReporter::counts()
             {"cpu_ms", process_cpu_time().millis()},
             {"workers", runtime.workers().size()},
             {"memory_bytes", platform::resident_bytes().value_or(0)},
-            {"is_store_away", node_.grains.outage().is_away(StoreAccess::write)},
+            {"is_store_away", node_.grains.outage().is_any_shard_away(StoreAccess::write)},
             {"latency_bounds_seconds",
              json::value_from(runtime.get<GrainMetrics>().grain_turn_duration.values().bounds)},
             {"http_latency_counts", total_latency_counts(runtime.get<NetMetrics>().http_duration)},

@@ -185,7 +185,7 @@ public:
     std::int64_t waiting_for_store()
     {
         return static_cast<std::int64_t>(world.store().session(0).queued() +
-                                         host().store_gate().waiting_count());
+                                         host().store_gates()[0].waiting_count());
     }
     janus::detail::GrainHost& host() { return janus::detail::host_of(world.node(0).runtime()); }
     std::int64_t logged(std::string_view part) const

@@ -199,7 +199,7 @@ TEST_CASE("lookups and loads are cancelled when their callers give up", "[overlo
     CAPTURE(nodes);
     CHECK(first.count("Timeout") == 600);
     CHECK(second.count("Overloaded") == 300);
-    CHECK(sim.host().store_gate().waiting_count() == 0);
+    CHECK(sim.host().store_gates()[0].waiting_count() == 0);
     CHECK(sim.host().cell_count() <= 256); // these requests had been sent
     sim.run_for(seconds(3));
     CHECK(sim.world.store().rows().size() <= (nodes == 1 ? 256 : 0));
@@ -215,11 +215,11 @@ TEST_CASE("a limited number of grains wait for the store, whatever the timeout",
     Outcomes const& calls = sim.repeat({sim.new_keys(), seconds(2)}, limit + 1'000, {});
     sim.run_for(milliseconds(500));
 
-    CHECK(sim.host().store_gate().waiting_count() == limit);
+    CHECK(sim.host().store_gates()[0].waiting_count() == limit);
     CHECK(calls.count("Overloaded") == 1'000 - 256); // the others have sent their requests
     CHECK(sim.logged("50000 grains are waiting for the store") == 1);
     sim.run_for(seconds(5));
-    CHECK(sim.host().store_gate().waiting_count() == 0);
+    CHECK(sim.host().store_gates()[0].waiting_count() == 0);
     CHECK(Meter::turns == 0);
     CHECK(sim.finish() == "");
 }

@@ -96,7 +96,7 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
     }
-    done = context_.placement.host.store_gate().load().counted(std::move(done));
+    done = context_.grain.store_gate().load().counted(std::move(done));
     store.read(std::move(key), [is_lost = is_lost_, self = context_.self, done](LoadResult found) {
         if (found.status == StoreStatus::done && found.row.owner != self) {
             is_lost->store(true, std::memory_order_release);

@@ -24,7 +24,7 @@ constexpr Duration member_timeout = milliseconds(500);
 PolledTask<Location> Lookup::run(NodeId hint)
 {
     StoreRetry retry(context_.grain, StoreAccess::read);
-    bool is_store_away = context_.placement.host.outage().is_away(StoreAccess::read);
+    bool is_store_away = context_.grain.is_store_away(StoreAccess::read);
     for (int attempt = 1; context_.is_needed(); ++attempt) {
         if (attempt > max_quick_attempts) {
             Countdown const pause(context_.cell(), attempt_pause);

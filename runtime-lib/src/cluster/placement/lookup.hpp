@@ -28,7 +28,7 @@ private:
 
     PolledTask<Location> run(NodeId hint);
     PolledTask<std::optional<LoadResult>> find_owner();
-    void release_permit() noexcept { context_.placement.host.store_gate().release(permit_); }
+    void release_permit() noexcept { context_.placement.host.store_gates().release(permit_); }
     PolledTask<Attempt> subscribe(NodeId node, GrainControl request, Duration timeout);
     PolledTask<Attempt> ask_all_members();
     void refuse(LoadResult const& result);
@@ -36,7 +36,7 @@ private:
     RouteContext& context_;
     ExchangeId request_; // empty unless a subscription has been requested
     std::optional<GrainControl> reply_;
-    StorePermit permit_ = StorePermit::none;
+    StorePermit permit_;
     PolledTask<Location> task_;
 };
 

@@ -113,11 +113,11 @@ void RouteContext::wake_within(Duration time)
 PolledTask<LoadResult> RouteContext::read_row()
 {
     Completion<LoadResult> reading(cell());
-    StoreLoad& load = placement.host.store_gate().load();
+    StoreLoad& load = grain.store_gate().load();
     placement.host.store().locate(row_of(grain), load.counted(reading.callback()));
     LoadResult result = co_await reading;
     if (result.status == StoreStatus::done) {
-        placement.host.outage().note_success(StoreAccess::read);
+        grain.note_store_success(StoreAccess::read);
     }
     co_return result;
 }
@@ -125,7 +125,7 @@ PolledTask<LoadResult> RouteContext::read_row()
 PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
 {
     Completion<LoadResult> claiming(cell());
-    StoreLoad& load = placement.host.store_gate().load();
+    StoreLoad& load = grain.store_gate().load();
     placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
@@ -140,7 +140,7 @@ PolledTask<> RouteContext::back_off(StoreRetry& retry, StoreFailure const& failu
     runtime().get<GrainMetrics>().store_errors.increment("lookup");
     retry.back_off(failure);
     co_await until(rechecked([&] {
-        if (placement.host.outage().is_away(StoreAccess::read)) {
+        if (grain.is_store_away(StoreAccess::read)) {
             refuse_new_asks(cell());
         }
         return retry.is_due();

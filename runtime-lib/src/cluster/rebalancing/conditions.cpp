@@ -7,7 +7,7 @@ namespace janus::detail {
 bool may_rebalance(Placement& placement)
 {
     return placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping() &&
-           !placement.host.outage().is_away(StoreAccess::read) &&
+           !placement.host.outage().is_any_shard_away(StoreAccess::read) &&
            !placement.membership()->settings.is_rebalancing_paused;
 }
 

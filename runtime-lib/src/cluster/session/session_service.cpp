@@ -259,18 +259,25 @@ void SessionService::finish_scan()
     next_scan_at_ = context_.now() + quiet_pause_per_session * quiet_sessions;
 }
 
-// Changes wait while their session is being maintained, so no maintenance begins while the store
-// is known to be away.
+// Changes wait while their session is being maintained, so no maintenance begins while its shard
+// of the store is known to be away.
 void SessionService::start_maintenance()
 {
+    constexpr std::size_t max_postponed_sessions = 32; // bounds the work of each call in an outage
     Placement& placement = context_.placement;
-    if (backlog_.empty() || !placement.lease.is_held() || placement.host.is_stopping() ||
-        placement.host.outage().is_away(StoreAccess::write)) {
+    if (backlog_.empty() || !placement.lease.is_held() || placement.host.is_stopping()) {
         return;
     }
-    while (!backlog_.empty() && maintenance_.count() < max_maintained_sessions) {
+    std::size_t left = std::min(backlog_.size(), max_postponed_sessions);
+    while (left != 0 && !backlog_.empty() && maintenance_.count() < max_maintained_sessions) {
         SessionKey const key = std::move(backlog_.front());
         backlog_.pop_front();
+        if (placement.host.outage().is_away(StoreAccess::write,
+                                            store_shard_of(placement.host, key))) {
+            backlog_.push_back(key);
+            --left;
+            continue;
+        }
         if (find(key) == nullptr && !context_.copies.all().contains(key)) {
             continue;
         }

@@ -4,6 +4,7 @@
 
 #include "message/actor_life.hpp"
 #include "message/call_chain.hpp"
+#include "message/grain_directory.hpp"
 #include "message/inbox_level.hpp"
 #include "message/node_directory.hpp"
 #include "message/remote_actors.hpp"
@@ -54,7 +55,8 @@ bool has_capacity(Address address, Level more) noexcept
     if (is_elsewhere(address)) [[unlikely]] {
         return cell.runtime->remote_actors->has_capacity(address);
     }
-    if (&cell == cell.runtime->congested_store.load() && !address.is_grain()) [[unlikely]] {
+    if (cell.runtime->congested_store.load() != nullptr && !address.is_grain() &&
+        cell.runtime->grains->is_congested_store(cell)) [[unlikely]] {
         return false;
     }
     for (;;) {
@@ -129,9 +131,12 @@ Address awaited_after_send(Address to, Delivery outcome) noexcept
     if (!to.is_grain()) {
         return {};
     }
-    Cell const* const store = to.cell->runtime->congested_store.load();
-    Cell const* const grain =
-        store == nullptr || is_elsewhere(to) ? nullptr : present_address(to).cell;
+    Runtime& runtime = *to.cell->runtime;
+    if (runtime.congested_store.load() == nullptr || is_elsewhere(to)) {
+        return {};
+    }
+    Cell const* const store = runtime.grains->congested_store_of(to.generation);
+    Cell const* const grain = store == nullptr ? nullptr : present_address(to).cell;
     if (grain == nullptr) {
         return {};
     }

@@ -81,6 +81,9 @@ public:
     virtual std::string text_of(std::uint32_t generation) = 0;
     // Returns whether the grain stores its state, and the store is known to be away.
     virtual bool lacks_store(std::uint32_t generation) = 0;
+    // Returns the cell that stands for the grain's shard of the store, if that shard is congested.
+    virtual Cell* congested_store_of(std::uint32_t generation) = 0;
+    virtual bool is_congested_store(Cell const& cell) = 0;
     virtual void tell(Address grain, GrainControl control) = 0;
     // Delivers a message that was transferred from the grain's mailbox on its former host.
     virtual void accept_transferred(Address grain, OwnedEnvelope message) = 0;

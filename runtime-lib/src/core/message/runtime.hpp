@@ -155,8 +155,8 @@ public:
     MailboxAdmission mailbox_admission;
     HandlerAges handler_ages;
     OverloadReport overload{*this};
-    // While the store is too far behind, this cell stands for it as a full mailbox, for which the
-    // senders to inactive grains wait. The cell has no actor. Otherwise the pointer is null.
+    // A shard of the store that is too far behind has a cell that stands for it as a full mailbox,
+    // for which the senders to inactive grains wait. This is one such cell, or null without any.
     std::atomic<Cell*> congested_store{nullptr};
 
     Slots slots;        // the objects that it owns outlive all actors and module-level variables

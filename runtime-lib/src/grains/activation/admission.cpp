@@ -60,7 +60,7 @@ bool may_write(GrainType const& type, Envelope& message)
 
 void refuse_late_activations(GrainContext const& grain, StoreGate::Need need)
 {
-    StoreGate& gate = grain.host().store_gate();
+    StoreGate& gate = grain.store_gate();
     if (!gate.is_busy()) {
         return;
     }
@@ -172,7 +172,7 @@ void admit_while_stalled(Cell& cell, bool is_store_away)
 void refuse_new_writes(GrainContext const& grain)
 {
     if (grain.type().persist != Persist::turn || grain.cell().queue != nullptr ||
-        !grain.host().outage().is_away(StoreAccess::write)) {
+        !grain.is_store_away(StoreAccess::write)) {
         return;
     }
     refuse_new_asks_if(grain.cell(), [&](Envelope& ask) { return may_write(grain.type(), ask); });
@@ -180,7 +180,7 @@ void refuse_new_writes(GrainContext const& grain)
 
 void refuse_late_writes(GrainContext const& grain, bool is_committing)
 {
-    StoreGate& gate = grain.host().store_gate();
+    StoreGate& gate = grain.store_gate();
     Cell& cell = grain.cell();
     while (gate.load().has_backlog() && has_message(cell) && is_ask(*cell.queue)) {
         Envelope* const ask = cell.queue;
@@ -196,13 +196,14 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
 bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
                      bool is_urgent)
 {
-    StorePermit const before = permit;
+    StorePermit::State const before = permit.state;
     if (before == StorePermit::none) {
+        permit.shard = static_cast<std::uint16_t>(grain.store_shard());
         refuse_late_activations(grain, {requests, !is_urgent});
     }
     if (before != StorePermit::held &&
-        !grain.host().store_gate().try_acquire(permit, grain.cell(),
-                                               reason_for_permit(grain.cell(), is_urgent))) {
+        !grain.host().store_gates()[permit.shard].try_acquire(
+            permit, grain.cell(), reason_for_permit(grain.cell(), is_urgent))) {
         wake_when_first_ask_is_abandoned(grain.cell());
         return false;
     }

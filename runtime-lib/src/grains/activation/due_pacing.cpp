@@ -21,6 +21,8 @@ constexpr Duration max_first_turn_delay = milliseconds(50);
 constexpr Duration max_time_without_progress = seconds(1);
 // This is about the time that the fastest store needs for a batch.
 constexpr Duration batch_poll_interval = milliseconds(1);
+// StoreLoad does not notice the stall of a smaller backlog.
+constexpr std::size_t min_batch_for_shard = 8;
 // Each poll of a sample reads a few rows.
 constexpr Duration min_sample_interval = milliseconds(10);
 constexpr Duration max_sample_interval = milliseconds(250);
@@ -74,13 +76,23 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
     auto starting = first_turn.wait(deadline_in(max_first_turn_delay.millis()), WaitsFor::work);
     co_await starting;
 
-    StoreGate& gate = host.store_gate();
+    // The shard of the last grain serves as a sample. If it does not work, waiting for it would
+    // only delay the grains of the other shards.
+    std::size_t const shard_count = host.store_gates().shard_count();
+    std::size_t const shard =
+        shard_count == 1 ? 0 : store_shard_of(host, host.name_of(last.generation).key);
+    std::size_t const batch = std::max(due_batch_size / shard_count, min_batch_for_shard);
+    StoreGate& gate = host.store_gates()[shard];
     std::uint64_t completed = gate.load().last_completed();
     std::uint64_t const end = completed + requests_in_line(gate);
     for (Duration stalled; stalled < max_time_without_progress && !host.is_stopping();) {
-        bool const is_away = host.outage().is_away(StoreAccess::write);
-        if (!is_away &&
-            (completed + due_batch_size >= end || requests_in_line(gate) <= due_batch_size)) {
+        bool const is_away = host.outage().is_away(StoreAccess::write, shard);
+        Duration const now = nanoseconds(host.runtime().elapsed_nanoseconds());
+        if (shard_count > 1 &&
+            (is_away || gate.load().stalled_time(now) >= max_time_without_progress)) {
+            break;
+        }
+        if (!is_away && (completed + batch >= end || requests_in_line(gate) <= batch)) {
             break;
         }
         auto sleeping = sleep(batch_poll_interval);

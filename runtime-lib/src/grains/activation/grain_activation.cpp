@@ -104,7 +104,7 @@ GrainActivation::Step GrainActivation::try_activate()
     GrainRoute::Place place = GrainRoute::Place::here;
     if (route() != nullptr) {
         place = route()->locate(is_activation_requested_);
-    } else if (type().persist != Persist::never && host().outage().is_away(StoreAccess::read)) {
+    } else if (type().persist != Persist::never && is_store_away(StoreAccess::read)) {
         refuse_new_asks(cell());
     } else {
         refuse_new_writes(*this);
@@ -132,7 +132,7 @@ bool GrainActivation::settle_former_commits()
         return true;
     }
     if (former_commits_->is_retrying()) {
-        admit_while_stalled(cell(), host().outage().is_away(StoreAccess::write));
+        admit_while_stalled(cell(), is_store_away(StoreAccess::write));
         former_commits_->poll();
     }
     if (former_commits_->state() == CommitQueue::State::open) {
@@ -151,7 +151,7 @@ bool GrainActivation::try_acquire_store_permit()
 
 void GrainActivation::release_store_permit() noexcept
 {
-    host().store_gate().release(store_permit_);
+    host().store_gates().release(store_permit_);
 }
 
 GrainActivation::Step GrainActivation::begin_incarnation()

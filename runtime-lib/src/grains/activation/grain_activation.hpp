@@ -110,7 +110,7 @@ private:
     GrainTurnMetrics turn_metrics_;
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
-    StorePermit store_permit_ = StorePermit::none;
+    StorePermit store_permit_;
 };
 
 /// The cell must belong to a grain.

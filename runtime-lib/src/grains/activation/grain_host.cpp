@@ -21,6 +21,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
+#include "store/key_hash.hpp"
 #include "store/recovering_store.hpp"
 #include "store/view/view_request.hpp"
 
@@ -94,7 +95,7 @@ GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::s
 // The cells outlive their grains, so they get their own generations back.
 GrainHost::~GrainHost()
 {
-    store_gate_.close();
+    store_gates_.close();
     runtime_.grains = nullptr;
     runtime_.slots.set<GrainHost>(nullptr);
     for (NameTable& shard : shards_) {
@@ -153,8 +154,19 @@ std::string GrainHost::text_of(std::uint32_t generation)
 
 bool GrainHost::lacks_store(std::uint32_t generation)
 {
-    return outage_.is_away(StoreAccess::write) &&
+    return outage_.has_retries() &&
+           outage_.is_away(StoreAccess::write, store_shard_of(*this, name_of(generation).key)) &&
            type_of({.generation = generation}).persist != Persist::never;
+}
+
+Cell* GrainHost::congested_store_of(std::uint32_t generation)
+{
+    return store_gates_[store_shard_of(*this, name_of(generation).key)].congested_cell();
+}
+
+bool GrainHost::is_congested_store(Cell const& cell)
+{
+    return store_gates_.is_congested_cell(cell);
 }
 
 void GrainHost::tell(Address grain, GrainControl note)
@@ -294,6 +306,7 @@ Store& GrainHost::store()
             features.diagnosis->set_log(runtime_.log());
             features.diagnosis->exit_when_replaced(runtime_.log());
         }
+        store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);
         if (routes != nullptr) {
             store_.reset(recovering_ =
@@ -442,14 +455,21 @@ GrainHost& host_of(Runtime& runtime) noexcept
     return runtime.get<GrainHost>();
 }
 
-// While the store is congested, a reference to an inactive grain names another cell, as a reference
+std::size_t store_shard_of(GrainHost& host, std::string_view key)
+{
+    return shard_of(key, host.store_gates().shard_count());
+}
+
+// While its shard is congested, a reference to an inactive grain names another cell, as a reference
 // from an earlier activation does. A send then takes the slow path, where its sender can be paused.
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
 {
     Address found = host_of(runtime).find(type, std::move(key));
-    if (Cell* const store = runtime.congested_store.load(std::memory_order_acquire);
-        store != nullptr && found.cell->phase.load(std::memory_order_relaxed) == Phase::inactive) {
-        found.cell = store;
+    if (runtime.congested_store.load(std::memory_order_acquire) != nullptr &&
+        found.cell->phase.load(std::memory_order_relaxed) == Phase::inactive) {
+        if (Cell* const store = host_of(runtime).congested_store_of(found.generation)) {
+            found.cell = store;
+        }
     }
     return found;
 }

@@ -51,6 +51,8 @@ public:
     GrainName name_of(std::uint32_t generation) override;
     std::string text_of(std::uint32_t generation) override;
     bool lacks_store(std::uint32_t generation) override;
+    Cell* congested_store_of(std::uint32_t generation) override;
+    bool is_congested_store(Cell const& cell) override;
     GrainType const& type_of(Address grain);
     void tell(Address grain, GrainControl note) override;
     void accept_transferred(Address grain, OwnedEnvelope message) override;
@@ -74,7 +76,7 @@ public:
     void release(StoreKey key);
     Renames& renames() const noexcept;
     StoreOutage& outage() noexcept override { return outage_; }
-    StoreGate& store_gate() noexcept override { return store_gate_; }
+    StoreGates& store_gates() noexcept override { return store_gates_; }
     CompletionQueue& completions() noexcept override { return completions_; }
     // Deactivates the grains whose idle timeout will have expired at this time of the runtime's
     // clock.
@@ -145,7 +147,7 @@ private:
     Counts counts_;
     // These two are declared before the grains, which use them until they are destroyed.
     StoreOutage outage_;
-    StoreGate store_gate_{runtime_};
+    StoreGates store_gates_{runtime_};
     ForeignTypes foreign_types_;
     NameArchive archive_;
     std::deque<NameTable> shards_;
@@ -158,6 +160,9 @@ private:
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;
+
+/// Returns the shard of the store for a grain's encoded key, or 0 until the store is open.
+std::size_t store_shard_of(GrainHost& host, std::string_view key);
 
 /// Calls `GrainHost::forget_if` for all shards.
 void forget_grains_if(GrainHost& host, NameFilter const& is_forgotten);

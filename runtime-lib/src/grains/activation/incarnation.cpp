@@ -333,11 +333,10 @@ void Incarnation::poll_store()
 // A stalled grain can answer no ask at all, because even the reply to a read would be held back.
 void Incarnation::admit_messages()
 {
-    StoreOutage& outage = grain_.host().outage();
     if (!is_loaded()) {
-        admit_while_stalled(grain_.cell(), outage.is_away(StoreAccess::read));
+        admit_while_stalled(grain_.cell(), grain_.is_store_away(StoreAccess::read));
     } else if (committer_.queue() && committer_.queue()->is_retrying()) {
-        admit_while_stalled(grain_.cell(), outage.is_away(StoreAccess::write));
+        admit_while_stalled(grain_.cell(), grain_.is_store_away(StoreAccess::write));
     } else {
         refuse_new_writes(grain_);
     }

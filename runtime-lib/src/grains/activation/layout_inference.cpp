@@ -21,22 +21,22 @@ public:
     {
         constexpr std::size_t max_versions = 1'000;
         StoreKey const first{std::string(schema_type), std::string(type_name) + ' '};
-        store.list(first, max_versions,
-                   [&store, self = shared_from_this(), first](ListResult listed) {
-                       std::erase_if(listed.keys, [&](StoreKey const& key) {
-                           return key.type != first.type || !key.key.starts_with(first.key);
-                       });
-                       self->outcome_ = {listed.status, std::move(listed.failure)};
-                       self->rows_.resize(listed.keys.size());
-                       self->pending_calls_ += listed.keys.size();
-                       for (std::size_t i = 0; i < listed.keys.size(); ++i) {
-                           store.read(listed.keys[i], [self, i](LoadResult found) {
-                               self->rows_[i] = std::move(found);
-                               self->end_call();
-                           });
-                       }
-                       self->end_call();
-                   });
+        store.list_type(first, max_versions,
+                        [&store, self = shared_from_this(), first](ListResult listed) {
+                            std::erase_if(listed.keys, [&](StoreKey const& key) {
+                                return key.type != first.type || !key.key.starts_with(first.key);
+                            });
+                            self->outcome_ = {listed.status, std::move(listed.failure)};
+                            self->rows_.resize(listed.keys.size());
+                            self->pending_calls_ += listed.keys.size();
+                            for (std::size_t i = 0; i < listed.keys.size(); ++i) {
+                                store.read(listed.keys[i], [self, i](LoadResult found) {
+                                    self->rows_[i] = std::move(found);
+                                    self->end_call();
+                                });
+                            }
+                            self->end_call();
+                        });
     }
 
     // A read in progress serves every row, so that many activations at once cause only one.

@@ -117,7 +117,7 @@ void Renames::refresh(Store& store, Store::Listed done)
 
 void Renames::list_from(StoreKey const& from, SharedRefresh const& refresh)
 {
-    refresh->store.list(from, rename_page_size, [this, refresh](ListResult const& page) {
+    refresh->store.list_type(from, rename_page_size, [this, refresh](ListResult const& page) {
         if (page.status != StoreStatus::done) {
             return finish(*refresh, page);
         }

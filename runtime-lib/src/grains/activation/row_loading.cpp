@@ -29,7 +29,7 @@ PolledTask<Result> read_with_retries(GrainContext const& grain, Request request)
         request(reply.callback());
         Result result = co_await reply;
         if (!is_transient(result)) {
-            grain.host().outage().note_success(StoreAccess::read);
+            grain.note_store_success(StoreAccess::read);
             co_return result;
         }
         grain.runtime().get<GrainMetrics>().store_errors.increment("load");
@@ -49,7 +49,7 @@ PolledTask<LoadResult> load_under_name(GrainContext const& grain, Store& store,
         if (GrainRoute* const route = grain.route()) {
             route->load(std::move(key), std::move(done));
         } else {
-            store.load(std::move(key), grain.host().store_gate().load().counted(std::move(done)));
+            store.load(std::move(key), grain.store_gate().load().counted(std::move(done)));
         }
     });
 }

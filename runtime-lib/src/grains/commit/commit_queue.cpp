@@ -156,7 +156,7 @@ void CommitQueue::write_row()
         runtime.get<GrainMetrics>().commit_duration.is_enabled()) {
         sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());
     }
-    request_number_ = grain_.storage().store_gate().load().begin_request();
+    request_number_ = grain_.store_gate().load().begin_request();
     CompletionQueue& completions = grain_.storage().completions();
     if (!completions.is_worthwhile()) {
         return store_->commit(*in_flight_.row, [self = shared_from_this()](CommitResult result) {
@@ -181,7 +181,7 @@ void CommitQueue::write_row()
 
 void CommitQueue::end_request() const
 {
-    grain_.storage().store_gate().load().end_request(request_number_);
+    grain_.store_gate().load().end_request(request_number_);
 }
 
 void CommitQueue::complete()
@@ -229,7 +229,7 @@ void CommitQueue::on_row_written()
         runtime.get<GrainMetrics>().commit_duration.observe(
             nanoseconds(runtime.elapsed_nanoseconds()) - *sent_at_);
     }
-    grain_.storage().outage().note_success(StoreAccess::write);
+    grain_.note_store_success(StoreAccess::write);
     ++etag_;
     write_replicas(0);
 }

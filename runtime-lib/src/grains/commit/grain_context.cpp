@@ -4,8 +4,11 @@
 
 #include <janus/detail/message/timer.hpp>
 
+#include "commit/store_gate.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
+#include "store/key_hash.hpp"
+#include "store/store_outage.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +20,26 @@ std::string GrainContext::text() const
 Duration GrainContext::now() const
 {
     return milliseconds(now_milliseconds(cell_));
+}
+
+std::size_t GrainContext::store_shard() const
+{
+    return shard_of(key_, storage_.store_gates().shard_count());
+}
+
+StoreGate& GrainContext::store_gate() const
+{
+    return storage_.store_gates()[store_shard()];
+}
+
+bool GrainContext::is_store_away(StoreAccess access) const
+{
+    return storage_.outage().has_retries() && storage_.outage().is_away(access, store_shard());
+}
+
+void GrainContext::note_store_success(StoreAccess access) const
+{
+    storage_.outage().note_success(access, store_shard());
 }
 
 Duration wall_time(GrainContext const& grain)

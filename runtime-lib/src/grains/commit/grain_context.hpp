@@ -11,6 +11,8 @@ namespace janus::detail {
 
 class GrainHost;
 class GrainRoute;
+class StoreGate;
+enum class StoreAccess : std::uint8_t;
 
 class GrainContext {
 public:
@@ -31,6 +33,12 @@ public:
     Phase phase() const { return cell_.phase.load(std::memory_order_relaxed); }
     /// Returns the time since the runtime started, in whole milliseconds.
     Duration now() const;
+    /// Returns the shard of the store that has the grain's row, or 0 until the store is open.
+    std::size_t store_shard() const;
+    /// These three concern that shard; see StoreGate and StoreOutage.
+    StoreGate& store_gate() const;
+    bool is_store_away(StoreAccess access) const;
+    void note_store_success(StoreAccess access) const;
 
 protected:
     /// `key` must outlive the context.

@@ -8,7 +8,7 @@ namespace janus::detail {
 class CompletionQueue;
 class Runtime;
 class StateObserver;
-class StoreGate;
+class StoreGates;
 class StoreOutage;
 
 class GrainStorage {
@@ -17,7 +17,7 @@ public:
     /// Opens the store on first use. Throws StoreError.
     virtual Store& store() = 0;
     virtual StoreOutage& outage() noexcept = 0;
-    virtual StoreGate& store_gate() noexcept = 0;
+    virtual StoreGates& store_gates() noexcept = 0;
     virtual CompletionQueue& completions() noexcept = 0;
 
     StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.

@@ -1,6 +1,7 @@
 #include "commit/store_gate.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -28,37 +29,42 @@ std::size_t StoreGate::max_holders() const noexcept
     return static_cast<std::size_t>(std::clamp(permits, min_permits, max_permits));
 }
 
+std::size_t StoreGate::max_waiting() const noexcept
+{
+    return max_waiting_grains / gates_.shard_count();
+}
+
 bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
 {
     bool const is_urgent = reason == Reason::subscription;
     bool const is_for_send = reason == Reason::send;
-    JANUS_ASSERT(permit != StorePermit::held);
+    JANUS_ASSERT(permit.state != StorePermit::held);
     LockGuard const guard(lock_);
-    if (permit == StorePermit::wanted) {
+    if (permit.state == StorePermit::wanted) {
         auto const found = places_.find(&permit);
         if (found == places_.end()) {
-            permit = StorePermit::held;
+            permit.state = StorePermit::held;
         } else if (is_urgent && !std::exchange(found->second->is_urgent, true)) {
             urgent_line_.splice(urgent_line_.end(), line_, found->second);
         }
     } else if (places_.empty() && holders_ < max_holders()) {
         ++holders_;
-        permit = StorePermit::held;
+        permit.state = StorePermit::held;
     } else {
         Line& line = is_urgent ? urgent_line_ : line_;
         places_.emplace(&permit,
                         line.insert(line.end(), {&permit, &cell, now(), is_urgent, is_for_send}));
         waiting_sends_ += is_for_send ? 1 : 0;
         waiting_count_.store(places_.size(), std::memory_order_relaxed);
-        permit = StorePermit::wanted;
+        permit.state = StorePermit::wanted;
         update_congestion();
     }
-    return permit == StorePermit::held;
+    return permit.state == StorePermit::held;
 }
 
 void StoreGate::release(StorePermit& permit) noexcept
 {
-    if (std::exchange(permit, StorePermit::none) == StorePermit::none) {
+    if (std::exchange(permit.state, StorePermit::none) == StorePermit::none) {
         return;
     }
     LockGuard const guard(lock_);
@@ -74,7 +80,7 @@ void StoreGate::release(StorePermit& permit) noexcept
         wake(*first->cell);
         leave_line(first);
     }
-    if (runtime_.congested_store.load() != nullptr) {
+    if (is_congested()) {
         update_congestion();
     }
 }
@@ -95,7 +101,7 @@ void StoreGate::close() noexcept
     places_.clear();
     line_.clear();
     urgent_line_.clear();
-    runtime_.congested_store.store(nullptr);
+    congested_cell_.store(nullptr);
 }
 
 // Each waiting grain is assumed to need as many requests as the new one. The caller holds the lock.
@@ -112,39 +118,28 @@ void StoreGate::update_congestion()
 {
     constexpr Duration max_delay_for_sends = seconds(1);
     constexpr std::uint64_t requests_per_send = 2; // a load or a claim, and a commit
-    bool const was_congested = runtime_.congested_store.load() != nullptr;
+    bool const was_congested = is_congested();
     std::size_t const factor = was_congested ? 2 : 1;
     Duration const delay = std::max(
         load_.time_per_request() * static_cast<std::int64_t>(requests_per_send * waiting_sends_),
         load_.predict({requests_per_send}, now()));
-    bool const is_congested =
-        waiting_sends_ != 0 && (places_.size() * factor >= max_waiting_grains ||
+    bool const is_behind =
+        waiting_sends_ != 0 && (places_.size() * factor >= max_waiting() ||
                                 delay * static_cast<std::int64_t>(factor) > max_delay_for_sends);
-    if (is_congested && !was_congested) {
+    if (is_behind && !was_congested) {
         if (store_cell_ == nullptr) {
             store_cell_ = &runtime_.allocate_unused_cell(0);
             store_cell_->kind.store(&unknown_kind, std::memory_order_relaxed);
             store_cell_->owner.store(Owner::none, std::memory_order_relaxed);
             store_cell_->signals.store(no_signals, std::memory_order_relaxed);
         }
-        runtime_.congested_store.store(store_cell_);
-        report_congestion();
-    } else if (was_congested && !is_congested) {
-        runtime_.congested_store.store(nullptr);
+        congested_cell_.store(store_cell_);
+        gates_.publish_congestion();
+        gates_.report_congestion(places_.size());
+    } else if (was_congested && !is_behind) {
+        congested_cell_.store(nullptr);
+        gates_.publish_congestion();
         runtime_.release_waiting_senders(*store_cell_);
-    }
-}
-
-// A steady sender pauses and continues every second, which counts as one period of congestion.
-void StoreGate::report_congestion()
-{
-    constexpr Duration time_between_periods = minutes(1);
-    std::optional<Duration> const last = std::exchange(last_congestion_, now());
-    if (!last || *last_congestion_ - *last >= time_between_periods) {
-        runtime_.log().write(LogLevel::warning,
-                             fmt::format("backpressure: actors that send to inactive grains are "
-                                         "paused, because {} grains are waiting for the store",
-                                         places_.size()));
     }
 }
 
@@ -156,7 +151,7 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
         LockGuard const guard(lock_);
         whole = behind_line(need.requests, time);
     }
-    bool const is_full = need.joins_line && waiting_count() >= max_waiting_grains;
+    bool const is_full = need.joins_line && waiting_count() >= max_waiting();
     Duration const delay = load_.predict(whole, time);
     Duration const left = time_left(request, time);
     if (!is_full && load_.admit(delay, left, time)) {
@@ -166,13 +161,67 @@ bool StoreGate::admit(GrainContext const& grain, ReplySlot const& request, Need 
         return fmt::format("grains of the type {}", shown_name(grain.type().name));
     };
     runtime_.overload.add(OverloadReport::Queue::store, grain.type().name, receiver, [&] {
-        return is_full ? fmt::format("{} grains are waiting for the store", max_waiting_grains)
+        return is_full ? fmt::format("{} grains are waiting for the store", max_waiting())
                        : OverloadReport::delay_text("for the store", delay, left);
     });
     if (load_.has_backlog()) { // the store is then open
-        load_.probe_if_stalled(grain.storage().store(), time);
+        load_.probe_if_stalled(grain.storage().store(), shard_, time);
     }
     return false;
+}
+
+void StoreGates::set_shard_count(std::size_t count)
+{
+    JANUS_ASSERT(count <= std::numeric_limits<decltype(StorePermit::shard)>::max());
+    if (others_.empty()) {
+        for (std::size_t shard = 1; shard < count; ++shard) {
+            others_.emplace_back(runtime_, *this, shard);
+        }
+        count_.store(count, std::memory_order_release);
+    }
+}
+
+void StoreGates::close() noexcept
+{
+    for (std::size_t shard = 0; shard < shard_count(); ++shard) {
+        (*this)[shard].close();
+    }
+    publish_congestion();
+}
+
+bool StoreGates::is_congested_cell(Cell const& cell) noexcept
+{
+    for (std::size_t shard = 0; shard < shard_count(); ++shard) {
+        if ((*this)[shard].congested_cell() == &cell) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void StoreGates::publish_congestion() noexcept
+{
+    LockGuard const guard(lock_);
+    Cell* any = nullptr;
+    for (std::size_t shard = 0; shard < shard_count() && any == nullptr; ++shard) {
+        any = (*this)[shard].congested_cell();
+    }
+    runtime_.congested_store.store(any);
+}
+
+// A steady sender pauses and continues every second, which counts as one period of congestion.
+void StoreGates::report_congestion(std::size_t waiting_grains)
+{
+    constexpr Duration time_between_periods = minutes(1);
+    LockGuard const guard(lock_);
+    std::optional<Duration> const last =
+        std::exchange(last_congestion_, nanoseconds(runtime_.elapsed_nanoseconds()));
+    if (!last || *last_congestion_ - *last >= time_between_periods) {
+        runtime_.log().write(LogLevel::warning,
+                             fmt::format("backpressure: actors that send to inactive grains are "
+                                         "paused, because {} grains are waiting for the store",
+                                         waiting_grains));
+    }
 }
 
 } // namespace janus::detail

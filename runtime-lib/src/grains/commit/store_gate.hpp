@@ -1,10 +1,11 @@
 #pragma once
-// StoreGate limits how many lookups and activations use the store at once. The others wait in line
-// here, where they can still be cancelled, and where they do not delay commits. While sends have
-// put too much work into the line, the gate also pauses the actors that send to inactive grains.
-// Any thread may use it, but each permit belongs to the turns of one grain.
+// StoreGate limits how many lookups and activations use one shard of the store at once. The others
+// wait in line here, where they can still be cancelled, and where they do not delay commits. While
+// sends have put too much work into the line, the gate also pauses the actors that send to inactive
+// grains. Any thread may use it, but each permit belongs to the turns of one grain.
 
 #include <atomic>
+#include <deque>
 #include <list>
 #include <optional>
 #include <unordered_map>
@@ -15,9 +16,12 @@
 
 namespace janus::detail {
 
+class StoreGates;
+
 class StoreGate {
 public:
     /// Asks are refused and senders pause while this many grains wait, which bounds their memory.
+    /// Each shard has an equal part of this limit.
     static constexpr std::size_t max_waiting_grains = 50'000;
 
     /// Describes what an ask needs from the store.
@@ -33,7 +37,9 @@ public:
         subscription ///< another node has begun the work, so the grain passes the others in line
     };
 
-    explicit StoreGate(Runtime& runtime) : runtime_(runtime), load_(runtime) {}
+    StoreGate(Runtime& runtime, StoreGates& gates, std::size_t shard)
+        : runtime_(runtime), gates_(gates), shard_(shard), load_(runtime)
+    {}
 
     StoreLoad& load() noexcept { return load_; }
 
@@ -51,6 +57,9 @@ public:
     {
         return waiting_count_.load(std::memory_order_relaxed);
     }
+    /// Returns the cell for which paused senders wait, or null unless the shard is congested.
+    Cell* congested_cell() const noexcept { return congested_cell_.load(); }
+    bool is_congested() const noexcept { return congested_cell() != nullptr; }
     /// Returns whether the store can serve the ask in time. A refusal is reported, but the caller
     /// must fail the ask.
     bool admit(GrainContext const& grain, ReplySlot const& request, Need need);
@@ -67,13 +76,16 @@ private:
 
     Duration now() const noexcept;
     std::size_t max_holders() const noexcept;
+    std::size_t max_waiting() const noexcept;
     StoreLoad::Need behind_line(std::uint64_t requests, Duration time) const noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
-    void report_congestion();
 
     Runtime& runtime_;
+    StoreGates& gates_;
+    std::size_t const shard_;
     StoreLoad load_;
+    std::atomic<Cell*> congested_cell_{nullptr};
     std::atomic<std::size_t> waiting_count_{0};
 
     Lock lock_;
@@ -83,6 +95,38 @@ private:
     Line urgent_line_;
     std::unordered_map<StorePermit const*, Line::iterator> places_;
     Cell* store_cell_ = nullptr; // see Runtime::congested_store; allocated on first use
+};
+
+/// Holds a gate for each shard, so that a slow or dead server delays only its own grains. Until the
+/// store is open, there is one gate. Any thread may use it.
+class StoreGates {
+public:
+    explicit StoreGates(Runtime& runtime) : runtime_(runtime), first_(runtime, *this, 0) {}
+
+    /// Adds the gates of a store that has just been opened. Only the first call has an effect.
+    void set_shard_count(std::size_t count);
+    std::size_t shard_count() const noexcept { return count_.load(std::memory_order_acquire); }
+    StoreGate& operator[](std::size_t shard) noexcept
+    {
+        return shard == 0 ? first_ : others_[shard - 1];
+    }
+    void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
+    /// Calls `StoreGate::close` for each gate.
+    void close() noexcept;
+    /// Returns whether `cell` is the `congested_cell` of a gate.
+    bool is_congested_cell(Cell const& cell) noexcept;
+
+private:
+    friend StoreGate;
+
+    void publish_congestion() noexcept;
+    void report_congestion(std::size_t waiting_grains);
+
+    Runtime& runtime_;
+    StoreGate first_;
+    std::deque<StoreGate> others_;
+    std::atomic<std::size_t> count_{1};
+    Lock lock_;
     std::optional<Duration> last_congestion_; // when senders last began to pause
 };
 

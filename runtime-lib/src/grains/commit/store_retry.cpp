@@ -7,7 +7,7 @@ namespace janus::detail {
 StoreRetry::~StoreRetry()
 {
     if (backoff_.has_begun()) {
-        grain_.storage().outage().remove_retry(access_);
+        grain_.storage().outage().remove_retry({shard_, access_});
         grain_.runtime().end_pending();
     }
 }
@@ -17,9 +17,10 @@ void StoreRetry::back_off(StoreFailure const& failure)
     StoreOutage& outage = grain_.storage().outage();
     if (!backoff_.has_begun()) {
         grain_.runtime().begin_pending();
-        outage.add_retry(access_);
+        shard_ = grain_.store_shard();
+        outage.add_retry({shard_, access_});
     }
-    outage.note_failure(access_, grain_.text(), failure);
+    outage.note_failure({shard_, access_}, grain_.text(), failure);
     pause_.emplace(grain_.cell(), backoff_.next(grain_.runtime().random()));
 }
 

@@ -39,6 +39,7 @@ public:
 private:
     GrainContext const& grain_;
     StoreAccess const access_;
+    std::size_t shard_ = 0; // known from the first failure on
     RetryBackoff backoff_ = store_backoff;
     std::optional<Countdown> pause_;
 };

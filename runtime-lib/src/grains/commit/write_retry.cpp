@@ -50,7 +50,7 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
         store.commit(write, writing.callback());
         result = co_await writing;
     }
-    grain.storage().outage().note_success(StoreAccess::write);
+    grain.note_store_success(StoreAccess::write);
     result.status = StoreStatus::done;
     co_return result;
 }

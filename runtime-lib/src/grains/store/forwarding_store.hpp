@@ -26,6 +26,22 @@ public:
     {
         store_->due(from, until, limit, done);
     }
+    void list_type(StoreKey from, std::size_t limit, Listed done) override
+    {
+        store_->list_type(from, limit, done);
+    }
+    void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
+                      Listed done) override
+    {
+        // A decorator that changes `due` needs nothing more for a store without shards.
+        if (shard_count() == 1) {
+            return due(from, until, limit, done);
+        }
+        store_->due_in_shard(shard, from, until, limit, done);
+    }
+    void probe(std::size_t shard, Listed done) override { store_->probe(shard, done); }
+    void flush(Listed done) override { store_->flush(done); }
+    std::size_t shard_count() const override { return store_->shard_count(); }
     bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }

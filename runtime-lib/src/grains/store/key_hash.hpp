@@ -1,11 +1,25 @@
 #pragma once
-// Hashes a StoreKey for tables in memory. Do not store the hash, because it may differ between
-// builds.
+// The hashes of a StoreKey.
 
 #include <janus/store.hpp>
 
+#include "store/checksum.hpp"
+
 namespace janus::detail {
 
+/// Returns the shard of the rows with this `StoreKey::key`. Stores depend on the result, so the
+/// function must never change. It ignores the type, so that a renamed grain stays in its shard.
+inline std::size_t shard_of(std::string_view key, std::size_t shard_count)
+{
+    if (shard_count == 1) {
+        return 0;
+    }
+    // A CRC is linear, so keys with a regular pattern could share some of its bits.
+    constexpr std::uint64_t golden_ratio = 0x9E37'79B9'7F4A'7C15;
+    return static_cast<std::size_t>((checksum_of(key) * golden_ratio >> 32) * shard_count >> 32);
+}
+
+/// Serves tables in memory. Do not store this hash, because it may differ between builds.
 struct StoreKeyHash {
     std::size_t operator()(StoreKey const& key) const noexcept
     {

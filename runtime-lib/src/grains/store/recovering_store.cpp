@@ -16,7 +16,7 @@ constexpr char const* unconfirmed_primary =
 } // namespace
 
 // Every pending store call shares this object, and its destructor reports the result. It needs no
-// lock, because the store runs all callbacks on one thread.
+// lock, because the store runs one callback at a time.
 struct RecoveringStore::Progress : Recovery {
     explicit Progress(std::function<void(Recovery)> call) : done(std::move(call)) {}
     ~Progress() { done(*this); }
@@ -125,13 +125,20 @@ bool RecoveringStore::may_be_former_primary() const
     return clock != nullptr && clock->boot_nanoseconds() >= trusted_until_ns_;
 }
 
-// An empty listing only measures the delay of the store, and cannot be stale.
 void RecoveringStore::list(StoreKey from, std::size_t limit, Listed done)
 {
-    if (limit != 0 && may_be_former_primary()) {
+    if (may_be_former_primary()) {
         return done({.failure = {unconfirmed_primary}});
     }
     store_->list(std::move(from), limit, std::move(done));
+}
+
+void RecoveringStore::list_type(StoreKey from, std::size_t limit, Listed done)
+{
+    if (may_be_former_primary()) {
+        return done({.failure = {unconfirmed_primary}});
+    }
+    store_->list_type(std::move(from), limit, std::move(done));
 }
 
 void RecoveringStore::list_candidates(CandidateQuery query, CandidatesListed done)
@@ -216,7 +223,8 @@ void RecoveringStore::use_view(ViewRequest const& request, ViewUsed done)
 
 void RecoveringStore::stay_on(std::uint64_t timeline)
 {
-    is_recording_ = timeline != 0;
+    StoreTimelines const* const timelines = store_->features().timelines;
+    is_recording_ = timeline != 0 && (timelines == nullptr || timelines->can_lose_commits());
     pass_on_timeline(timeline);
 }
 
@@ -243,8 +251,7 @@ void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recover
 {
     access_ = Access::none;
     ++recoveries_;
-    // The empty listing is a barrier, which completes after all requests to the former server.
-    store_->list({}, 0, [this, timeline, done = std::move(done)](ListResult const&) {
+    store_->flush([this, timeline, done = std::move(done)](ListResult const&) {
         pass_on_timeline(timeline);
         auto const progress = std::make_shared<Progress>(done);
         RecentWrites::Rows rows;

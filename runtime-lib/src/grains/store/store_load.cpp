@@ -95,14 +95,17 @@ bool StoreLoad::admit(Duration delay, Duration time_left, Duration now)
     return is_admitted;
 }
 
-void StoreLoad::probe_if_stalled(Store& store, Duration now)
+Duration StoreLoad::stalled_time(Duration now)
+{
+    LockGuard const guard(lock_);
+    return has_backlog() ? now - round_began_ : Duration();
+}
+
+void StoreLoad::probe_if_stalled(Store& store, std::size_t shard, Duration now)
 {
     constexpr Duration min_stall = milliseconds(100); // longer than PostgreSQL's wait for a lock
-    if (LockGuard const guard(lock_); !has_backlog() || now - round_began_ < min_stall) {
-        return;
-    }
-    if (!is_probing_.exchange(true)) {
-        store.list({}, 0, counted([this](ListResult const&) { is_probing_.store(false); }));
+    if (stalled_time(now) >= min_stall && !is_probing_.exchange(true)) {
+        store.probe(shard, counted([this](ListResult const&) { is_probing_.store(false); }));
     }
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// StoreLoad counts the lookups, claims, loads and commits that are in the store, and predicts how
-// long another one will take. Any thread may use it.
+// StoreLoad counts the lookups, claims, loads and commits that are in one shard of the store, and
+// predicts how long another one will take. Any thread may use it.
 //
 // Requests are numbered, and the backlog is the distance from the highest completed number to the
 // highest sent one. A request that others have overtaken, such as one for a locked row, therefore
@@ -55,7 +55,9 @@ public:
     bool admit(Duration delay, Duration time_left, Duration now);
     /// Sends an empty request if the store has made no progress for a while. If only locked rows
     /// are waiting, that request overtakes them, and the backlog ends.
-    void probe_if_stalled(Store& store, Duration now);
+    void probe_if_stalled(Store& store, std::size_t shard, Duration now);
+    /// Returns for how long a backlog has made no measurable progress, or zero without a backlog.
+    Duration stalled_time(Duration now);
 
     std::uint64_t last_completed() const noexcept { return last_completed_.load(); }
     std::uint64_t backlog() const noexcept;

@@ -1,5 +1,8 @@
 #include "store/store_outage.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include <fmt/format.h>
 
 #include "message/runtime.hpp"
@@ -16,42 +19,54 @@ constexpr std::size_t max_logged_failures = 100;
 
 } // namespace
 
-bool StoreOutage::is_away(StoreAccess access)
+bool StoreOutage::is_away(StoreAccess access, std::size_t shard)
 {
     if (!has_retries()) {
         return false;
     }
     LockGuard const guard(lock_);
-    return requests(access).is_away || requests(StoreAccess::read).is_away;
+    return std::ranges::any_of(std::array{access, StoreAccess::read}, [&](StoreAccess failing) {
+        auto const found = requests_.find({shard, failing});
+        return found != requests_.end() && found->second.is_away;
+    });
 }
 
-void StoreOutage::add_retry(StoreAccess access)
+bool StoreOutage::is_any_shard_away(StoreAccess access)
 {
     LockGuard const guard(lock_);
-    ++requests(access).retries;
+    return std::ranges::any_of(requests_, [access](auto const& entry) {
+        StoreAccess const failing = entry.first.second;
+        return entry.second.is_away && (failing == access || failing == StoreAccess::read);
+    });
+}
+
+void StoreOutage::add_retry(Kind kind)
+{
+    LockGuard const guard(lock_);
+    ++requests_[kind].retries;
     ++retries_;
     ++delayed_;
 }
 
 // Once no request is repeated, nothing would notice the store's return, so it is not assumed to be
 // away any longer.
-void StoreOutage::remove_retry(StoreAccess access) noexcept
+void StoreOutage::remove_retry(Kind kind) noexcept
 {
     LockGuard const guard(lock_);
-    JANUS_ASSERT(requests(access).retries > 0);
+    auto const found = requests_.find(kind);
+    JANUS_ASSERT(found != requests_.end());
     --retries_;
-    if (--requests(access).retries == 0) {
-        requests(access) = {};
+    if (--found->second.retries == 0) {
+        requests_.erase(found);
     }
     log_end_if_over();
 }
 
-void StoreOutage::note_failure(StoreAccess access, std::string const& grain,
-                               StoreFailure const& failure)
+void StoreOutage::note_failure(Kind kind, std::string const& grain, StoreFailure const& failure)
 {
     Duration const now = milliseconds(runtime_.elapsed_milliseconds());
     LockGuard const guard(lock_);
-    Requests& failing = requests(access);
+    Requests& failing = requests_.at(kind);
     failing.first_failure = failing.first_failure.value_or(now);
     failing.is_away = now - *failing.first_failure >= time_until_away;
     has_recovered_ = false;
@@ -64,13 +79,15 @@ void StoreOutage::note_failure(StoreAccess access, std::string const& grain,
     }
 }
 
-// A successful write shows that the store can be read too.
-void StoreOutage::end_failures(StoreAccess access) noexcept
+// A successful write shows that the shard can be read too.
+void StoreOutage::end_failures(std::size_t shard, StoreAccess access) noexcept
 {
     LockGuard const guard(lock_);
     for (StoreAccess const working : {access, StoreAccess::read}) {
-        requests(working).first_failure.reset();
-        requests(working).is_away = false;
+        if (auto const found = requests_.find({shard, working}); found != requests_.end()) {
+            found->second.first_failure.reset();
+            found->second.is_away = false;
+        }
     }
     has_recovered_ = true;
     log_end_if_over();

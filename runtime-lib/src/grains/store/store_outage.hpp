@@ -1,14 +1,15 @@
 #pragma once
-// StoreOutage knows whether the store is away, judging by the requests that are being repeated
-// (see StoreRetry). It logs an outage once when it begins and once when it ends, instead of once
-// for every failed request. Any thread may use it.
+// StoreOutage knows which shards of the store are away, judging by the requests that are being
+// repeated (see StoreRetry). It logs an outage once when it begins and once when it ends, instead
+// of once for every failed request. Any thread may use it.
 
-#include <array>
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/store.hpp>
@@ -29,13 +30,14 @@ public:
     /// Returns whether any request is being repeated. It costs one atomic load.
     bool has_retries() const noexcept { return retries_.load(std::memory_order_relaxed) != 0; }
     /// Returns true if such requests have failed for half a second without a success, and are still
-    /// being repeated. A store that cannot be read also counts as away for writing.
-    bool is_away(StoreAccess access);
+    /// being repeated. A shard that cannot be read also counts as away for writing.
+    bool is_away(StoreAccess access, std::size_t shard);
+    bool is_any_shard_away(StoreAccess access);
     /// Reports a successful request. Outside an outage this costs one atomic load.
-    void note_success(StoreAccess access) noexcept
+    void note_success(StoreAccess access, std::size_t shard) noexcept
     {
         if (is_failing_.load(std::memory_order_relaxed)) {
-            end_failures(access);
+            end_failures(shard, access);
         }
     }
     /// Logs a failure that will not be retried, once for each grain. `grain` is a name for the log,
@@ -45,25 +47,25 @@ public:
 private:
     friend class StoreRetry;
 
-    // The requests of one StoreAccess.
+    using Kind = std::pair<std::size_t, StoreAccess>; // the shard comes first
+    // The requests of one kind that are being repeated.
     struct Requests {
         std::size_t retries = 0;
         std::optional<Duration> first_failure; // since the last success
         bool is_away = false;
     };
 
-    void add_retry(StoreAccess access);
-    void remove_retry(StoreAccess access) noexcept;
-    void note_failure(StoreAccess access, std::string const& grain, StoreFailure const& failure);
-    void end_failures(StoreAccess access) noexcept;
+    void add_retry(Kind kind);
+    void remove_retry(Kind kind) noexcept;
+    void note_failure(Kind kind, std::string const& grain, StoreFailure const& failure);
+    void end_failures(std::size_t shard, StoreAccess access) noexcept;
     void log_end_if_over() noexcept;
-    Requests& requests(StoreAccess access) { return requests_[static_cast<std::size_t>(access)]; }
 
     Runtime& runtime_;
     std::atomic<std::size_t> retries_{0};
     std::atomic<bool> is_failing_{false}; // true from a failure until the end has been logged
     Lock lock_;
-    std::array<Requests, 2> requests_;
+    std::map<Kind, Requests> requests_;
     bool has_recovered_ = false;   // a request has succeeded since the last failure
     std::set<std::string> causes_; // the causes that were logged in this outage
     std::uint64_t delayed_ = 0;    // the requests that were repeated in this outage

@@ -60,7 +60,7 @@ void PostSender::start_sequences()
 {
     if (pacing_ && pacing_->has_ended()) {
         pacing_.reset();
-        bool const is_store_busy = grain_.host().store_gate().waiting_count() != 0;
+        bool const is_store_busy = grain_.store_gate().waiting_count() != 0;
         recently_started_ -= std::min(recently_started_, is_store_busy ? min_sequences_per_interval
                                                                        : max_recent_sequences);
     }
