@@ -178,10 +178,18 @@ bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
     });
 }
 
+// A page costs one statement for each shard, so it grows with their number.
+std::size_t OpenStore::page_rows() const
+{
+    constexpr std::size_t rows_for_one_shard = 128;
+    constexpr std::size_t max_factor = 8; // bounds the memory for the states of a page
+    return rows_for_one_shard * std::min(store_->shard_count(), max_factor);
+}
+
 void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit,
                               Rows rows)
 {
-    constexpr std::size_t page = 128;
+    std::size_t const page = page_rows();
     for (StoreKey from{type, {}};; from.key += '\0') {
         auto found = all_at_once<ListResult>(1, [&](auto, auto done) {
             std::invoke(type.empty() ? &Store::list : &Store::list_type, *store_, from, page, done);

@@ -40,6 +40,8 @@ public:
 
     // Makes all later reads see the store as it was at one moment. Nothing may be written then.
     void read_from_snapshot();
+    /// Returns how many rows a command should read or write at once.
+    std::size_t page_rows() const;
 
     // Returns the store itself, for a row that is not owned in the way of a grain.
     Store& engine() { return *store_; }

@@ -53,8 +53,6 @@ std::size_t for_each_row(Command const& command, std::ostream& report,
     return damaged;
 }
 
-constexpr std::size_t dump_page_rows = 128;
-
 struct DumpPage {
     std::vector<StoreKey> keys;
     std::vector<StoreRow> rows;
@@ -92,7 +90,8 @@ struct DumpPage {
     }
 };
 
-void read_dump(std::string const& path, std::function<void(DumpPage const&)> const& visit)
+void read_dump(OpenStore const& store, std::string const& path,
+               std::function<void(DumpPage const&)> const& visit)
 {
     std::ifstream file(path);
     if (!file) {
@@ -111,7 +110,7 @@ void read_dump(std::string const& path, std::function<void(DumpPage const&)> con
         } catch (std::exception const&) {
             break;
         }
-        if (is_complete || page.keys.size() == dump_page_rows) {
+        if (is_complete || page.keys.size() == store.page_rows()) {
             visit(std::exchange(page, {}));
         }
     }
@@ -251,7 +250,7 @@ int restore_grain(Command const& command)
     std::vector<std::string> const& names = writer.types().names_of(wanted.type);
     auto latest = names.end(); // the latest name under which the dump has the grain
     DumpPage found;
-    read_dump(command.words[0], [&](DumpPage const& page) {
+    read_dump(command.store, command.words[0], [&](DumpPage const& page) {
         for (std::size_t i = 0; i < page.keys.size(); ++i) {
             auto const name = std::find(names.begin(), latest, page.keys[i].type);
             if (name != latest && page.keys[i].key == wanted.key) {
@@ -268,11 +267,14 @@ int restore_grain(Command const& command)
     return 0;
 }
 
-// Validates the whole dump before any write, and then restores its schemas and renames.
-void restore_type_records(OpenStore& store, std::string const& path)
+// Validates the whole dump before any write, and then restores its schemas and renames. Returns the
+// number of rows in the dump.
+std::size_t restore_type_records(OpenStore& store, std::string const& path)
 {
     std::vector<DumpPage> records;
-    read_dump(path, [&](DumpPage const& page) {
+    std::size_t rows = 0;
+    read_dump(store, path, [&](DumpPage const& page) {
+        rows += page.keys.size();
         records.push_back(page.only([](StoreKey const& key) {
             return key.type == detail::schema_type || key.type == detail::rename_row_type;
         }));
@@ -282,16 +284,18 @@ void restore_type_records(OpenStore& store, std::string const& path)
         writer.write(page);
     }
     store.load_schemas();
+    return rows;
 }
 
 // Returns the keys that a row of the dump hides, because it has a later name of the same grain.
-std::set<StoreKey> find_hidden_keys(RenamedTypes& types, std::string const& path)
+std::set<StoreKey> find_hidden_keys(OpenStore const& store, RenamedTypes& types,
+                                    std::string const& path)
 {
     std::set<StoreKey> hidden;
     if (types.is_empty()) {
         return hidden;
     }
-    read_dump(path, [&](DumpPage const& page) {
+    read_dump(store, path, [&](DumpPage const& page) {
         for (StoreKey const& key : page.keys) {
             std::vector<std::string> const& names = types.names_of(key.type);
             // Two names hide each other if a type has returned to its first name.
@@ -301,6 +305,16 @@ std::set<StoreKey> find_hidden_keys(RenamedTypes& types, std::string const& path
         }
     });
     return hidden;
+}
+
+// Prints a line whenever the added rows pass a multiple of 10,000, which is every few seconds.
+void show_progress(std::size_t before, std::size_t added, std::size_t total)
+{
+    constexpr std::size_t rows_per_line = 10'000;
+    if (std::size_t const done = before + added; done / rows_per_line != before / rows_per_line) {
+        std::cerr << fmt::format("restoring: {} of {} rows ({} %)\n", done, total,
+                                 100 * done / total);
+    }
 }
 
 } // namespace
@@ -368,21 +382,24 @@ int restore(Command const& command)
         return restore_grain(command);
     }
     std::string const& path = command.words[0];
-    restore_type_records(command.store, path);
+    std::size_t const total = restore_type_records(command.store, path);
     DumpWriter writer(command.store, IntactState::keep);
-    std::set<StoreKey> const hidden = find_hidden_keys(writer.types(), path);
+    std::set<StoreKey> const hidden = find_hidden_keys(command.store, writer.types(), path);
     auto const is_hidden = [&](StoreKey const& key) { return hidden.contains(key); };
     std::size_t grains = 0;
     std::size_t restored = 0;
-    read_dump(path, [&](DumpPage const& page) {
+    std::size_t done = 0;
+    read_dump(command.store, path, [&](DumpPage const& page) {
         writer.write(page.only(std::not_fn(is_of_grain)));
         DumpPage const live =
             page.only([&](StoreKey const& key) { return is_of_grain(key) && !is_hidden(key); });
         grains += live.keys.size();
         restored += writer.write(live);
+        show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), total);
     });
     if (!hidden.empty()) {
-        read_dump(path, [&](DumpPage const& page) { writer.write_diverged(page.only(is_hidden)); });
+        read_dump(command.store, path,
+                  [&](DumpPage const& page) { writer.write_diverged(page.only(is_hidden)); });
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     return 0;
