@@ -211,7 +211,7 @@ public:
     /// set back. It reports no further write as done. `log` must outlive the store.
     virtual void exit_when_replaced(Log& /* log */) {}
     /// Makes all later reads see the rows as they were at one moment. Call it only in a process
-    /// that never writes, such as a backup.
+    /// that never writes, such as a backup. Throws StoreError.
     virtual void read_from_snapshot() = 0;
     /// Describes each other client that has kept a part of the store locked for a second. It may
     /// block for that second. Throws StoreError.

@@ -41,6 +41,10 @@ ListResult keys_in(Pipeline::Rows const& rows)
     ListResult found{StoreStatus::done};
     for (int i = 0; i < rows.count(); ++i) {
         found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
+        found.revisions.push_back(static_cast<std::uint32_t>(rows.number(2, i)));
+        found.times.push_back({static_cast<std::int64_t>(rows.number(3, i)),
+                               static_cast<std::int64_t>(rows.number(4, i))});
+        found.last_due = found.times.back().next_reminder;
     }
     return found;
 }
@@ -59,10 +63,12 @@ void Batch::expect_locks()
     result_handlers_.emplace_back();
 }
 
-void Batch::run(BatchingStore::Requests requests)
+void Batch::add(Tables tables, BatchingStore::Requests requests)
 {
+    tables_ = tables;
+    added_.push_back(requests);
     for (Request& request : requests) {
-        if (keys_.queue_whole_key(server_, request)) {
+        if (keys_.queue_whole_key(server_, tables_, request)) {
             result_handlers_.emplace_back();
         }
         if (request.listed || gathered_.contains(keys_.of(request))) {
@@ -75,27 +81,33 @@ void Batch::run(BatchingStore::Requests requests)
         }
     }
     queue_gathered();
+}
+
+void Batch::run()
+{
     std::vector<Rows> const results = server_.commit();
     for (std::size_t i = 0; i < result_handlers_.size(); ++i) {
         if (result_handlers_[i]) {
             result_handlers_[i](results[i]);
         }
     }
-    for (Request& request : requests) {
-        refuse_if_elsewhere(request);
+    for (BatchingStore::Requests const requests : added_) {
+        for (Request& request : requests) {
+            refuse_if_elsewhere(request);
+        }
     }
 }
 
 void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> values,
                   std::function<void(Rows const&)> take)
 {
-    server_.queue_prepared(statement, values);
+    server_.queue_prepared(tables_.name_of(statement).c_str(), values);
     result_handlers_.push_back(std::move(take));
 }
 
 void Batch::queue_gathered()
 {
-    Group claims, loads, reads, snapshots, changes, edits, scheduling;
+    Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
@@ -107,8 +119,14 @@ void Batch::queue_gathered()
         }
         if (request->call == Call::edit) {
             edits.push_back(request);
-        } else if (request->call == Call::claim || request->call == Call::load) {
-            (request->call == Call::claim ? claims : loads).push_back(request);
+        } else if (request->call == Call::claim) {
+            request->load_result.status = StoreStatus::conflict;
+            (request->from == 0 && write.epoch == 0 ? new_rows : claims).push_back(request);
+        } else if (request->call == Call::load) {
+            loads.push_back(request);
+            if (tables_.has_buckets()) {
+                new_rows.push_back(request);
+            }
         } else if (request->committed && !write.restores &&
                    write.bytes.size() <= max_grouped_bytes) {
             (write.appends ? changes : snapshots).push_back(request);
@@ -116,13 +134,44 @@ void Batch::queue_gathered()
             queue_alone(*request);
         }
     }
+    queue_new_rows(new_rows);
     queue_claims(claims);
     queue_loads(loads);
     queue_reads(reads);
-    queue_commits("replace_all", snapshots);
-    queue_commits("append_all", changes);
+    queue_commits(snapshots);
+    queue_commits(changes);
     queue_purge_times(scheduling);
     queue_edits(std::move(edits));
+}
+
+Batch::Request& Batch::request_for(Group const& group, Rows const& rows, int row) const
+{
+    auto const key_of = [this](Request const* one) { return keys_.of(*one); };
+    StoredKey const key{rows.bytes(0, row), rows.bytes(1, row)};
+    return **std::ranges::lower_bound(group, key, {}, key_of);
+}
+
+// Only one of this process's sessions holds its lock, and the others would find the lock taken.
+bool Batch::must_test_lock(bool only_if_dead, std::uint64_t owner) const
+{
+    return only_if_dead && owner != owner_ && !dead_owners_.contains(owner);
+}
+
+void Batch::queue_new_rows(Group const& requests)
+{
+    if (requests.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, requests);
+    Array owners;
+    for (Request const* const one : requests) {
+        owners.add(one->call == Call::claim ? one->to : owner_);
+    }
+    queue("claim_new", {rows.types, rows.keys, owners}, [this, requests](Rows const& made) {
+        for (int row = 0; row < made.count(); ++row) {
+            request_for(requests, made, row).load_result.status = StoreStatus::done;
+        }
+    });
 }
 
 void Batch::queue_claims(Group const& claims)
@@ -132,20 +181,16 @@ void Batch::queue_claims(Group const& claims)
     }
     KeyArrays const rows(keys_, claims);
     Array new_owners, owners, epochs, spares;
-    for (Request* const one : claims) {
+    for (Request const* const one : claims) {
         new_owners.add(one->to);
         owners.add(one->from);
         epochs.add(one->write.epoch);
-        spares.add(std::uint64_t{one->only_if_owner_dead});
-        one->load_result.status = StoreStatus::conflict;
+        spares.add(std::uint64_t{must_test_lock(one->only_if_owner_dead, one->from)});
     }
     queue("claim", {rows.types, rows.keys, new_owners, owners, epochs, spares},
-          [this, claims](Rows const& got) {
-              auto const key_of = [this](Request const* one) { return keys_.of(*one); };
-              for (int row = 0; row < got.count(); ++row) {
-                  StoredKey const key{got.bytes(0, row), got.bytes(1, row)};
-                  (*std::ranges::lower_bound(claims, key, {}, key_of))->load_result.status =
-                      StoreStatus::done;
+          [this, claims](Rows const& taken) {
+              for (int row = 0; row < taken.count(); ++row) {
+                  request_for(claims, taken, row).load_result.status = StoreStatus::done;
               }
           });
 }
@@ -154,7 +199,11 @@ void Batch::queue_loads(Group const& loads)
 {
     if (!loads.empty()) {
         KeyArrays const rows(keys_, loads);
-        queue("adopt", {rows.types, rows.keys, owner_});
+        Array dead;
+        for (std::uint64_t const owner : dead_owners_) {
+            dead.add(owner);
+        }
+        queue("adopt", {rows.types, rows.keys, owner_, dead});
     }
 }
 
@@ -175,7 +224,7 @@ void Batch::queue_reads(Group const& reads)
     });
 }
 
-void Batch::queue_commits(char const* statement, Group const& commits)
+void Batch::queue_commits(Group const& commits)
 {
     if (constexpr std::size_t min_grouped = 8; commits.size() < min_grouped) {
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
@@ -198,12 +247,14 @@ void Batch::queue_commits(char const* statement, Group const& commits)
         plain.add(json_or_null(columns_after(write).plain));
         one->commit_result = result_of(write, false);
     }
-    queue(statement,
+    bool const appends = commits[0]->write.appends;
+    queue(appends ? "append_all" : "replace_all",
           {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
            reminders, indexed, plain},
-          [commits](Rows const& written) {
+          [this, commits, appends](Rows const& written) {
               for (int row = 0; row < written.count(); ++row) {
-                  Request& one = *commits[written.number(0, row) - 1];
+                  Request& one = appends ? request_for(commits, written, row)
+                                         : *commits[written.number(0, row) - 1];
                   one.commit_result = result_of(one.write, true);
               }
           });
@@ -214,6 +265,7 @@ void Batch::queue_alone(Request& request)
     StoreWrite const& write = request.write;
     auto const [type, key] = keys_.of(request);
     auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+    auto const take_keys = [&request](Rows const& found) { request.list_result = keys_in(found); };
     if (request.call == Call::commit) {
         queue(write.restores  ? "restore"
               : write.appends ? "append"
@@ -231,22 +283,11 @@ void Batch::queue_alone(Request& request)
     } else if (request.call == Call::candidates) {
         queue_candidates(request);
     } else if (request.call == Call::list) {
-        queue("list", {type, key, request.limit}, [&request](Rows const& found) {
-            request.list_result = keys_in(found);
-            for (int i = 0; i < found.count(); ++i) {
-                request.list_result.revisions.push_back(
-                    static_cast<std::uint32_t>(found.number(2, i)));
-                request.list_result.times.push_back(
-                    {static_cast<std::int64_t>(found.number(3, i)),
-                     static_cast<std::int64_t>(found.number(4, i))});
-            }
-        });
+        queue("list", {type, key, request.limit}, take_keys);
     } else if (request.call == Call::due) {
-        queue("due", {request.from, reminder, request.limit}, [&request](Rows const& found) {
-            request.list_result = keys_in(found);
-            request.list_result.last_due = static_cast<std::int64_t>(
-                found.count() == 0 ? 0 : found.number(2, found.count() - 1));
-        });
+        queue("due", {request.from, reminder, request.limit}, take_keys);
+    } else if (request.call == Call::ping) {
+        request.list_result = {StoreStatus::done};
     }
 }
 

@@ -35,12 +35,44 @@ constexpr char const* edit_rows_sql = R"(
                 WHERE kind > 0 AND c.type = ANY (ARRAY[f.type]) AND c.key = f.key)
     SELECT place FROM found)";
 
+// With buckets, each kind of edit has a statement of its own, and waits for a locked row. The
+// statements take the parameters of `edit_rows_sql`.
+std::string bucket_edit_sql(RowEdit::Kind kind)
+{
+    constexpr char const* pattern = R"(
+        WITH edited AS (
+            {} unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[], $6::int8[],
+                      $7::int8[], $8::int8[], $9::int8[], $10::bytea[], $11::int8[], $12::int8[],
+                      $13::int8[]) WITH ORDINALITY
+                e(type, key, kind, owner, epoch, etag, write_id, spares, purge_at, bytes, checksum,
+                  revision, stored_at, place)
+            WHERE g.type = ANY (ARRAY[e.type]) AND g.key = e.key /*+AND g.bucket = ?*/
+                AND g.owner = e.owner AND g.epoch = e.epoch AND g.etag = e.etag
+                AND coalesce(g.write_id, 0) = e.write_id AND e.spares = 0
+            RETURNING g.type, g.key, e.kind, e.place),
+        dropped AS (DELETE FROM janus_changes c USING edited e
+                    WHERE e.kind > 0 AND c.type = ANY (ARRAY[e.type]) AND c.key = e.key
+                        /*+AND c.bucket = ?*/)
+        SELECT place FROM edited)";
+    switch (kind) {
+    case RowEdit::Kind::postpone:
+        return fmt::format(pattern, "UPDATE janus_grains g SET purge_at = e.purge_at FROM");
+    case RowEdit::Kind::rewrite:
+        return fmt::format(pattern, R"(
+            UPDATE janus_grains g SET purge_at = e.purge_at, bytes = e.bytes, checksum = e.checksum,
+                revision = e.revision, stored_at = e.stored_at, etag = g.etag + 1 FROM)");
+    case RowEdit::Kind::remove:
+        break;
+    }
+    return fmt::format(pattern, "DELETE FROM janus_grains g USING");
+}
+
 } // namespace
 
-void Batch::queue_unprepared(char const* sql, std::initializer_list<Pipeline::Value> values,
+void Batch::queue_unprepared(std::string_view sql, std::initializer_list<Pipeline::Value> values,
                              std::function<void(Rows const&)> take)
 {
-    server_.queue(sql, values);
+    server_.queue(tables_.sql(sql).c_str(), values);
     result_handlers_.push_back(std::move(take));
 }
 
@@ -52,9 +84,10 @@ void Batch::queue_candidates(Request& request)
     }
     static std::string const sql = fmt::format(R"(
         SELECT type, {}, key, purge_at, stored_at, owner,
-            NOT pg_try_advisory_xact_lock_shared(owner)
+            /*-NOT pg_try_advisory_xact_lock_shared(owner)*/ /*+true*/
         FROM (SELECT type, key, purge_at, stored_at, owner FROM janus_grains
               WHERE (purge_at > 0 OR indexed_fields = '{{}}') AND purge_at <= $4::int8
+                  /*+AND bucket = ?*/
                   AND (purge_at, type, key) > ($3::int8, $1::text, $2::bytea)
               ORDER BY purge_at, type, key LIMIT $5) g)",
                                                whole_key_sql());
@@ -74,7 +107,7 @@ void Batch::queue_candidates(Request& request)
     auto const& [after, until, limit] = request.purge->query;
     // A plan that sorts would read all candidates for each page.
     queue_unprepared("SELECT set_config('enable_sort', 'off', true)", {});
-    queue_unprepared(sql.c_str(),
+    queue_unprepared(sql,
                      {after.stored_key.type, after.stored_key.key,
                       static_cast<std::uint64_t>(after.purge_at), static_cast<std::uint64_t>(until),
                       std::uint64_t{limit}},
@@ -97,6 +130,26 @@ void Batch::queue_edits(Group edits)
     if (edits.empty() || purge_schema_ == PurgeSchema::Level::nothing) {
         return;
     }
+    if (tables_.has_buckets()) {
+        std::map<RowEdit::Kind, Group> by_kind;
+        for (Request* const one : edits) {
+            by_kind[one->purge->edit.kind].push_back(one);
+        }
+        for (auto const& [kind, group] : by_kind) {
+            queue_edits_with(bucket_edit_sql(kind), group);
+        }
+    } else {
+        queue_edits_with(edit_rows_sql, edits);
+    }
+    for (Request const* const one : edits) {
+        if (removes_long_key(one)) {
+            queue_whole_key_removal(keys_.of(*one).second);
+        }
+    }
+}
+
+void Batch::queue_edits_with(std::string_view sql, Group const& edits)
+{
     KeyArrays const rows(keys_, edits);
     Pipeline::Array kinds, owners, epochs, etags, ids, spares, due, bytes(Pipeline::Array::bytea);
     Pipeline::Array checksums, revisions, times;
@@ -107,14 +160,14 @@ void Batch::queue_edits(Group edits)
         epochs.add(edit.row.epoch);
         etags.add(edit.row.etag);
         ids.add(edit.row.write_id);
-        spares.add(std::uint64_t{edit.only_if_owner_dead});
+        spares.add(std::uint64_t{must_test_lock(edit.only_if_owner_dead, edit.row.owner)});
         due.add(static_cast<std::uint64_t>(edit.row.purge_at));
         bytes.add(edit.kind == RowEdit::Kind::rewrite ? edit.row.bytes : Pipeline::Value(nullptr));
         checksums.add(edit.row.checksum);
         revisions.add(edit.row.revision);
         times.add(static_cast<std::uint64_t>(edit.row.stored_at));
     }
-    queue_unprepared(edit_rows_sql,
+    queue_unprepared(sql,
                      {rows.types, rows.keys, kinds, owners, epochs, etags, ids, spares, due, bytes,
                       checksums, revisions, times},
                      [edits](Rows const& found) {
@@ -122,27 +175,24 @@ void Batch::queue_edits(Group edits)
                              edits[found.number(0, row) - 1]->commit_result = {StoreStatus::done};
                          }
                      });
-    for (Request const* const one : edits) {
-        if (removes_long_key(one)) {
-            queue_whole_key_removal(keys_.of(*one).second);
-        }
-    }
 }
 
 // Grains of several types share a whole key. The UPDATE makes the first write of such a grain wait,
 // so that the DELETE either sees its claim, or the write stores the key again.
 void Batch::queue_whole_key_removal(std::string_view stored_key)
 {
-    queue_unprepared("UPDATE janus_changes SET etag = 0 WHERE type = '' AND key = $1",
-                     {stored_key});
+    queue_unprepared(
+        "UPDATE janus_changes SET etag = 0 WHERE type = '' AND key = $1 /*+AND bucket = ?*/",
+        {stored_key});
     queue_unprepared(R"(
         WITH RECURSIVE types(name) AS (
-            SELECT min(type) FROM janus_grains
-            UNION ALL SELECT (SELECT min(type) FROM janus_grains WHERE type > name)
+            SELECT min(type) FROM janus_grains /*+WHERE bucket = ?*/
+            UNION ALL SELECT (SELECT min(type) FROM janus_grains
+                              WHERE type > name /*+AND bucket = ?*/)
                       FROM types WHERE name IS NOT NULL)
-        DELETE FROM janus_changes WHERE type = '' AND key = $1 AND NOT EXISTS (
+        DELETE FROM janus_changes WHERE type = '' AND key = $1 /*+AND bucket = ?*/ AND NOT EXISTS (
             SELECT FROM janus_grains
-            WHERE type = ANY (ARRAY(SELECT name FROM types)) AND key = $1))",
+            WHERE type = ANY (ARRAY(SELECT name FROM types)) AND key = $1 /*+AND bucket = ?*/))",
                      {stored_key});
 }
 
@@ -161,7 +211,7 @@ void Batch::queue_purge_times(Group const& commits)
         UPDATE janus_grains g SET purge_at = w.due
         FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[]) w(type, key, due, write_id)
         WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.write_id = w.write_id
-            AND g.purge_at NOT BETWEEN 1 AND w.due)",
+            /*+AND g.bucket = ?*/ AND g.purge_at NOT BETWEEN 1 AND w.due)",
                      {rows.types, rows.keys, times, ids});
 }
 

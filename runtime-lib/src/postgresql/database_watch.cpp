@@ -34,30 +34,73 @@ bool is_damaged_page(PostgresError const& error)
 
 // A guard divides by zero, because plain SQL has no other way to fail a transaction. The server
 // resolves the table's name again when the table has been replaced.
-void DatabaseWatch::prepare(Pipeline& server)
+void DatabaseWatch::prepare(Pipeline& server, Tables tables)
 {
-    std::string const row =
-        fmt::format("FROM janus_grains WHERE type = $1 AND key = ANY (ARRAY[$2::bytea, {}])",
-                    stored_key_sql("$2::bytea"));
+    std::string const row = fmt::format("FROM janus_grains WHERE type = $1 AND key = ANY "
+                                        "(ARRAY[$2::bytea, {}]) /*+AND bucket = ?*/",
+                                        stored_key_sql("$2::bytea"));
     std::string const read =
         fmt::format("SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner {}", row);
     std::string const guard =
-        fmt::format("SELECT 1 / (EXISTS (SELECT {} AND tableoid::bigint = $3"
-                    " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)))::int",
+        fmt::format("SELECT 1 / count(*) {} AND /*-tableoid::bigint*/ /*+0::bigint*/ = $3"
+                    " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)",
                     row);
-    server.prepare("watched_row", read.c_str());
-    server.prepare("guard_row", guard.c_str());
-    server.prepare("guard_table", "SELECT 1 / ('janus_grains'::regclass::oid::bigint = $1)::int");
+    auto const prepare = [&](char const* name, std::string_view statement) {
+        server.prepare(tables.name_of(name).c_str(), tables.sql(statement).c_str());
+    };
+    prepare("watched_row", read);
+    prepare("guard_row", guard);
+    prepare("guard_table", "SELECT 1 / ('janus_grains'::regclass::oid::bigint = $1)::int");
 }
 
-void DatabaseWatch::queue_guard()
+Tables DatabaseWatch::tables_of(StoreKey const& key) const
 {
-    if (writes_.all().empty()) {
-        return session_.server().queue_prepared("guard_table", {table_});
+    Tables const* const only = std::get_if<Tables>(&tables_);
+    return only != nullptr ? *only : std::get<TablesOfKey>(tables_)(key);
+}
+
+bool DatabaseWatch::is_check_due()
+{
+    LockGuard const guard(lock_);
+    return writes_.is_check_due(time_since_boot());
+}
+
+bool DatabaseWatch::queue_guard(Pipeline& server)
+{
+    LockGuard const guard(lock_);
+    if (!writes_.all().empty()) {
+        KnownWrites::Write const& write = writes_.all().back();
+        server.queue_prepared(tables_of(write.key).name_of("guard_row").c_str(),
+                              {write.key.type, write.key.key, table_, write.etag, write.write_id});
+    } else if (table_ != 0) {
+        server.queue_prepared("guard_table", {table_});
+    } else {
+        return false;
     }
-    KnownWrites::Write const& write = writes_.all().back();
-    session_.server().queue_prepared(
-        "guard_row", {write.key.type, write.key.key, table_, write.etag, write.write_id});
+    return true;
+}
+
+// A commit on a former primary can end after another session has checked the new one.
+void DatabaseWatch::note(Session const& session, BatchingStore::Requests requests)
+{
+    LockGuard const guard(lock_);
+    if (session.timeline() == timeline_) {
+        writes_.note(requests);
+    } else {
+        writes_.note_in_doubt(requests);
+    }
+}
+
+void DatabaseWatch::note_in_doubt(BatchingStore::Requests requests)
+{
+    LockGuard const guard(lock_);
+    writes_.note_in_doubt(requests);
+}
+
+void DatabaseWatch::forget()
+{
+    LockGuard const guard(lock_);
+    writes_ = {};
 }
 
 bool DatabaseWatch::may_be_from_guard(PostgresError const& error)
@@ -66,43 +109,47 @@ bool DatabaseWatch::may_be_from_guard(PostgresError const& error)
     return error.sqlstate() == division_by_zero || is_damaged_page(error);
 }
 
-bool DatabaseWatch::check(std::uint64_t owner, bool writes_back)
+void DatabaseWatch::check(Session& session, Log& log, std::uint64_t owner, bool writes_back)
 try {
-    Pipeline& server = session_.server();
-    if (timeline_ != 0 && !seen_timelines_.contains(session_.timeline()) &&
+    LockGuard const guard(lock_);
+    Pipeline& server = session.server();
+    if (timeline_ != 0 && !seen_timelines_.contains(session.timeline()) &&
         is_recovered_to_target(server)) {
-        exit_for_replaced_store(log_, store_, "its server was recovered to a point in time");
+        exit_for_replaced_store(log, store_, "its server was recovered to a point in time");
     }
     for (KnownWrites::Write const& write : writes_.all()) {
-        server.queue_prepared("watched_row", {write.key.type, write.key.key});
+        server.queue_prepared(tables_of(write.key).name_of("watched_row").c_str(),
+                              {write.key.type, write.key.key});
     }
-    server.queue("SELECT 'janus_grains'::regclass::oid::bigint");
+    // Citus creates a worker's tables again whenever it repairs its metadata.
+    Tables const* const only = std::get_if<Tables>(&tables_);
+    server.queue(only != nullptr ? only->sql("SELECT 'janus_grains'::regclass::oid::bigint").c_str()
+                                 : "SELECT 0::bigint");
     std::vector<Pipeline::Rows> const results = server.run();
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {
-        exit_for_replaced_store(log_, store_, "its tables were created again");
+        exit_for_replaced_store(log, store_, "its tables were created again");
     }
 
     std::vector<StoreRow> rows;
     for (std::size_t i = 0; i + 1 < results.size(); ++i) {
         rows.push_back(watched_row_in(results[i]));
     }
-    bool const has_failed_over = timeline_ != session_.timeline();
-    timeline_ = session_.timeline();
+    bool const has_failed_over = timeline_ != session.timeline();
+    timeline_ = session.timeline();
     seen_timelines_.insert(timeline_);
     auto const tolerated =
         has_failed_over && writes_back ? KnownWrites::Loss::recent : KnownWrites::Loss::none;
     if (writes_.check(rows, owner, time_since_boot()) > tolerated) {
-        exit_for_replaced_store(log_, store_, KnownWrites::loss_text);
+        exit_for_replaced_store(log, store_, KnownWrites::loss_text);
     }
-    return former_table == 0 || writes_.all().size() != rows.size();
 } catch (PostgresError const& error) {
     // A damaged page must fail only the requests that need it.
+    LockGuard const guard(lock_);
     if (!is_damaged_page(error) || writes_.all().empty()) {
         throw;
     }
     writes_ = {};
-    return true;
 }
 
 // A standby can inherit a recovery target with the files of its primary, but a standby has also

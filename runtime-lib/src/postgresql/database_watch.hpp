@@ -1,41 +1,52 @@
 #pragma once
 // DatabaseWatch notices that the database was restored or set back under this process, and then
-// ends the process. See docs/internals/restores.md. Only the store's thread may use it.
+// ends the process. See docs/internals/restores.md. All connections to a server share one watch,
+// because one may delete a row that another has written. Any thread may use it.
 
+#include <functional>
 #include <set>
 #include <string>
+#include <variant>
 
 #include "postgresql/session.hpp"
+#include "postgresql/tables.hpp"
 #include "store/known_writes.hpp"
 
 namespace janus::detail {
 
 class DatabaseWatch {
 public:
-    /// `store` names the store in the log. The references must outlive this object.
-    DatabaseWatch(Session& session, Log& log, std::string store)
-        : session_(session), log_(log), store_(std::move(store))
+    using TablesOfKey = std::function<Tables(StoreKey const&)>;
+
+    /// `store` names the store in the log. If the watched rows have no buckets, `tables` has them
+    /// all, and the watch also notices when the tables are created again.
+    DatabaseWatch(std::string store, std::variant<Tables, TablesOfKey> tables)
+        : store_(std::move(store)), tables_(std::move(tables))
     {}
 
-    /// Queues the preparation of the watch's statements. Call it once for each connection.
-    static void prepare(Pipeline& server);
-    /// Checks the database through the open session. Call it before a new session runs any request.
-    /// `writes_back` says that a cluster repairs what a failover loses. Returns whether the guard
-    /// has changed. Throws PostgresError.
-    bool check(std::uint64_t owner, bool writes_back);
-    bool is_check_due() const { return writes_.is_check_due(time_since_boot()); }
-    /// Queues one statement that fails its transaction if the database needs a `check`.
-    void queue_guard();
+    /// Queues the preparation of the watch's statements, as `prepare_statements` does.
+    static void prepare(Pipeline& server, Tables tables);
+    /// Checks the database through an open session. Call it before a new session runs any request.
+    /// `writes_back` says that a cluster repairs what a failover loses. Throws PostgresError.
+    void check(Session& session, Log& log, std::uint64_t owner, bool writes_back);
+    bool is_check_due();
+    /// Queues one statement that fails its transaction if the database needs a `check`, and returns
+    /// true, unless there is nothing to guard.
+    bool queue_guard(Pipeline& server);
     /// Returns whether the guard may have caused the error.
     static bool may_be_from_guard(PostgresError const& error);
-    /// Call it with the requests of each transaction that has been committed.
-    void note(BatchingStore::Requests requests) { writes_.note(requests); }
-    void note_in_doubt(BatchingStore::Requests requests) { writes_.note_in_doubt(requests); }
+    /// Call it with the requests of each transaction that the session has committed.
+    void note(Session const& session, BatchingStore::Requests requests);
+    void note_in_doubt(BatchingStore::Requests requests);
+    /// Forgets the known writes, because their rows may now change without this watch's knowledge.
+    void forget();
 
 private:
-    Session& session_;
-    Log& log_;
+    Tables tables_of(StoreKey const& key) const;
+
     std::string const store_;
+    std::variant<Tables, TablesOfKey> const tables_;
+    Lock lock_; // is held during a check, so that the rows match the writes
     KnownWrites writes_;
     std::uint64_t table_ = 0;    // the object id of `janus_grains`, or 0 before the first check
     std::uint64_t timeline_ = 0; // the timeline of the last check

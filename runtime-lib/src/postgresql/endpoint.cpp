@@ -101,6 +101,13 @@ std::vector<Endpoint> endpoints_of(std::string const& url)
     return endpoints;
 }
 
+std::vector<Endpoint> endpoints_of(Endpoint const& host)
+{
+    std::vector<Endpoint> endpoints;
+    append_resolved(endpoints, host);
+    return endpoints;
+}
+
 int connect_timeout_of(std::string const& url)
 {
     return std::max(0, std::atoi(effective_parameter(url, "connect_timeout").c_str()));

@@ -21,6 +21,9 @@ struct Endpoint {
 /// their order. It blocks while it resolves names. A name that is unknown has no `address`.
 std::vector<Endpoint> endpoints_of(std::string const& url);
 
+/// Returns every address of one host in the same way.
+std::vector<Endpoint> endpoints_of(Endpoint const& host);
+
 /// Returns the number of seconds that the parameter `connect_timeout` gives, or 0 if it is not set.
 int connect_timeout_of(std::string const& url);
 

@@ -12,6 +12,7 @@ namespace {
 // not do, because a URL can change it, and a person can choose it.
 constexpr std::uint64_t janus_mark = 0x4A414E55; // "JANU"
 
+// The name of a table in another schema would be qualified, and a number marks a shard of Citus.
 // Readers and VACUUM take only the two weak locks that are left out, which block no batch. A role
 // without special rights sees `wait_event` and `client_addr` only for its own sessions. A Janus
 // session of this role is left out unless it waits for its client, because it is making progress.
@@ -21,9 +22,8 @@ constexpr char const* holders_query = R"(
         WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())),
     holders AS (
         SELECT DISTINCT pid, virtualtransaction FROM locks
-        WHERE relation IN (to_regclass('janus_grains'), to_regclass('janus_changes'),
-                           to_regclass('janus_members'), to_regclass('janus_heartbeats'),
-                           to_regclass('janus_format'))
+        WHERE relation::regclass::text
+                ~ '^janus_(members|heartbeats|format|catalog|(grains|changes)(_[0-9]+)?)$'
             AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock', 'SIReadLock')
             AND pid IS DISTINCT FROM pg_backend_pid()),
     sessions AS (

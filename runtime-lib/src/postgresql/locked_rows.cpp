@@ -17,18 +17,24 @@ constexpr Duration lock_retry_interval = seconds(1);
 // Returns those of the `writers` whose rows are locked. The UPDATE and the DELETE change nothing,
 // but time out if a whole table is locked, in which case all writers must wait.
 std::vector<BatchingStore::Request*> find_blocked(
-    Pipeline& server, StoredKeys const& keys, std::vector<BatchingStore::Request*> const& writers)
+    Pipeline& server, Tables tables, StoredKeys const& keys,
+    std::vector<BatchingStore::Request*> const& writers)
 try {
     KeyArrays const rows(keys, writers);
     queue_minimal_lock_timeout(server);
-    server.queue("UPDATE janus_grains SET owner = owner WHERE false");
-    server.queue("DELETE FROM janus_changes WHERE false");
-    server.queue(R"(
+    for (char const* const write :
+         {"UPDATE janus_grains SET owner = owner", "DELETE FROM janus_changes"}) {
+        server.queue(
+            tables.sql(std::string(write) + " WHERE type = '' AND key = '' /*+AND bucket = ?*/")
+                .c_str());
+    }
+    std::string const sql = tables.sql(R"(
         SELECT place FROM unnest($1::text[], $2::bytea[]) WITH ORDINALITY r(type, key, place)
-        WHERE (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key)
+        WHERE (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key
+               /*+AND g.bucket = ?*/)
             AND (SELECT true FROM janus_grains g WHERE g.type = r.type AND g.key = r.key
-                 FOR UPDATE SKIP LOCKED) IS NULL)",
-                 {rows.types, rows.keys});
+                 /*+AND g.bucket = ?*/ FOR UPDATE SKIP LOCKED) IS NULL)");
+    server.queue(sql.c_str(), {rows.types, rows.keys});
     Pipeline::Rows const found = server.run().back();
     std::vector<BatchingStore::Request*> blocked;
     for (int row = 0; row < found.count(); ++row) {
@@ -58,8 +64,8 @@ LockedRows::Requests LockedRows::hold_if(Requests requests, auto is_held)
     return requests.first(kept);
 }
 
-LockedRows::Requests LockedRows::hold_locked(Pipeline& server, StoredKeys const& keys,
-                                             Requests requests)
+LockedRows::Requests LockedRows::hold_locked(Pipeline& server, Tables tables,
+                                             StoredKeys const& keys, Requests requests)
 {
     std::vector<Request*> writers;
     for (Request& request : requests) {
@@ -67,24 +73,34 @@ LockedRows::Requests LockedRows::hold_locked(Pipeline& server, StoredKeys const&
             writers.push_back(&request);
         }
     }
-    Requests others;
     // Only a lock on a whole table can block a batch that does not write.
     if (writers.empty() || requests.size() == 1) {
-        for (Request const& request : requests) {
-            keys_.insert(request.write.key);
-        }
-        others = hold_if(requests, [](Request const&) { return true; });
-    } else {
-        for (Request const* const blocked : find_blocked(server, keys, writers)) {
-            keys_.insert(blocked->write.key);
-        }
-        others = hold_followers(requests);
+        hold_all(requests);
+        return {};
     }
+    for (Request const* const blocked : find_blocked(server, tables, keys, writers)) {
+        keys_.insert(blocked->write.key);
+    }
+    Requests const others = hold_followers(requests);
     if (others.size() < requests.size()) {
-        Duration const soon = time_since_boot() + first_lock_retry;
-        next_retry_ = std::min(next_retry_.value_or(soon), soon);
+        retry_soon();
     }
     return others;
+}
+
+void LockedRows::hold_all(Requests requests)
+{
+    for (Request const& request : requests) {
+        keys_.insert(request.write.key);
+    }
+    hold_if(requests, [](Request const&) { return true; });
+    retry_soon();
+}
+
+void LockedRows::retry_soon()
+{
+    Duration const soon = time_since_boot() + first_lock_retry;
+    next_retry_ = std::min(next_retry_.value_or(soon), soon);
 }
 
 LockedRows::Requests LockedRows::hold_followers(Requests requests)

@@ -20,7 +20,10 @@ public:
     /// Finds out which rows have made `requests` time out, takes the requests for those rows, and
     /// returns the others. It takes none if the server cannot tell, as with a row whose insertion
     /// is not yet committed, unless there is only one request. Throws PostgresError.
-    Requests hold_locked(Pipeline& server, StoredKeys const& keys, Requests requests);
+    Requests hold_locked(Pipeline& server, Tables tables, StoredKeys const& keys,
+                         Requests requests);
+    /// Takes all of the requests.
+    void hold_all(Requests requests);
     /// Takes the requests for rows that already have waiting requests, and returns the others.
     Requests hold_followers(Requests requests);
     /// Returns all waiting requests in their order, and forgets them.
@@ -33,6 +36,7 @@ public:
 
 private:
     Requests hold_if(Requests requests, auto is_held);
+    void retry_soon();
 
     std::vector<Request> waiting_;
     std::set<StoreKey> keys_; // of the waiting requests

@@ -45,6 +45,11 @@ PostgresError::PostgresError(std::string const& text, std::string sqlstate)
     : std::runtime_error(text), sqlstate_(std::move(sqlstate)), kind_(kind_of_sqlstate(sqlstate_))
 {}
 
+PostgresError PostgresError::as(Kind kind, std::string const& prefix) const
+{
+    return {prefix + what(), kind, hint()};
+}
+
 std::string PostgresError::cause() const
 {
     constexpr std::size_t max_length = 1'000; // enough for the errors of several hosts
@@ -55,7 +60,7 @@ std::string PostgresError::cause() const
 
 std::string PostgresError::hint() const
 {
-    if (hint_ != nullptr) {
+    if (!hint_.empty()) {
         return hint_;
     }
     if (kind_ == Kind::disconnected || kind_ == Kind::timed_out) {

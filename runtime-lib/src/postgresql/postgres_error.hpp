@@ -28,8 +28,8 @@ public:
     /// Describes an error that the server has reported with the code `sqlstate`.
     PostgresError(std::string const& text, std::string sqlstate);
     /// Describes an error that the client has found. `hint` replaces the usual advice.
-    PostgresError(std::string const& text, Kind kind, char const* hint = nullptr)
-        : std::runtime_error(text), kind_(kind), hint_(hint)
+    PostgresError(std::string const& text, Kind kind, std::string hint = {})
+        : std::runtime_error(text), kind_(kind), hint_(std::move(hint))
     {}
 
     Kind kind() const { return kind_; }
@@ -37,6 +37,9 @@ public:
     std::string const& sqlstate() const { return sqlstate_; }
     bool ends_session() const { return kind_ >= Kind::read_only; }
     bool may_have_committed() const { return kind_ >= Kind::disconnected; }
+
+    /// Returns the same error with another kind, and with `prefix` before its text.
+    PostgresError as(Kind kind, std::string const& prefix = {}) const;
 
     /// Returns the first line of the error, shortened if the server has quoted a long value.
     std::string cause() const;
@@ -46,7 +49,7 @@ public:
 private:
     std::string sqlstate_;
     Kind kind_;
-    char const* hint_ = nullptr;
+    std::string hint_;
 };
 
 /// Returns one line for the log, with the URL, the cause and a hint.

@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-SqlPhrases postgresql_phrases()
+SqlPhrases postgresql_phrases(Tables tables)
 {
     return {
         .table = "janus_grains",
@@ -27,12 +27,15 @@ SqlPhrases postgresql_phrases()
         .raise_format = fmt::format("INSERT INTO janus_format VALUES ({}) ON CONFLICT DO NOTHING",
                                     postgresql_format_with_views),
         .script_preamble = add_field_columns_sql,
+        .later_row = tables.sql("/*+ AND janus_grains.bucket = ?*/"),
     };
 }
 
 class PostgresqlDialect final : public SqlDialect {
 public:
-    PostgresqlDialect() : SqlDialect(postgresql_phrases()) {}
+    explicit PostgresqlDialect(Tables tables)
+        : SqlDialect(postgresql_phrases(tables)), tables_(tables)
+    {}
 
     std::string member(std::string_view object, std::string_view arrow,
                        std::string_view name) const override
@@ -83,13 +86,18 @@ public:
     {
         return fmt::format("SELECT {}, {}, stored_at, next_reminder, $1::text IS NULL,"
                            " $2::bytea IS NULL FROM janus_grains g",
-                           whole_key_sql(), columns);
+                           tables_.sql(whole_key_sql()), columns);
     }
 
     // The order makes PostgreSQL use the index. Until the index is built, the order would make it
     // read all rows, although the first one probably meets the condition.
     std::string select_any(std::string_view condition, std::string_view index_name) const override
     {
+        if (tables_.has_buckets()) { // Citus would run both branches below on every shard
+            return fmt::format(
+                "SELECT $1::text, $2::bytea FROM janus_grains WHERE {} ORDER BY {} LIMIT 1",
+                condition, phrases.key);
+        }
         return fmt::format(R"(
         SELECT $1::text, $2::bytea WHERE CASE
             WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('{0}'))
@@ -143,13 +151,22 @@ END $janus$)",
                             sql.has_any_mark("starts_with(mark, '", "')"), name,
                             quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
     }
+
+private:
+    Tables const tables_;
 };
 
 } // namespace
 
 SqlDialect const& postgresql_dialect()
 {
-    static auto const* const dialect = new PostgresqlDialect;
+    static auto const* const dialect = new PostgresqlDialect(Tables::plain());
+    return *dialect;
+}
+
+SqlDialect const& citus_query_dialect()
+{
+    static auto const* const dialect = new PostgresqlDialect(Tables::all_buckets());
     return *dialect;
 }
 

@@ -14,15 +14,6 @@ namespace {
 // A member must have time to find another host and send a heartbeat there within its grace period.
 constexpr Duration heartbeat_timeout = seconds(3);
 
-// A role without special rights sees the rows of these views, but not `sync_state`. The senders of
-// logical replication and of backups are left out, because their receivers cannot be promoted.
-constexpr char const* replication_query = R"(
-    SELECT current_setting('synchronous_standby_names') <> '',
-        EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
-        OR EXISTS (SELECT pid FROM pg_stat_replication
-                   WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal')
-                   EXCEPT SELECT active_pid FROM pg_replication_slots
-                   WHERE slot_type = 'logical'))";
 constexpr char const* synchronous_query =
     "SELECT current_setting('synchronous_standby_names') <> ''";
 
@@ -179,7 +170,10 @@ private:
         cache_.queue_reads(server);
         server.queue(synchronous_query);
         server.send();
-        server.queue(session_.access().sees_standbys ? replication_query : synchronous_query);
+        std::string const replication_query =
+            std::string(synchronous_query) + ", " + has_standby_sql;
+        server.queue(session_.access().sees_standbys ? replication_query.c_str()
+                                                     : synchronous_query);
         std::vector<Pipeline::Rows> const rows = server.commit();
         TableResult result{.was_replaced = rows[update].count() == 1,
                            .version = rows[members].number(0),

@@ -1,11 +1,13 @@
 #include "postgresql/postgresql_views.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 
 #include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/stored_keys.hpp"
+#include "store/key_hash.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -58,10 +60,35 @@ private:
 
     Pipeline& server() { return session_->server(); }
 
-    void queue_timeout()
+    SqlDialect const& query_dialect() const
     {
-        server().queue("SELECT set_config('statement_timeout', $1, true)",
-                       {std::to_string(std::max<std::int64_t>(time_left_().millis(), 0) + 1)});
+        return group_->has_buckets ? citus_query_dialect() : postgresql_dialect();
+    }
+
+    // Returns the number of statements that it has queued. The shards of Citus ignore the settings
+    // of the session, and only SET LOCAL reaches them.
+    std::size_t queue_begin(char const* begin)
+    {
+        std::vector<std::string> settings{fmt::format(
+            "statement_timeout = {}", std::max<std::int64_t>(time_left_().millis(), 0) + 1)};
+        if (group_->has_buckets) {
+            for (char const* const feature :
+                 {"enable_sort", "enable_bitmapscan", "enable_seqscan", "jit"}) {
+                settings.push_back(fmt::format("{} = off", feature));
+            }
+        }
+        server().queue(begin);
+        for (std::string const& setting : settings) {
+            server().queue(("SET LOCAL " + setting).c_str());
+        }
+        return 1 + settings.size();
+    }
+
+    // Returns the result of the last statement.
+    Pipeline::Rows run_and_commit()
+    {
+        server().queue("COMMIT");
+        return server().run().rbegin()[1];
     }
 
     void queue(ViewStatement const& query)
@@ -79,14 +106,13 @@ private:
         }
     }
 
-    // All statements see one snapshot, and need one round trip.
+    // On one server, all statements see one snapshot. They need one round trip.
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
-        constexpr std::size_t readiness = 2; // the position of that statement's result
-        ViewSql const sql(view, postgresql_dialect());
+        ViewSql const sql(view, query_dialect());
         std::vector<ViewStatement> const ranges = sql.select(page);
-        server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-        queue_timeout();
+        std::size_t const readiness =
+            queue_begin("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
         queue(sql.find_unready(page.column));
         std::ranges::for_each(ranges, [this](ViewStatement const& range) { queue(range); });
         server().queue("COMMIT");
@@ -103,16 +129,36 @@ private:
 
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
-        queue_timeout();
-        queue(ViewSql(view, postgresql_dialect()).find_incomplete(search));
+        queue_begin("BEGIN");
+        queue(ViewSql(view, query_dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
-        add_rows(result, server().run().back(), search.limit);
+        add_rows(result, run_and_commit(), search.limit);
         return result;
+    }
+
+    // Each bucket has its own transaction, so that Citus needs no two-phase commit.
+    ViewResult execute(GrainView const& view, FillColumns const& fill)
+    {
+        if (!group_->has_buckets) {
+            fill_columns(view, Tables::plain(), fill);
+            return {StoreStatus::done};
+        }
+        server().queue("SELECT bucket FROM janus_buckets ORDER BY shard");
+        Pipeline::Rows const buckets = server().run().back();
+        std::map<std::size_t, FillColumns> by_shard;
+        for (FillColumns::Row const& row : fill.rows) {
+            by_shard[shard_of(row.key, static_cast<std::size_t>(buckets.count()))].rows.push_back(
+                row);
+        }
+        for (auto const& [shard, part] : by_shard) {
+            fill_columns(view, Tables::of_bucket(buckets.number(0, static_cast<int>(shard))), part);
+        }
+        return {StoreStatus::done};
     }
 
     // The statement never waits for a row, so it cannot deadlock with a batch of commits. An old
     // version of Janus may have stored a long key as it is, so both forms are tried.
-    ViewResult execute(GrainView const& view, FillColumns const& fill)
+    void fill_columns(GrainView const& view, Tables tables, FillColumns const& fill)
     {
         Pipeline::Array keys(Pipeline::Array::bytea), etags, write_ids,
             indexed(Pipeline::Array::text), plain(Pipeline::Array::text);
@@ -130,15 +176,17 @@ private:
                     AS f(key, etag, write_id, indexed, plain),
                 LATERAL (SELECT key FROM janus_grains
                          WHERE type = $1 AND key = ANY (ARRAY[f.key, {}]) AND etag = f.etag
-                             AND coalesce(write_id, 0) = f.write_id FOR UPDATE SKIP LOCKED) g)
+                             AND coalesce(write_id, 0) = f.write_id /*+AND bucket = ?*/
+                         FOR UPDATE SKIP LOCKED) g)
             UPDATE janus_grains g
             SET indexed_fields = l.indexed::jsonb, plain_fields = nullif(l.plain, '')::jsonb
-            FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key]))",
+            FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key])
+                /*+AND g.bucket = ?*/)",
                                                stored_key_sql("f.key"));
-        queue_timeout();
-        server().queue(update.c_str(), {view.type, keys, etags, write_ids, indexed, plain});
-        server().run();
-        return {StoreStatus::done};
+        queue_begin("BEGIN");
+        server().queue(tables.sql(update).c_str(),
+                       {view.type, keys, etags, write_ids, indexed, plain});
+        run_and_commit();
     }
 
     // The advisory lock keeps this process from taking an index that another one is still building

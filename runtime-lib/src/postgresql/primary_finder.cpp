@@ -213,11 +213,19 @@ Primary PrimaryFinder::find_any_role(Pipeline::Limits const& limits)
 
 bool PrimaryFinder::is_superseded(Primary const& primary)
 {
-    if (primary.is_timeline_known) {
-        return primary.timeline != timeline_;
-    }
     LockGuard const guard(lock_);
-    return primary.timeline != timeline_ || last_found_ != primary.endpoint;
+    if (pinned_ &&
+        (pinned_->host != primary.endpoint.host || pinned_->port != primary.endpoint.port)) {
+        return true;
+    }
+    return primary.timeline != timeline_ ||
+           (!primary.is_timeline_known && last_found_ != primary.endpoint);
+}
+
+void PrimaryFinder::pin_to(Endpoint host)
+{
+    LockGuard const guard(lock_);
+    pinned_ = std::move(host);
 }
 
 void PrimaryFinder::avoid(Endpoint const& endpoint)
@@ -228,7 +236,11 @@ void PrimaryFinder::avoid(Endpoint const& endpoint)
 
 std::vector<Endpoint> PrimaryFinder::endpoints_by_preference()
 {
-    std::vector<Endpoint> endpoints = endpoints_of(url_);
+    std::optional<Endpoint> const pinned = [this] {
+        LockGuard const guard(lock_);
+        return pinned_;
+    }();
+    std::vector<Endpoint> endpoints = pinned ? endpoints_of(*pinned) : endpoints_of(url_);
     LockGuard const guard(lock_);
     if (auto const last = std::find(endpoints.begin(), endpoints.end(), last_found_);
         last != endpoints.end()) {

@@ -39,6 +39,9 @@ public:
     Primary find_any_role(Pipeline::Limits const& limits);
     /// Makes `find` prefer every other host to `endpoint`, unless it has found another one since.
     void avoid(Endpoint const& endpoint);
+    /// Makes `find` use this host and port instead of those in the URL, and supersedes every
+    /// connection to another host.
+    void pin_to(Endpoint host);
     /// Returns whether `find` has since found another primary than this one.
     bool is_superseded(Primary const& primary);
     std::string const& url() const { return url_; }
@@ -50,6 +53,7 @@ private:
     std::string const url_;
     std::atomic<std::uint64_t> timeline_{0};
     Lock lock_;
+    std::optional<Endpoint> pinned_;
     std::optional<Endpoint> last_found_;
     bool avoids_last_found_ = false;
     std::vector<Endpoint> session_poolers_; // the poolers whose mode has been checked

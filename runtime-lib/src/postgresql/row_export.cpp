@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "postgresql/citus/coordinator.hpp"
 #include "postgresql/connection_url.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/session.hpp"
@@ -14,21 +15,23 @@ namespace {
 // One page of large states may keep the server silent for a while.
 constexpr Duration export_timeout = seconds(60);
 
-void visit_postgresql_rows(Pipeline& server, RowVisitor const& visit)
+void visit_postgresql_rows(Pipeline& server, Tables tables, RowVisitor const& visit)
 {
     std::string const cursor = fmt::format(R"(
         DECLARE exported CURSOR FOR
         SELECT type, {}, bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key), ''),
+                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), ''),
             etag, stored_at, revision, checksum, next_reminder
-        FROM janus_grains g WHERE etag <> 0)",
+        FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/)",
                                            whole_key_sql());
-    server.queue(cursor.c_str());
+    server.queue(tables.sql(cursor).c_str());
     for (;;) {
         server.queue("FETCH 256 FROM exported");
         Pipeline::Rows const page = server.run().back();
         if (page.count() == 0) {
+            server.queue("CLOSE exported");
+            server.run();
             return;
         }
         for (int at = 0; at < page.count(); ++at) {
@@ -44,24 +47,57 @@ void visit_postgresql_rows(Pipeline& server, RowVisitor const& visit)
     }
 }
 
+void begin_snapshot(Session& session)
+{
+    session.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    session.server().queue("SELECT 1"); // the first query takes the snapshot
+    session.server().run();
+}
+
+void visit_rows_of_workers(std::shared_ptr<SessionGroup> const& group, RowVisitor const& visit)
+{
+    Coordinator coordinator(group);
+    ShardMap const map = coordinator.read_map();
+    std::map<std::uint64_t, Session> workers;
+    for (auto const& [number, address] : map.workers) {
+        workers.try_emplace(number, coordinator.make_worker_group(address), export_timeout)
+            .first->second.open();
+    }
+    coordinator.pause_writes([&] {
+        for (auto& [number, session] : workers) {
+            begin_snapshot(session);
+        }
+    });
+    for (ShardMap::Shard const& shard : map.shards) {
+        visit_postgresql_rows(workers.at(shard.group).server(), Tables::of_bucket(shard.bucket),
+                              visit);
+    }
+    coordinator.require_unmoved(map);
+}
+
 } // namespace
 
 void export_postgresql_rows(std::string const& address, RowVisitor const& visit)
 try {
     std::string const name = url_without_passwords(address);
-    Session session(std::make_shared<SessionGroup>(address), export_timeout);
+    auto const group = std::make_shared<SessionGroup>(address);
+    Session session(group, export_timeout);
     session.open();
     Pipeline& server = session.server();
-    server.queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-    server.queue("SELECT to_regclass('janus_format')");
-    if (server.run().back().is_null(0)) {
+    begin_snapshot(session);
+    if (!has_store(server)) {
         throw StoreError(fmt::format("'{}' is not a Janus store; it was not changed", name));
     }
     server.queue("SELECT max(version) FROM janus_format");
-    if (server.run().back().number(0) > postgresql_format_with_views) {
+    std::uint64_t const format = server.run().back().number(0);
+    if (format > postgresql_format_with_buckets) {
         throw StoreError(fmt::format("the store '{}' was written by a newer Janus", name));
     }
-    visit_postgresql_rows(server, visit);
+    group->has_buckets = format == postgresql_format_with_buckets;
+    visit_postgresql_rows(server, group->has_buckets ? Tables::catalog() : Tables::plain(), visit);
+    if (group->has_buckets) {
+        visit_rows_of_workers(group, visit);
+    }
 } catch (PostgresError const& error) {
     throw StoreError(log_line_for(address, error));
 }

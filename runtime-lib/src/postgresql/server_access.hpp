@@ -14,6 +14,15 @@ namespace janus::detail {
 /// Throws PostgresError for any other error. No statement may be queued.
 std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
 
+/// An SQL condition that holds if the server has a standby, even one that is not connected. A role
+/// without special rights sees the rows of these views, but not `sync_state`. The senders of
+/// logical replication and of backups are left out, because their receivers cannot be promoted.
+inline constexpr char const* has_standby_sql = R"(
+    EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
+    OR EXISTS (SELECT pid FROM pg_stat_replication
+               WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+               EXCEPT SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'logical'))";
+
 /// Lists the internals that a session can use.
 struct ServerAccess {
     bool sees_timeline = false;

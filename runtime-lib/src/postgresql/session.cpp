@@ -75,11 +75,32 @@ void Session::open()
     group_->search_path->queue_restriction(server());
     server().run();
     access_ = ServerAccess::probe(server(), primary_->is_timeline_known);
+    if (group_->has_buckets) {
+        plan_for_buckets();
+    }
+}
+
+void Session::take_over(Session& other)
+{
+    primary_ = std::exchange(other.primary_, std::nullopt);
+    waits_for_standby_ = other.waits_for_standby_;
+    access_ = other.access_;
+    server().set_limits({max_silence_, [this] { return is_superseded(); }});
+}
+
+// Citus refuses generic plans for most statements. It forwards a write to its own server, on
+// another connection, unless it may execute it locally.
+void Session::plan_for_buckets()
+{
+    server().queue("SET plan_cache_mode = force_custom_plan");
+    server().queue("SET citus.enable_local_execution = on");
+    server().queue("SET citus.propagate_set_commands = 'local'");
+    server().run();
 }
 
 // The former session may linger, because a server does not notice that the client of a waiting
 // statement has gone. It needs some time to end, so this transaction waits longer for locks.
-void Session::queue_takeover(std::uint64_t number)
+void Session::queue_termination(std::uint64_t number)
 {
     server().queue("SELECT set_config('lock_timeout', '2s', true)");
     if (access_.can_end_sessions) {
@@ -89,7 +110,18 @@ void Session::queue_takeover(std::uint64_t number)
                 AND (classid::bigint << 32 | objid::bigint) = $1)",
                        {number});
     }
+}
+
+void Session::queue_takeover(std::uint64_t number)
+{
+    queue_termination(number);
     server().queue("SELECT pg_advisory_lock($1)", {number});
+}
+
+void Session::queue_eviction(std::uint64_t number)
+{
+    queue_termination(number);
+    server().queue("SELECT pg_advisory_xact_lock_shared($1)", {number});
 }
 
 PostgresError Session::close_after(PostgresError const& error)

@@ -37,6 +37,8 @@ public:
     SchemaChanges const schema_changes;
     /// The first session sets this before any other session exists.
     std::optional<SearchPath> search_path;
+    /// Is true for a store on Citus. The first session sets this too.
+    bool has_buckets = false;
     std::atomic<Log*> log{nullptr};
     std::atomic<bool> rows_wait_for_standby{false}; ///< `Session::waits_for_standby` for rows.
 
@@ -58,6 +60,13 @@ public:
     /// that none of its writes can still succeed, and then take the lock. Without the right to
     /// terminate it, the statements fail until the server has ended that session.
     void queue_takeover(std::uint64_t number);
+    /// Works like `queue_takeover`, but only waits until the lock is free.
+    void queue_eviction(std::uint64_t number);
+    /// Sets what a session needs for distributed tables. `open` calls it if the store has buckets.
+    void plan_for_buckets();
+    /// Takes the connection of another session of the same group, which is then closed.
+    void take_over(Session& other);
+    void close() { primary_.reset(); }
     /// Closes the session after `error`, and returns the error with all that is known about its
     /// cause. If the host seems to have lost its role, the next `open` prefers another host.
     PostgresError close_after(PostgresError const& error);
@@ -72,6 +81,8 @@ public:
     std::uint64_t timeline() const { return primary_.value().timeline; }
     /// Returns whether commits wait for the synchronous standbys, if the server has any.
     bool waits_for_standby() const { return waits_for_standby_; }
+    /// Returns whether an open session passes through a pooler.
+    bool is_pooled() { return primary_.value().backend != server().announced_backend(); }
     /// Returns the server's internals that an open session can use.
     ServerAccess const& access() const { return access_; }
 
@@ -82,6 +93,7 @@ public:
 
 private:
     bool is_superseded() const;
+    void queue_termination(std::uint64_t number);
 
     std::shared_ptr<SessionGroup> const group_;
     Duration const max_silence_;

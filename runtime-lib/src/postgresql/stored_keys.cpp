@@ -17,16 +17,17 @@ bool has_long_key(BatchingStore::Request const& request)
 
 // Older versions stored a long key as it was, if the server could compress it enough. Such a row
 // keeps its key. The purge never deletes that row, so all processes get the same result.
-void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
+void StoredKeys::look_up(Pipeline& server, Tables tables, BatchingStore::Requests requests)
 {
     std::vector<StoreKey const*> asked;
     for (Request const& request : requests) {
         if (has_long_key(request)) {
             StoreKey const& key = *asked.emplace_back(&request.write.key);
-            server.queue(R"(
-                SELECT substr($2::bytea, 1, $3::bigint::int) || sha256($2) WHERE NOT EXISTS (
-                    SELECT FROM janus_grains WHERE type = $1 AND key = $2 AND etag > 0))",
-                         {key.type, key.key, std::uint64_t{max_plain_key}});
+            std::string const sql = tables.sql(R"(
+                SELECT substr($2::bytea, 1, $3::bigint::int) || sha256($2), $1::text
+                /*-WHERE NOT EXISTS (
+                    SELECT FROM janus_grains WHERE type = $1 AND key = $2 AND etag > 0)*/)");
+            server.queue(sql.c_str(), {key.type, key.key, std::uint64_t{max_plain_key}});
         }
     }
     if (asked.empty()) {
@@ -47,7 +48,7 @@ StoredKey StoredKeys::of(Request const& request) const
     return {key.type, found != shortened_.end() ? found->second : key.key};
 }
 
-bool StoredKeys::queue_whole_key(Pipeline& server, Request const& request) const
+bool StoredKeys::queue_whole_key(Pipeline& server, Tables tables, Request const& request) const
 {
     StoreWrite const& write = request.write;
     bool const may_be_first =
@@ -55,10 +56,10 @@ bool StoredKeys::queue_whole_key(Pipeline& server, Request const& request) const
     if (!may_be_first || !shortened_.contains(write.key)) {
         return false;
     }
-    server.queue(R"(
-        INSERT INTO janus_changes (type, key, etag, bytes) VALUES ('', $1, 0, $2)
-        ON CONFLICT DO NOTHING)",
-                 {of(request).second, write.key.key});
+    std::string const sql = tables.sql(R"(
+        INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
+        VALUES ('', $1, 0, $2/*+, ?*/) ON CONFLICT DO NOTHING)");
+    server.queue(sql.c_str(), {of(request).second, write.key.key});
     return true;
 }
 
@@ -82,7 +83,8 @@ std::string whole_key_sql()
 {
     return fmt::format(R"(
         CASE WHEN length(g.key) <= {} THEN g.key ELSE coalesce(
-            (SELECT c.bytes FROM janus_changes c WHERE c.type = '' AND c.key = g.key), g.key) END)",
+            (SELECT c.bytes FROM janus_changes c WHERE c.type = '' AND c.key = g.key/*+
+                AND c.bucket = ?*/), g.key) END)",
                        max_plain_key);
 }
 

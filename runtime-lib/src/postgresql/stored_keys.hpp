@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "postgresql/pipeline.hpp"
+#include "postgresql/tables.hpp"
 #include "store/batching_store.hpp"
 
 namespace janus::detail {
@@ -27,12 +28,12 @@ public:
 
     /// Asks the server about the long keys among `requests`, and does nothing if there are none.
     /// Throws PostgresError.
-    void look_up(Pipeline& server, BatchingStore::Requests requests);
+    void look_up(Pipeline& server, Tables tables, BatchingStore::Requests requests);
     /// Returns a view of the stored key. The key of a listing is returned as it is.
     StoredKey of(Request const& request) const;
     /// Queues a statement that stores the whole key, if `request` may be the first write under a
     /// shortened key. Returns whether it has queued one.
-    bool queue_whole_key(Pipeline& server, Request const& request) const;
+    bool queue_whole_key(Pipeline& server, Tables tables, Request const& request) const;
 
 private:
     std::map<StoreKey, std::string> shortened_;
@@ -47,6 +48,7 @@ struct KeyArrays {
 };
 
 /// Returns an SQL expression for the whole key of a row of `janus_grains` that has the alias `g`.
+/// It must pass through `Tables::sql`.
 std::string whole_key_sql();
 /// Returns an SQL expression for the key under which a new row with the key `whole` is stored.
 std::string stored_key_sql(std::string_view whole);

@@ -30,16 +30,14 @@ bool is_permanent(SqliteError const& error)
 
 SqliteStore::SqliteStore(std::string const& path, StoreFile::Mode mode)
     : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_)
-{
-    start();
-}
+{}
 
 SqliteStore::~SqliteStore()
 {
     if (watch_alarm_) {
         watch_alarm_->stop();
     }
-    stop();
+    queue_.stop();
 }
 
 // A database that SQLite keeps in memory has no file to watch.
@@ -223,6 +221,9 @@ void SqliteStore::run_one(Request& request)
         break;
     case Call::edit:
         request.commit_result = ensure_purging().edit(request.purge->edit);
+        break;
+    case Call::ping:
+        request.list_result = {StoreStatus::done};
         break;
     case Call::release:
         rows_.release(write.key);

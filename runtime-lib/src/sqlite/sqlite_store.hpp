@@ -7,7 +7,7 @@
 #include "sqlite/row_purging.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "sqlite/store_file.hpp"
-#include "store/batching_store.hpp"
+#include "store/batch_queue.hpp"
 
 namespace janus::detail {
 
@@ -34,7 +34,12 @@ public:
 private:
     enum class Stage : std::uint8_t { begin, requests, commit }; // how far a transaction got
 
-    void run(Requests requests) override;
+    void enqueue(Request&& request) override { queue_.add(std::move(request)); }
+    void enqueue_commit(StoreWrite&& write, Committed&& done) override
+    {
+        queue_.add_commit(std::move(write), std::move(done));
+    }
+    void run(Requests requests);
     void run_in_snapshot(Requests requests);
     void run_each(Requests requests, bool was_outcome_unknown);
     void begin(Requests requests);
@@ -59,6 +64,10 @@ private:
     std::optional<RestoreWatch> watch_;
     std::optional<AlarmThread> watch_alarm_;
     ViewThreads views_{[this] { return make_sqlite_views(name()); }};
+    BatchQueue queue_{[this](Requests batch) {
+        run(batch);
+        report(batch);
+    }};
 };
 
 /// Implements `StoreEngine::open_for_reading`.

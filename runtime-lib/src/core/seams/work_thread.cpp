@@ -6,11 +6,13 @@ WorkThread::WorkThread(std::function<bool()> run)
     : run_(std::move(run)), thread_([this] { loop(); })
 {}
 
-WorkThread::~WorkThread()
+void WorkThread::stop()
 {
     stopping_.store(true, std::memory_order_seq_cst);
     wakes_.wake_all();
-    thread_.join();
+    if (thread_.joinable()) {
+        thread_.join();
+    }
 }
 
 void WorkThread::loop()

@@ -12,12 +12,14 @@ namespace janus::detail {
 class WorkThread {
 public:
     explicit WorkThread(std::function<bool()> run);
-    ~WorkThread();
+    ~WorkThread() { stop(); }
     WorkThread(WorkThread const&) = delete;
     WorkThread& operator=(WorkThread const&) = delete;
 
     // Signals that there may be new work. Any thread may call it.
     void notify() noexcept { wakes_.wake_one(); }
+    // Waits until all work is done, and ends the thread. Later notifications have no effect.
+    void stop();
 
 private:
     void loop();

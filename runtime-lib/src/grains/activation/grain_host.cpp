@@ -29,8 +29,6 @@ namespace janus::detail {
 
 namespace {
 
-constinit std::atomic<GrainTypeRegistration const*> last_registration{nullptr};
-
 std::shared_ptr<Call> make_control_call(GrainControl note)
 {
     return make_call(
@@ -57,31 +55,6 @@ bool try_close(Cell& cell)
 }
 
 } // namespace
-
-GrainTypeRegistration::GrainTypeRegistration(GrainType const& type_)
-    : type(type_), next(last_registration.load(std::memory_order_relaxed))
-{
-    while (!last_registration.compare_exchange_weak(next, this, std::memory_order_release)) {
-    }
-}
-
-std::vector<GrainType const*> program_grain_types()
-{
-    constexpr std::size_t usual_max_types = 16;
-    std::vector<GrainType const*> types;
-    types.reserve(usual_max_types);
-    GrainTypeRegistration const* mark = last_registration.load(std::memory_order_acquire);
-    for (; mark != nullptr; mark = mark->next) {
-        types.push_back(&mark->type);
-    }
-    return types;
-}
-
-bool program_has_durable_grains()
-{
-    auto const is_durable = [](GrainType const* type) { return type->persist != Persist::never; };
-    return std::ranges::any_of(program_grain_types(), is_durable);
-}
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
     : runtime_(runtime), stores_(stores), store_name_{std::move(where), std::move(program)},

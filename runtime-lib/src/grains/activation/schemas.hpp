@@ -7,23 +7,12 @@
 
 #include <janus/store.hpp>
 
+#include "store/runtime_rows.hpp"
+
 namespace janus::detail {
 
 struct GrainType;
 struct StateTypes;
-
-// The type name under which schema rows are stored.
-inline constexpr std::string_view schema_type = "@schema";
-// The type name of the rows that say where the copies of a session are.
-inline constexpr std::string_view session_row_type = "@session";
-// The type name of the rows that record the renames of grain types.
-inline constexpr std::string_view rename_row_type = "@renamed";
-
-// Returns whether rows of this type belong to the runtime, and not to a grain.
-inline bool is_runtime_row_type(std::string_view type)
-{
-    return type.starts_with('@');
-}
 
 // Returns the schema as JSON, or an empty view if the program has none for this type.
 std::string_view schema_of(std::string_view type);

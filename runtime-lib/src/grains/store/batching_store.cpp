@@ -1,43 +1,13 @@
 #include "store/batching_store.hpp"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "seams/threads.hpp"
+
 namespace janus::detail {
-
-namespace {
-
-BatchingStore::Request empty_commit_request()
-{
-    return {.call = BatchingStore::Call::commit, .write = {}};
-}
-
-// Leaves a commit that lacks only its write and its callback. A small write stays until a worker
-// replaces it, because that worker can reuse the memory at once, without a lock of the allocator.
-void recycle_request(BatchingStore::Request& request)
-{
-    StoreWrite const& write = request.write;
-    std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.capacity() +
-                                   write.columns.indexed.capacity() +
-                                   write.columns.plain.capacity();
-    if (request.call == BatchingStore::Call::commit &&
-        request.commit_result.status == StoreStatus::done && kept_bytes < large_value) {
-        request.committed = nullptr;
-        request.commit_result = {};
-    } else {
-        std::exchange(request, empty_commit_request()); // an assignment would keep the buffers
-    }
-}
-
-} // namespace
-
-void BatchingStore::start()
-{
-    worker_ = &thread_.emplace([this] { return run_once(); });
-}
 
 void BatchingStore::read(StoreKey key, Loaded done)
 {
@@ -89,10 +59,7 @@ void BatchingStore::commit(StoreWrite write, Committed done)
                         name_, max_value_ >> 20);
         return done({StoreStatus::unavailable, 0, {text, true}});
     }
-    fill_next_slot([&](Request& slot) {
-        slot.write = std::move(write);
-        slot.committed = std::move(done);
-    });
+    enqueue_commit(std::move(write), std::move(done));
 }
 
 void BatchingStore::release(StoreKey key)
@@ -120,57 +87,15 @@ void BatchingStore::edit(RowEdit change, Committed done)
              .purge = call});
 }
 
-void BatchingStore::enqueue(Request&& request)
+void BatchingStore::enqueue_commit(StoreWrite&& write, Committed&& done)
 {
-    fill_next_slot([&](Request& slot) { slot = std::move(request); });
-}
-
-template <class Fill> void BatchingStore::fill_next_slot(Fill fill)
-{
-    {
-        LockGuard const guard(lock_);
-        if (queued_ == queue_.size()) {
-            queue_.push_back(empty_commit_request());
-        }
-        fill(queue_[queued_++]);
-        if (has_queued_.exchange(true) || is_polling_) {
-            return; // the thread will see the request, so the system call can be saved
-        }
-    }
-    worker_->notify();
-}
-
-bool BatchingStore::run_once()
-{
-    std::size_t count = 0;
-    {
-        LockGuard const guard(lock_);
-        running_.swap(queue_);
-        count = std::exchange(queued_, 0);
-        has_queued_ = false;
-    }
-    if (count == 0) {
-        return false;
-    }
-    for (Requests left = Requests(running_).first(count); !left.empty();) {
-        Requests const batch = left.first(std::min(left.size(), max_batch));
-        left = left.subspan(batch.size());
-        run(batch);
-        report(batch);
-        std::ranges::for_each(batch, recycle_request);
-    }
-    if (running_.capacity() > 4 * max_batch) {
-        running_ = std::vector<Request>();
-    }
-    is_polling_ = true; // a grain often sends its next write right after a completion
-    polling_.until([this] { return has_queued_.load(); });
-    is_polling_ = false;
-    return true;
+    enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
 }
 
 void BatchingStore::report(Requests requests) const
 {
     WakeBatch const together;
+    LockGuard const guard(report_lock_);
     for (Request& request : requests) {
         if (request.commit_result.status == StoreStatus::conflict) {
             request.commit_result.failure = {

@@ -1,17 +1,14 @@
 #pragma once
-// BatchingStore is the base of the database stores. Its thread runs all queued requests in one
-// transaction, so that many grains share one disk sync (group commit). A subclass implements `run`.
+// BatchingStore is the base of the database stores. It turns each call into a Request, which the
+// subclass passes to the BatchQueue of one of its connections.
 
-#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include <janus/store.hpp>
 
-#include "seams/busy_poll.hpp"
 #include "seams/lock.hpp"
-#include "seams/work_thread.hpp"
 #include "store/purging.hpp"
 
 namespace janus::detail {
@@ -41,7 +38,8 @@ public:
         list,
         due,
         candidates,
-        edit
+        edit,
+        ping // asks for nothing, and calls `listed`
     };
     // Holds the large arguments and results of `candidates` and `edit`, so that requests stay
     // small.
@@ -50,6 +48,7 @@ public:
         CandidateQuery query = {};
         std::vector<PurgeCandidate> found = {};
     };
+    static constexpr std::uint32_t no_route = UINT32_MAX;
     // Holds the arguments of a call, and later its result.
     struct Request {
         Call call;
@@ -66,10 +65,20 @@ public:
         CommitResult commit_result = {};
         ListResult list_result = {};
         std::shared_ptr<PurgeCall> purge = {};
+        // The group of keys by which a store with several connections has chosen one.
+        std::uint32_t route = no_route;
 
         bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
     };
     using Requests = std::span<Request>;
+
+    static constexpr std::size_t max_batch = 256;
+
+    std::string const& name() const { return name_; }
+    // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
+    static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
+    // Passes the results to the callers. It waits while another thread does the same.
+    void report(Requests requests) const;
 
 protected:
     // `name` appears in messages. `max_value` is the size limit of one write, in bytes.
@@ -77,38 +86,14 @@ protected:
         : name_(std::move(name)), max_value_(max_value)
     {}
 
-    // Fills in the result of each request, as if they ran in order. It runs on the store's thread.
-    // To defer a request, it takes the request and leaves one without a callback in its place.
-    virtual void run(Requests requests) = 0;
-    // A subclass calls `start` last in its constructor, and `stop` first in its destructor.
-    void start();
-    void stop() { thread_.reset(); }
-
-    std::string const& name() const { return name_; }
-    // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
-    static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
-    // Passes the results to the callers. A subclass calls it only for requests that it has
-    // deferred.
-    void report(Requests requests) const;
-
-    static constexpr std::size_t max_batch = 256;
+    // Passes the request to a BatchQueue. Any thread may call both methods.
+    virtual void enqueue(Request&& request) = 0;
+    virtual void enqueue_commit(StoreWrite&& write, Committed&& done);
 
 private:
-    void enqueue(Request&& request);
-    template <class Fill> void fill_next_slot(Fill fill);
-    bool run_once();
-
     std::string const name_;
     std::size_t const max_value_;
-    Lock lock_;
-    std::vector<Request> queue_;
-    std::size_t queued_ = 0;       // the later elements of queue_ are free slots
-    std::vector<Request> running_; // swapped with queue_ to reuse memory
-    std::atomic<bool> has_queued_{false};
-    std::atomic<bool> is_polling_{false};
-    BusyPoll polling_;
-    std::optional<WorkThread> thread_;
-    WorkThread* worker_ = nullptr; // points to thread_, and stays valid while that shuts down
+    mutable Lock report_lock_;
 };
 
 } // namespace janus::detail

@@ -1,7 +1,7 @@
 #pragma once
 // KnownWrites remembers a few writes that a store must contain, so that its engine notices when the
 // store has been set back. A backup shows one instant, so a store that has the newest write also
-// has all earlier ones. See docs/internals/restores.md. Only the store's thread may use it.
+// has all earlier ones. See docs/internals/restores.md. Not thread-safe.
 
 #include <optional>
 #include <span>

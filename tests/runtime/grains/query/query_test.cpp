@@ -7,7 +7,7 @@
 #include <janus/keyed_ask.hpp>
 
 #include "../../core/actor/virtual_world.hpp"
-#include "../store/postgresql_server.hpp"
+#include "../store/postgresql_buckets.hpp"
 #include "activation/grain_host.hpp"
 #include "node/node.hpp"
 #include "player.hpp"
@@ -139,7 +139,7 @@ TEST_CASE("a field refuses a column value of another version", "[query]")
 }
 
 TEMPLATE_TEST_CASE("the backfill indexes the rows of other versions without activating them",
-                   "[query]", SqliteFile, PostgresqlServer)
+                   "[query]", SqliteFile, PostgresqlServer, PostgresqlBuckets)
 {
     TestType const store;
     {
@@ -184,7 +184,7 @@ TEST_CASE("a row that cannot be decoded is logged and blocks no query", "[query]
 }
 
 TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start", "[query]",
-                   SqliteFile, PostgresqlServer)
+                   SqliteFile, PostgresqlServer, PostgresqlBuckets)
 {
     TestType const store;
     Run<1>(store.url()).tell(1, 10);

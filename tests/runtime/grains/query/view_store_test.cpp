@@ -204,7 +204,8 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
         janus::StoreWrite write = next_write(*store, "a", columns_with("a", {{changed, ++step}}));
         write.bytes = bytes;
         write.appends = appends;
-        write.restores = bytes == "restored" && !std::is_same_v<TestType, SqliteProvider>;
+        write.restores = bytes == "restored" && !std::is_same_v<TestType, SqliteProvider> &&
+                         !std::is_same_v<TestType, PostgresqlBuckets>;
         put(*store, write);
         CAPTURE(step);
         CHECK(keys_from(*store, {accounts, SelectPage{balance, step, {}, {}, false, 5}}) ==
@@ -243,6 +244,7 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
         store->commit(writes[i], [](janus::CommitResult const&) {});
     }
     put(*store, writes[0]);
+    store_calls::result_of<janus::ListResult>(*store, &Store::flush);
     CHECK(keys_from(*store, all_by(balance)) == expected);
 }
 

@@ -4,6 +4,7 @@
 
 #include "postgresql/schema.hpp"
 #include "postgresql/session.hpp"
+#include "postgresql/statements.hpp"
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
 #include "store_calls.hpp"
@@ -154,7 +155,7 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     session.queue("INSERT INTO janus_changes VALUES ('t', 'k', 1, '')");
     session.queue("ANALYZE janus_grains, janus_changes");
     session.run();
-    janus::detail::prepare_statements(session);
+    janus::detail::prepare_statements(session, janus::detail::Tables::plain());
     session.run();
     for (auto const& [name, parameters] :
          {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 13}, {"append_all", 13}}) {

@@ -1,12 +1,12 @@
 #pragma once
 // Each provider creates a new store of one kind for a test, and can inject faults into it.
-// PostgresqlServer is a provider too.
+// PostgresqlServer and PostgresqlBuckets are providers too.
 //   engine                      is the name of the registered engine that it tests
 //   lose_answer(store, send)    makes the outcome of the commit that `send` begins unknown
 //   begin_outage, end_outage    make the store unavailable; the in-memory store lacks these
 
 #include "failing_disk.hpp"
-#include "postgresql_server.hpp"
+#include "postgresql_buckets.hpp"
 #include "sim/model_store.hpp"
 #include "store/faulty_store.hpp"
 #include "temporary_folder.hpp"
@@ -87,5 +87,5 @@ struct SqliteProvider {
 };
 
 // The conformance tests run on these lists. A test fails if a registered engine is missing here.
-#define DURABLE_PROVIDERS SqliteProvider, PostgresqlServer
+#define DURABLE_PROVIDERS SqliteProvider, PostgresqlServer, PostgresqlBuckets
 #define ALL_PROVIDERS MemoryProvider, ToyProvider, ModelProvider, DURABLE_PROVIDERS

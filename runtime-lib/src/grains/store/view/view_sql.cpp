@@ -101,8 +101,9 @@ std::string ViewSql::is_current() const
     for (std::string_view const name : later_names_of(view_)) {
         condition += fmt::format(" AND NOT EXISTS (SELECT 1 FROM (SELECT key AS later_key FROM {} "
                                  "WHERE type = {} AND etag <> 0 AND (bytes IS NOT NULL OR checksum "
-                                 "<> {})) later WHERE later_key = key)",
-                                 dialect_.phrases.table, quote_sql(name, '\''), retired_checksum);
+                                 "<> {}){}) later WHERE later_key = key)",
+                                 dialect_.phrases.table, quote_sql(name, '\''), retired_checksum,
+                                 dialect_.phrases.later_row);
     }
     return condition;
 }

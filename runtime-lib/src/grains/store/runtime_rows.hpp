@@ -1,0 +1,21 @@
+#pragma once
+// The types of the rows that the runtime keeps in a store for itself.
+
+#include <string_view>
+
+namespace janus::detail {
+
+// The type name under which schema rows are stored.
+inline constexpr std::string_view schema_type = "@schema";
+// The type name of the rows that say where the copies of a session are.
+inline constexpr std::string_view session_row_type = "@session";
+// The type name of the rows that record the renames of grain types.
+inline constexpr std::string_view rename_row_type = "@renamed";
+
+// Returns whether rows of this type belong to the runtime, and not to a grain.
+inline bool is_runtime_row_type(std::string_view type)
+{
+    return type.starts_with('@');
+}
+
+} // namespace janus::detail

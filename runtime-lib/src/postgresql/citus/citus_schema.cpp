@@ -1,0 +1,147 @@
+#include "postgresql/citus/citus_schema.hpp"
+
+#include <fmt/format.h>
+
+#include "postgresql/schema.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::string_view tested_citus = "Citus 14.0.";
+// Each bucket has its own prepared statements in a session, and its own part of every listing.
+constexpr std::uint64_t max_buckets = 1'024;
+
+// A bucket is the smallest number that belongs to its shard. With 64 numbers for each shard, the
+// chance of missing a shard is negligible.
+constexpr char const* fill_buckets_sql = R"(
+    INSERT INTO janus_buckets
+    SELECT row_number() OVER (ORDER BY min(number)) - 1, min(number)
+    FROM generate_series(0, 64 * $1::bigint) number
+    GROUP BY get_shard_id_for_distribution_column('janus_grains', number))";
+
+void require_tested_version(Pipeline& server)
+{
+    server.queue(R"(
+        SELECT split_part(citus_version(), ' on ', 1),
+            current_setting('janus.allow_untested_citus', true) = 'on')");
+    Pipeline::Rows const found = server.run().back();
+    if (!found.bytes(0).starts_with(tested_citus) && found.number(1) == 0) {
+        throw PostgresError(
+            fmt::format("it runs {}, but Janus has been tested only with {}x", found.bytes(0),
+                        tested_citus),
+            PostgresError::Kind::refused,
+            "Another version may lose writes. If `./dev test citus` of Janus passes on it, run: "
+            "ALTER ROLE <the role of Janus> SET janus.allow_untested_citus = on;");
+    }
+}
+
+std::uint64_t group_of(Pipeline& server)
+{
+    server.queue("SELECT groupid::bigint FROM pg_dist_local_group");
+    return server.run().back().number(0);
+}
+
+// The senders of logical replication, which moves shards, and of backups are not standbys.
+void refuse_asynchronous_standby(Session& session)
+{
+    Pipeline& server = session.server();
+    server.queue("SELECT current_setting('synchronous_standby_names') <> ''");
+    if (server.run().back().number(0) != 0 && session.waits_for_standby()) {
+        return;
+    }
+    if (session.access().sees_standbys) {
+        server.queue(fmt::format("SELECT {}", has_standby_sql).c_str());
+        if (server.run().back().number(0) == 0) {
+            return;
+        }
+    }
+    throw PostgresError(
+        session.access().sees_standbys
+            ? "it has a standby, but commits do not wait for it, so a failover would lose writes"
+            : "it hides its standbys, and commits wait for none, so a failover could lose writes",
+        PostgresError::Kind::refused,
+        "On Citus, set synchronous_standby_names and synchronous_commit = on for each server that "
+        "has a standby.");
+}
+
+} // namespace
+
+bool has_citus(Pipeline& server)
+{
+    server.queue("SELECT to_regclass('pg_dist_local_group')");
+    return !server.run().back().is_null(0);
+}
+
+void require_coordinator(Pipeline& server)
+{
+    if (group_of(server) != coordinator_group) {
+        throw PostgresError("it is a worker of Citus", PostgresError::Kind::refused,
+                            "Name the coordinator in --store. Janus finds the workers by itself.");
+    }
+}
+
+void create_distributed_tables(Session& session)
+{
+    Pipeline& server = session.server();
+    server.queue("SELECT count(*), current_setting('citus.shard_count')::bigint FROM pg_dist_node"
+                 " WHERE groupid <> 0 AND noderole = 'primary' AND isactive");
+    Pipeline::Rows const found = server.run().back();
+    std::uint64_t const buckets = found.number(1);
+    if (found.number(0) == 0) {
+        return;
+    }
+    require_tested_version(server);
+    if (buckets > max_buckets) {
+        throw PostgresError(fmt::format("citus.shard_count is above {}", max_buckets),
+                            PostgresError::Kind::refused, "Set it to four times the workers.");
+    }
+    session.plan_for_buckets();
+    server.queue("BEGIN");
+    queue_creation_lock(server);
+    // Unlike `to_regclass`, this query sees a table that was created during the wait for the lock.
+    server.queue("SELECT FROM pg_tables WHERE schemaname = current_schema()"
+                 " AND tablename = 'janus_format'");
+    if (server.run().back().count() == 0) {
+        queue_row_tables(server, Tables::all_buckets());
+        server.queue("SELECT create_distributed_table('janus_grains', 'bucket',"
+                     " colocate_with => 'none')");
+        server.queue("SELECT create_distributed_table('janus_changes', 'bucket',"
+                     " colocate_with => 'janus_grains')");
+        server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
+        server.queue(fill_buckets_sql, {buckets});
+        queue_row_tables(server, Tables::catalog());
+        queue_format(server, postgresql_format_with_buckets);
+    }
+    server.queue("COMMIT");
+    server.commit();
+}
+
+void refuse_distributed_tables(Pipeline& server)
+{
+    server.queue(R"(
+        SELECT logicalrelid::text FROM pg_dist_partition
+        WHERE logicalrelid::text ~ '^janus_(grains|changes|members|heartbeats|format)$'
+        ORDER BY 1 DESC)");
+    if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
+        throw PostgresError(
+            fmt::format("its table {} was distributed by hand, which Janus cannot use safely",
+                        found.bytes(0)),
+            PostgresError::Kind::refused,
+            "Undo that with undistribute_table(). To distribute a store, restore a dump from "
+            "`janusc state dump` into an empty schema on Citus.");
+    }
+}
+
+void verify_citus_server(Session& session, std::uint64_t group)
+{
+    require_tested_version(session.server());
+    if (group_of(session.server()) != group) {
+        throw PostgresError(
+            "another server of Citus has responded at this address", PostgresError::Kind::refused,
+            "Check the addresses in pg_dist_node, and that its metadata is synced.");
+    }
+    refuse_asynchronous_standby(session);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,26 @@
+#pragma once
+// Creates the tables of a store on Citus, and refuses the setups on which it could lose writes. All
+// functions throw PostgresError. See docs/internals/citus.md.
+
+#include <cstdint>
+
+#include "postgresql/session.hpp"
+
+namespace janus::detail {
+
+/// Citus calls a primary and its standbys a group, and gives the coordinator this number.
+inline constexpr std::uint64_t coordinator_group = 0;
+
+/// Returns whether the database has the extension.
+bool has_citus(Pipeline& server);
+void require_coordinator(Pipeline& server);
+/// Creates a store with buckets. It does nothing if Citus has no worker, or if another program has
+/// just created the store.
+void create_distributed_tables(Session& session);
+/// Throws if Citus has distributed any table of a store without buckets.
+void refuse_distributed_tables(Pipeline& server);
+/// Throws unless the server is the primary of `group`, runs a tested version of Citus, and has no
+/// asynchronous standby.
+void verify_citus_server(Session& session, std::uint64_t group);
+
+} // namespace janus::detail

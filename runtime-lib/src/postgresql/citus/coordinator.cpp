@@ -1,0 +1,141 @@
+#include "postgresql/citus/coordinator.hpp"
+
+#include <fmt/format.h>
+
+#include "postgresql/citus/citus_schema.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration coordinator_timeout = seconds(5);
+
+constexpr char const* shard_map_query = R"(
+    SELECT b.shard, b.bucket, p.shardid, p.groupid::bigint, p.xmin::text::bigint, n.nodename,
+        n.nodeport::text
+    FROM (SELECT *, get_shard_id_for_distribution_column('janus_grains', bucket) AS id
+          FROM janus_buckets OFFSET 0) b
+    LEFT JOIN pg_dist_placement p ON p.shardid = b.id
+    LEFT JOIN pg_dist_node n ON n.groupid = p.groupid AND n.noderole = 'primary'
+    ORDER BY b.shard)";
+
+// Exactly two tables of the store must be distributed: by `bucket`, and with their shards together.
+constexpr char const* layout_query = R"(
+    SELECT count(*) = 2 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
+        logicalrelid::text IN ('janus_grains', 'janus_changes')
+        AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
+    FROM pg_dist_partition WHERE logicalrelid::text
+        ~ '^janus_(grains|changes|members|heartbeats|format|buckets|catalog|catalog_changes)$')";
+
+ShardMap read_shard_map(Pipeline& server)
+{
+    server.queue(layout_query);
+    if (server.run().back().number(0) == 0) {
+        throw PostgresError("the distribution of its tables was changed by hand",
+                            PostgresError::Kind::refused,
+                            "Only janus_grains and janus_changes may be distributed: both by the "
+                            "column bucket, and colocated with each other.");
+    }
+    server.queue(shard_map_query);
+    Pipeline::Rows const rows = server.run().back();
+    ShardMap map;
+    for (int row = 0; row < rows.count() || row == 0; ++row) {
+        if (row == rows.count() || rows.number(0, row) != map.shards.size() ||
+            rows.is_null(5, row)) {
+            throw PostgresError("not each of its shards is on exactly one worker",
+                                PostgresError::Kind::refused,
+                                "Janus needs citus.shard_replication_factor = 1, and the rows that "
+                                "it has put into janus_buckets.");
+        }
+        map.shards.push_back(
+            {rows.number(1, row), rows.number(2, row), rows.number(3, row), rows.number(4, row)});
+        map.workers[map.shards.back().group] = {std::string(rows.bytes(5, row)), "",
+                                                std::string(rows.bytes(6, row))};
+    }
+    return map;
+}
+
+} // namespace
+
+Coordinator::Coordinator(std::shared_ptr<SessionGroup> group)
+    : group_(std::move(group)), session_(group_, coordinator_timeout)
+{}
+
+template <class Use> auto Coordinator::with_session(Use use)
+{
+    LockGuard const guard(lock_);
+    try {
+        if (!session_.is_usable()) {
+            session_.open();
+        }
+        return use(session_.server());
+    } catch (PostgresError const& error) {
+        throw session_.close_after(error).as(PostgresError::Kind::refused);
+    }
+}
+
+ShardMap Coordinator::read_map()
+{
+    return with_session(read_shard_map);
+}
+
+std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& owners)
+{
+    std::set<std::uint64_t> dead;
+    if (owners.empty()) {
+        return dead;
+    }
+    Pipeline::Array numbers;
+    for (std::uint64_t const owner : owners) {
+        numbers.add(owner);
+    }
+    Pipeline::Rows const rows = with_session([&](Pipeline& server) {
+        server.queue("SELECT owner FROM unnest($1::int8[]) owner"
+                     " WHERE pg_try_advisory_xact_lock_shared(owner)",
+                     {numbers});
+        return server.run().back();
+    });
+    for (int row = 0; row < rows.count(); ++row) {
+        dead.insert(rows.number(0, row));
+    }
+    return dead;
+}
+
+// The server's timeouts end the pause even if this process freezes. The COMMIT fails if the lock
+// has ended early for that or any other reason.
+void Coordinator::pause_writes(std::function<void()> const& take_snapshots)
+{
+    with_session([&](Pipeline& server) {
+        server.queue("BEGIN");
+        for (char const* const timeout :
+             {"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"}) {
+            server.queue(fmt::format("SET LOCAL {} = '3s'", timeout).c_str());
+        }
+        server.queue("LOCK janus_grains IN EXCLUSIVE MODE");
+        server.run();
+        take_snapshots();
+        server.queue("COMMIT");
+        server.commit();
+    });
+}
+
+void Coordinator::require_unmoved(ShardMap const& map)
+{
+    if (read_map().shards != map.shards) {
+        throw PostgresError("a shard has moved since the snapshot was taken",
+                            PostgresError::Kind::refused,
+                            "Repeat the command when the rebalancing has ended.");
+    }
+}
+
+std::shared_ptr<SessionGroup> Coordinator::make_worker_group(Endpoint const& worker) const
+{
+    auto group = std::make_shared<SessionGroup>(group_->finder.url(), SchemaChanges::forbidden);
+    group->finder.pin_to(worker);
+    group->search_path = group_->search_path;
+    group->has_buckets = true;
+    group->log = group_->log.load();
+    return group;
+}
+
+} // namespace janus::detail

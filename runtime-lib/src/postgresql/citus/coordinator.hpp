@@ -1,0 +1,56 @@
+#pragma once
+// Coordinator asks the coordinator of Citus what the workers cannot know. It has a session of its
+// own, so that a lane to a worker need not wait in the queue of another lane. Any thread may use
+// it, and its methods block.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "postgresql/session.hpp"
+
+namespace janus::detail {
+
+/// Says where the store's shards are.
+struct ShardMap {
+    struct Shard {
+        std::uint64_t bucket = 0;    ///< The value of the column `bucket` in its rows.
+        std::uint64_t id = 0;        ///< The number that Citus has given the shard.
+        std::uint64_t group = 0;     ///< The worker that has it.
+        std::uint64_t placed_by = 0; ///< The transaction that has put it there.
+
+        friend bool operator==(Shard const&, Shard const&) = default;
+    };
+
+    std::vector<Shard> shards;                 ///< In the order of `shard_of`.
+    std::map<std::uint64_t, Endpoint> workers; ///< By group; only those that have shards.
+};
+
+class Coordinator {
+public:
+    explicit Coordinator(std::shared_ptr<SessionGroup> group);
+
+    /// All of these throw PostgresError of the kind `refused`, so that a lane does not take the
+    /// error for one of its own transaction.
+    ShardMap read_map();
+    /// Returns those of the processes whose advisory locks are free.
+    std::set<std::uint64_t> find_dead(std::set<std::uint64_t> const& owners);
+    /// Calls `take_snapshots` while no worker has a write in progress.
+    /// The function must be quick, because all writes wait for it.
+    void pause_writes(std::function<void()> const& take_snapshots);
+    /// Throws if a shard has moved since `map` was read.
+    void require_unmoved(ShardMap const& map);
+
+    /// Returns a group for the sessions to one worker.
+    std::shared_ptr<SessionGroup> make_worker_group(Endpoint const& worker) const;
+
+private:
+    template <class Use> auto with_session(Use use);
+
+    std::shared_ptr<SessionGroup> const group_;
+    Lock lock_;
+    Session session_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,81 @@
+#pragma once
+// ShardRouter passes each request to the lane of the worker that has its shard. When a shard moves,
+// the former lane gives its requests back, and newer requests wait until it has none left, so that
+// the requests for a key keep their order. Any thread may use it.
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "postgresql/citus/coordinator.hpp"
+#include "postgresql/lane.hpp"
+
+namespace janus::detail {
+
+class WorkerLane;
+
+/// Returns whether the rows of this type are in the catalog on the coordinator. Every activation
+/// may need them, so they must not depend on any worker.
+bool is_catalog_type(std::string_view type);
+
+class ShardRouter final : public LaneRouter {
+public:
+    using Request = BatchingStore::Request;
+    using Requests = BatchingStore::Requests;
+
+    /// Reads the map, but connects to no worker yet. Throws PostgresError.
+    ShardRouter(LaneContext& context, Lane& main, std::shared_ptr<SessionGroup> const& group);
+    ~ShardRouter() override;
+
+    /// Makes one attempt to connect to each worker, and begins to follow the map. Returns a warning
+    /// for each worker that cannot be reached. Throws StoreError if a worker is not fit for use.
+    std::vector<std::string> connect();
+    void stop_following() { refresh_alarm_.stop(); }
+    void set_log(Log& log);
+
+    /// A listing without a `route` covers the catalog and all shards.
+    void submit(Request&& request) override;
+    void finish(Requests requests) override;
+    std::vector<Lane*> lanes() override;
+    std::size_t shard_count() const { return shards_.size(); }
+    /// Implements `StoreDiagnosis::read_from_snapshot`. Throws PostgresError and StoreError.
+    void begin_snapshot();
+
+    // -- For the lanes.
+    Coordinator& coordinator() { return coordinator_; }
+    std::shared_ptr<ShardMap const> map();
+    ShardMap const& map_of_snapshot() const { return snapshot_map_; }
+    /// Reads the map again, and begins to follow the moves in it. Throws PostgresError.
+    void refresh();
+    /// Returns a number that rises whenever a shard has moved.
+    std::uint64_t move_count() const { return move_count_; }
+    /// Takes the requests whose shards have moved, and returns the others.
+    Requests take_back_moved(Requests requests);
+
+private:
+    struct Shard {
+        WorkerLane* lane = nullptr;
+        std::size_t pending = 0; // the requests that the lane has
+        bool is_moving = false;
+        std::vector<Request> taken_back = {};
+        std::vector<Request> arrived_during_move = {};
+    };
+
+    void follow(ShardMap map);
+    void end_move_if_idle(std::size_t index);
+    std::vector<StoreFailure> ping_all();
+
+    LaneContext& context_;
+    Lane& main_;
+    Coordinator coordinator_;
+    ShardMap snapshot_map_;
+    Lock refresh_lock_; // keeps an older map from replacing a newer one
+    Lock lock_;
+    std::shared_ptr<ShardMap const> map_;
+    std::vector<Shard> shards_;
+    std::map<std::uint64_t, std::unique_ptr<WorkerLane>> workers_; // by group
+    std::atomic<std::uint64_t> move_count_{0};
+    AlarmThread refresh_alarm_;
+};
+
+} // namespace janus::detail

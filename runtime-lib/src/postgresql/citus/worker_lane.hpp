@@ -1,0 +1,49 @@
+#pragma once
+// WorkerLane is the lane to one worker of Citus. A worker would forward a statement for a shard
+// that it lacks, and a forwarded commit can report success before the standby has it. Each
+// transaction therefore ends with a check that fails unless all of its shards are on this worker.
+
+#include <optional>
+
+#include "postgresql/citus/shard_router.hpp"
+
+namespace janus::detail {
+
+class WorkerLane final : public Lane {
+public:
+    WorkerLane(LaneContext& context, ShardRouter& router, std::uint64_t group,
+               std::shared_ptr<SessionGroup> sessions);
+
+    SessionGroup& sessions() const { return *server_->group; }
+    /// Returns why the first attempt to open a session has failed. Call it after that attempt.
+    std::optional<PostgresError> first_error() const { return first_error_; }
+
+private:
+    bool wants_session() override;
+    void on_opened() override;
+    void on_reopened() override { has_tried_ = true; }
+    PostgresError explain(PostgresError const& error) override;
+    void check_server() override;
+    Tables tables_of(Request const& request) override;
+    Requests admit(Requests requests) override;
+    void run_transaction(Requests requests, StoredKeys const& keys, Locks locks) override;
+    void run_in_snapshot(Requests requests, StoredKeys const& keys) override;
+    void recover(Requests requests, StoredKeys const& keys, PostgresError const& error,
+                 Locks locks) override;
+    void wait_for_standbys() override;
+
+    void follow_map();
+    void prepare_buckets(Requests requests);
+    std::set<std::uint64_t> find_dead_owners(Requests requests, StoredKeys const& keys);
+    void mark_dead_candidates(Requests requests);
+    void queue_placement_check(std::set<std::uint64_t> const& shard_ids);
+
+    ShardRouter& router_;
+    std::uint64_t const group_;
+    std::shared_ptr<ShardMap const> map_; // as of the present batch
+    std::uint64_t move_count_ = 0;
+    bool has_tried_ = false;
+    std::optional<PostgresError> first_error_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,177 @@
+#include "postgresql/statements.hpp"
+
+#include <fmt/format.h>
+
+#include "postgresql/stored_keys.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+struct Preparer {
+    void operator()(char const* name, std::string_view statement) const
+    {
+        server.prepare(tables.name_of(name).c_str(), tables.sql(statement).c_str());
+    }
+
+    Pipeline& server;
+    Tables tables;
+};
+
+// The joins use `= ANY`, which forces the planner to look up each key. With `=`, PostgreSQL 15
+// scans the whole index if the table was small when it was analysed, and keeps that plan.
+// A row that is only claimed is hidden from queries, which would otherwise wait for its backfill.
+void prepare_claims(Preparer const& prepare)
+{
+    prepare("claim_new", R"(
+        INSERT INTO janus_grains (type, key, owner, indexed_fields/*+, bucket*/)
+        SELECT *, '{}'/*+, ?*/ FROM unnest($1::text[], $2::bytea[], $3::int8[])
+        ON CONFLICT DO NOTHING RETURNING type, key)");
+    prepare("claim", R"(
+        UPDATE janus_grains g SET owner = c.new_owner, epoch = g.epoch + 1
+        FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[], $6::int8[])
+            c(type, key, new_owner, owner, epoch, spares)
+        WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
+            AND g.owner = c.owner AND g.epoch = c.epoch
+            AND (c.spares = 0 /*-OR pg_try_advisory_xact_lock_shared(c.owner)*/)
+        RETURNING g.type, g.key)");
+    prepare("adopt", !prepare.tables.has_buckets() ? R"(
+        INSERT INTO janus_grains AS g (type, key, owner, indexed_fields)
+        SELECT *, $3::int8, '{}' FROM unnest($1::text[], $2::bytea[])
+        ON CONFLICT (type, key) DO UPDATE SET owner = $3, epoch = g.epoch + 1
+        WHERE g.owner <> $3
+            AND (g.owner = ANY ($4::int8[]) OR pg_try_advisory_xact_lock_shared(g.owner)))"
+                                                   : R"(
+        UPDATE janus_grains g SET owner = $3, epoch = g.epoch + 1
+        FROM unnest($1::text[], $2::bytea[]) c(type, key)
+        WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
+            AND g.owner = ANY ($4::int8[]))");
+    prepare("release", R"(
+        DELETE FROM janus_grains
+        WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");
+}
+
+void prepare_reads(Preparer const& prepare)
+{
+    prepare("read", R"(
+        SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
+            CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
+                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
+                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END,
+            next_reminder, place, indexed_fields::text, plain_fields::text
+        FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
+        JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
+        /*+WHERE g.bucket = ?*/)");
+    prepare("owners", R"(
+        SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
+        JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
+        /*+WHERE g.bucket = ?*/)");
+}
+
+// The index orders long keys with a common prefix by their hashes. `list` therefore starts at the
+// prefix of its first key, and also considers all keys that share the prefix of its last one.
+void prepare_listings(Preparer const& prepare)
+{
+    prepare("list", fmt::format(R"(
+        WITH later AS NOT MATERIALIZED (
+            SELECT type, key, {0} AS whole, revision, stored_at, next_reminder FROM janus_grains g
+            WHERE bytes IS NOT NULL AND (type, {0}) >= ($1::text, $2::bytea) /*+AND bucket = ?*/),
+        page AS (SELECT * FROM later
+                 WHERE (type, key) >= ($1, substr($2, 1, {1}))
+                 ORDER BY type, key LIMIT $3),
+        edge AS (SELECT type, substr(key, 1, {1}) AS prefix FROM page
+                 ORDER BY type DESC, key DESC LIMIT 1)
+        SELECT type, whole, revision, stored_at, next_reminder FROM page
+        UNION SELECT l.* FROM edge, LATERAL (
+            SELECT type, whole, revision, stored_at, next_reminder FROM later
+            WHERE length(prefix) = {1} AND type = edge.type
+                AND key BETWEEN prefix AND prefix || decode(repeat('ff', 32), 'hex') OFFSET 0) l
+        ORDER BY 1, 2 LIMIT $3)",
+                                whole_key_sql(), max_plain_key));
+    prepare("due", fmt::format(R"(
+        SELECT type, {}, revision, stored_at, next_reminder FROM janus_grains g
+        WHERE next_reminder > 0 AND next_reminder BETWEEN $1 AND $2 /*+AND bucket = ?*/
+        ORDER BY next_reminder LIMIT $3)",
+                               whole_key_sql()));
+}
+
+// The condition on owner, etag and epoch is what keeps a replaced owner from writing. It includes
+// the owner because a failover may lose a claim, after which two processes have the same epoch.
+void prepare_commits(Preparer const& prepare)
+{
+    auto const guarded = [](std::string const& columns, std::string const& rest) {
+        return "WITH written AS (UPDATE janus_grains SET etag = etag + 1, write_id = $6,"
+               " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11,"
+               " indexed_fields = $12::text::jsonb, plain_fields = $13::text::jsonb" +
+               columns +
+               " WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = $4"
+               " AND epoch = $5 RETURNING etag)" +
+               rest;
+    };
+    std::string const drop_changes = R"(,
+        dropped AS (DELETE FROM janus_changes WHERE type = $1 AND key = $2 /*+AND bucket = ?*/
+                        AND EXISTS (SELECT FROM written))
+        SELECT etag FROM written)";
+    prepare("replace", guarded(", bytes = $10", drop_changes));
+    prepare("append", guarded("", R"(
+        INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
+        SELECT $1, $2, etag, $10/*+, ?*/ FROM written RETURNING etag)"));
+    if (prepare.tables.has_buckets()) {
+        return; // such a store never loses a commit, so nothing is written back
+    }
+    prepare("restore", R"(
+        WITH written AS (
+            INSERT INTO janus_grains AS g (type, key, owner, epoch, etag, write_id, revision,
+                                           stored_at, checksum, bytes, next_reminder,
+                                           indexed_fields, plain_fields)
+            VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11, $12::text::jsonb,
+                    $13::text::jsonb)
+            ON CONFLICT (type, key) DO UPDATE SET etag = $4 + 1, write_id = $6, revision = $7,
+                stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11,
+                indexed_fields = excluded.indexed_fields, plain_fields = excluded.plain_fields
+            WHERE g.etag <= $4 AND (g.etag = 0 OR g.epoch <= $5) RETURNING etag))" +
+                           drop_changes);
+}
+
+// In a FROM clause, `unnest` would copy each array into a tuple store first. The INSERT must be the
+// main statement, because Citus would otherwise copy the rows of `written` to every server.
+void prepare_grouped_commits(Preparer const& prepare)
+{
+    constexpr char const* pattern = R"(
+        WITH written AS (
+            UPDATE janus_grains g SET etag = g.etag + 1, write_id = w.write_id,
+                revision = w.revision, stored_at = w.stored_at, checksum = w.checksum,
+                next_reminder = w.next_reminder, indexed_fields = w.indexed::jsonb,
+                plain_fields = w.plain::jsonb {}
+            FROM (SELECT unnest($1::text[]), unnest($2::bytea[]), unnest($4::int8[]),
+                         unnest($5::int8[]), unnest($6::int8[]), unnest($7::int8[]),
+                         unnest($8::int8[]), unnest($9::int8[]), unnest($10::bytea[]),
+                         unnest($11::int8[]), unnest($12::text[]), unnest($13::text[]),
+                         generate_series(1, cardinality($1)))
+                AS w(type, key, etag, epoch, write_id, revision, stored_at, checksum, bytes,
+                     next_reminder, indexed, plain, place)
+            WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key /*+AND g.bucket = ?*/
+                AND g.owner = $3 AND g.etag = w.etag AND g.epoch = w.epoch
+            RETURNING g.type, g.key, {}) {})";
+    prepare("replace_all", fmt::format(pattern, ", bytes = w.bytes", "w.place", R"(,
+        dropped AS (DELETE FROM janus_changes c USING written w
+                    WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key /*+AND c.bucket = ?*/)
+        SELECT place FROM written)"));
+    prepare("append_all", fmt::format(pattern, "", "g.etag, w.bytes", R"(
+        INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
+        SELECT type, key, etag, bytes/*+, ?*/ FROM written RETURNING type, key)"));
+}
+
+} // namespace
+
+void prepare_statements(Pipeline& server, Tables tables)
+{
+    Preparer const prepare{server, tables};
+    prepare_claims(prepare);
+    prepare_reads(prepare);
+    prepare_listings(prepare);
+    prepare_commits(prepare);
+    prepare_grouped_commits(prepare);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,40 @@
+#include "postgresql/tables.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/string.hpp>
+
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+std::string Tables::sql(std::string_view statement) const
+{
+    String const bucket(kind_ == Kind::all_buckets ? "g.bucket" : std::to_string(bucket_));
+    std::string adapted;
+    for (std::size_t begin; (begin = statement.find("/*")) != statement.npos;) {
+        std::size_t const end = statement.find("*/", begin);
+        JANUS_ASSERT(end != statement.npos);
+        adapted += statement.substr(0, begin);
+        if ((statement[begin + 2] == '+') == has_buckets()) {
+            adapted +=
+                String(statement.substr(begin + 3, end - begin - 3)).replace("?", bucket).view();
+        }
+        statement.remove_prefix(end + 2);
+    }
+    adapted += statement;
+    if (kind_ != Kind::catalog) {
+        return adapted;
+    }
+    return String(adapted)
+        .replace("janus_grains", "janus_catalog")
+        .replace("janus_changes", "janus_catalog_changes")
+        .to_std();
+}
+
+std::string Tables::name_of(std::string_view statement) const
+{
+    return has_buckets() ? fmt::format("{}_{}", statement, bucket_) : std::string(statement);
+}
+
+} // namespace janus::detail

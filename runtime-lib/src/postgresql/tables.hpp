@@ -1,0 +1,42 @@
+#pragma once
+// Tables says which rows a statement works on, so that each statement is written only once. A store
+// on Citus has a column `bucket` in both of its tables, and a second pair of tables without that
+// column for the runtime's own records. See docs/internals/citus.md.
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace janus::detail {
+
+class Tables {
+public:
+    /// The tables of a store without buckets.
+    static Tables plain() { return {Kind::plain, 0}; }
+    /// The tables on the coordinator of a store with buckets.
+    static Tables catalog() { return {Kind::catalog, 0}; }
+    static Tables of_bucket(std::uint64_t bucket) { return {Kind::one_bucket, bucket}; }
+    /// All buckets, for a statement in which `janus_grains` has the alias `g`.
+    static Tables all_buckets() { return {Kind::all_buckets, 0}; }
+
+    bool has_buckets() const { return kind_ >= Kind::one_bucket; }
+    /// Adapts a statement that names `janus_grains` and `janus_changes`. The text of a comment that
+    /// begins with `+` applies only with buckets, and that of one with `-` only without them.
+    /// A question mark in such a comment stands for the bucket.
+    std::string sql(std::string_view statement) const;
+    /// Returns the name under which a statement is prepared for these tables.
+    std::string name_of(std::string_view statement) const;
+
+    friend auto operator<=>(Tables const&, Tables const&) = default;
+
+private:
+    enum class Kind : std::uint8_t { plain, catalog, one_bucket, all_buckets };
+
+    Tables(Kind kind, std::uint64_t bucket) : kind_(kind), bucket_(bucket) {}
+
+    Kind kind_;
+    std::uint64_t bucket_;
+};
+
+} // namespace janus::detail
