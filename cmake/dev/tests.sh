@@ -109,6 +109,17 @@ test_builds() { # PRESETS CTEST-ARGUMENT...
     return "$status"
 }
 
+test_citus() { # SCENARIO...
+    local harness="$root/tests/harness"
+    packages+=(python3 postgresql sqlite3 iproute2 nftables)
+    set_up_for dev
+    PYTHONPATH="$harness" python3 -B -c \
+        'import citus, sys; citus.find_citus() or sys.exit("test: " + citus.MISSING)' || exit 2
+    build dev janus_installed grains_tests
+    as_root env JANUS_CITUS_BIN="${JANUS_CITUS_BIN:-}" unshare --net --mount python3 -B \
+        "$harness/run.py" "$root/build/dev/bin" "$root/tests/system/citus/scenarios.py" "$@"
+}
+
 command_test() {
     local presets="" others="" all="" status=0 name
     packages+=(python3)
@@ -116,6 +127,10 @@ command_test() {
     "")
         set_up
         test_short || fail "there were failures"
+        return
+        ;;
+    citus | "citus "*)
+        test_citus "${@:2}" || fail "there were failures"
         return
         ;;
     --ci)

@@ -22,11 +22,12 @@ class Server:
     """A server that logs to NAME.log. Skips the test if PostgreSQL is not installed.
 
     Without an IP `address`, the server listens only on a Unix socket, and so needs no free port.
-    `prefix` holds the words that make a command run on the server's machine.
+    `prefix` holds the words that make a command run on the server's machine, and `programs` is the
+    folder of another installation than the newest.
     """
 
-    def __init__(self, name="postgresql", address="", prefix=()):
-        self._programs = find_programs()
+    def __init__(self, name="postgresql", address="", prefix=(), programs=None):
+        self._programs = programs or find_programs()
         if not self._programs:
             raise Skip("PostgreSQL is not installed (package postgresql)")
         self._folder = Path(name).absolute()

@@ -1,0 +1,348 @@
+"""Tests Janus on real Citus. `./dev test citus [SCENARIO...]` runs it in a private network."""
+
+import itertools
+import json
+import os
+import random
+import re
+import runpy
+import sys
+import time
+from pathlib import Path
+from types import SimpleNamespace
+
+HERE = Path(__file__).parent
+sys.path += [str(HERE), str(HERE.parent / "faults")]
+
+import postgresql
+from citus import Citus, Schema
+from network import SUBNET, Network
+from nodes import configure
+from processes import Process, attempt, run, wait_until
+from processes import expect, expect_equal, expect_output, expect_refusal
+from services import Adder, Load, Payer, Service
+
+COUNTERS = range(200)
+
+
+def numbers_on(service, worker):
+    """Returns the counters whose rows the worker has."""
+    shards = ", ".join(service.schema.shards_of(worker))
+    rows = service.schema.sql(
+        "SELECT plain_fields, get_shard_id_for_distribution_column('janus_grains', bucket)"
+        f" IN ({shards}) FROM janus_grains WHERE type = 'counters.Counter'"
+    )
+    return {
+        next(iter(json.loads(fields).values()))
+        for fields, is_there in (row.split("|") for row in rows.splitlines())
+        if is_there == "t"
+    }
+
+
+def cut_off(lab, server):
+    """Drops all packets between the server and the nodes, which are at the bridge's address."""
+    rule = f"add rule ip lab input ip saddr {SUBNET}.1 drop\n"
+    run(*lab.network.prefix(server.name), "nft", "-f", "-", input=rule)
+
+
+def conformance(lab):
+    """The store's tests pass while no worker can open a connection to another server."""
+    names = [server.name for server in (lab.citus.coordinator, *lab.citus.workers)]
+    lab.network.block(names[1:], names, "tcp dport 5432 reject with tcp reset")
+    lab.citus.sql("ALTER ROLE app SET citus.shard_count = 6")
+    url = lab.citus.coordinator.url(user="app")
+    # The two excluded tests kill their server.
+    tests = ["*PostgresqlBuckets", "~the write_id of a row*", "~an outage fails*"]
+    done = attempt("grains_tests", *tests, env={"JANUS_TEST_CITUS": url})
+    expect(done.returncode == 0, done.stdout + done.stderr)
+    print(" ", done.stdout.strip().splitlines()[-1])
+    lab.citus.sql("ALTER ROLE app RESET citus.shard_count")
+    lab.network.heal()
+
+
+def features(lab):
+    """The tests of posts, keys, workflows, queries, views, the purge and the tools pass."""
+
+    class Store(Schema):
+        """Takes the place of a plain server. Any other database has no Citus."""
+
+        def __init__(self, *_):
+            super().__init__(lab.citus)
+
+        create = start = lambda self: self
+
+        def url(self, database=None):
+            return lab.citus.coordinator.url(database) if database else super().url()
+
+    lab.citus.sql("ALTER ROLE app CREATEDB; ALTER ROLE app SET citus.shard_count = 8")
+    tests = os.environ.get("FEATURES") or "cluster/posts cluster/queries workflows/orders"
+    plain, postgresql.Server = postgresql.Server, Store
+    for test in tests.split():
+        os.mkdir(folder := test.replace("/", "_"))
+        os.chdir(folder)
+        sys.argv = [test, *{"cluster/purge": []}.get(test, ["3"]), "postgresql"]
+        runpy.run_path(HERE.parent / f"{test}.py")
+        os.chdir("..")
+        print(f"  {test} has passed")
+    postgresql.Server = plain
+    lab.citus.sql("ALTER ROLE app RESET citus.shard_count")
+
+
+def bad_input(lab):
+    """Each unsafe setup is explained, and loses nothing."""
+    citus, worker = lab.citus, lab.citus.workers[0]
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS)
+        for number in range(30):
+            adder.add(number)
+        url = service.schema.url(worker)
+        expect_refusal("Name the coordinator", "./counters", "--store", url, 0)
+
+        number = min(numbers_on(service, worker))
+        standby = citus.add_standby(worker, is_synchronous=False)
+        message = f"the worker {worker.host}:5432: it has a standby, but commits do not wait"
+        service.nodes[0].kill()
+        expect_refusal(message, "./counters", 0)
+        standby.kill()
+        standbys = "SELECT count(*) FROM pg_stat_replication"
+        wait_until(lambda: worker.sql(standbys) == "0", "the standby is gone")
+
+        cut_off(lab, worker)
+        service.start(0).await_log(f"the worker {worker.host}:5432: .* Its grains wait")
+        lab.network.heal()
+        wait_until(lambda: service.call("top")[0] == 200, "queries work")
+        adder.add(number)
+        adder.check_store()
+
+
+def distributed_by_hand(lab):
+    """A store without buckets is refused once it is distributed, even under a running node."""
+    schema = Schema(lab.citus)
+    plain = postgresql.Server("plain_by_hand").create().start()
+    with Service(lab, "counters", count=1, url=plain.url()):
+        pass
+    tables = run("pg_dump", "--no-owner", "--no-comments", "-t", "janus_*", plain.url())
+    run(*schema.psql(), input=tables.replace("public.", schema.name + "."))
+    plain.kill()
+    with Service(lab, "counters", count=1, url=schema.url()) as service:
+        service.schema = schema
+        adder = Adder(service, COUNTERS, timeout=100)
+        for number in range(20):
+            adder.add(number)
+        schema.sql("SELECT create_distributed_table('janus_grains', 'key')")
+        stored = schema.sql("SELECT sum(etag) FROM janus_grains")
+        statuses = [service.call(f"add?n={number}&amount=100")[0] for number in range(15, 25)]
+        expect(200 not in statuses, "a write to the distributed table was acknowledged")
+        service.nodes[0].await_log("janus_grains was distributed by hand")
+        expect_equal(schema.sql("SELECT sum(etag) FROM janus_grains"), stored)
+        expect_refusal("janus_grains was distributed by hand", "./counters", 0)
+        schema.sql("SELECT undistribute_table('janus_grains')")
+        wait_until(lambda: not service.nodes[0].is_running() or service.call("top")[0] == 200, "ok")
+        service.nodes[0].kill()
+        service.start(0)
+        adder.add(0)
+        adder.check_store()
+
+
+def dead_worker(lab):
+    """A worker that is dead or frozen stops only its own grains, and ends no lease."""
+    worker = lab.citus.workers[1]
+    with Service(lab, "counters") as service:
+        everyone = Adder(service, COUNTERS)
+        for number in COUNTERS:
+            everyone.add(number)
+        lost = numbers_on(service, worker)
+        living = sorted(set(COUNTERS) - lost)
+        for name, stop, resume in (
+            ("frozen", worker.process.freeze, worker.process.resume),
+            ("killed", worker.kill, worker.start),
+        ):
+            adder = Adder(service, living)
+            knock = lambda: service.call(f"add?n={random.choice(list(lost))}&amount=300")
+            with Load(adder.add) as load, Load(knock, pause=0.05):
+                stop()
+                stopped = time.monotonic()
+                wait_until(lambda: time.monotonic() > stopped + 25, "every timeout has passed")
+                expect(knock()[0] != 200, "a grain of the worker has replied")
+                service.expect_no_eviction()
+                resume()
+                wait_until(lambda: knock()[0] == 200, "the worker's grains are back")
+            everyone.added += adder.added
+            print(f"  {name}: the slowest of {load.steps} other calls took {adder.slowest:.2f} s")
+            expect(adder.slowest < 2.5, "a call has waited for the dead worker's timeout")
+        everyone.added = {number: everyone.added[number] for number in living}
+        everyone.check_store()
+
+        # Only the scan can find these reminders, because their nodes are gone.
+        for number in COUNTERS:
+            service.fetch(f"remind?n={number}&amount=15000")
+        for node in service.nodes.values():
+            node.kill()
+        worker.process.freeze()
+        nodes = [service.start(0), service.start(1)]
+        fired = lambda: {int(n) for node in nodes for n in node.logged(r"^fired (\d+)")}
+        wait_until(lambda: fired() >= set(living), "the other workers' reminders have fired", 40)
+        worker.process.resume()
+        wait_until(lambda: fired() >= set(COUNTERS), "all reminders have fired")
+
+
+def forwarded_write(lab):
+    """A node with an outdated map commits nothing on a shard's former worker."""
+    source, target = lab.citus.workers[:2]
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS)
+        for number in COUNTERS:
+            adder.add(number)
+        before = numbers_on(service, source)
+        lock = Process(service.schema.psql(), "lock.log", reads_input=True)
+        lock.send("BEGIN; LOCK janus_buckets;", r"\warn locked")  # hides the map from the node
+        lock.await_log("locked")
+        lab.citus.sql(service.schema.move_shard_sql(source, target))
+        number = min(before - numbers_on(service, source))
+        expect(service.call(f"add?n={number}&amount=2000")[0] != 200, "the write has succeeded")
+        adder.check_store()
+        lock.kill()
+        adder.added[number] += 1
+        count = f"SELECT count FROM counters WHERE number = {number}"
+        wait_until(lambda: service.schema.sql(count) == "2", "the write has been repeated")
+        adder.add(number)
+        adder.check_store()
+
+
+def failover(lab):
+    """A worker's failover to a synchronous standby loses no write."""
+    worker = lab.citus.workers[2]
+    standby = lab.citus.add_standby(worker, is_synchronous=True)
+    with Service(lab, "wallet") as service:
+        payer = Payer(service)
+        with Load(payer.pay, threads=8) as load:
+            lab.citus.fail_over(worker, standby)
+            load.await_steps(200)
+        payer.check_store()
+        service.expect_no_eviction()
+
+
+def rebalance(lab):
+    """Adding a worker and rebalancing under load fails no call."""
+    with Service(lab, "counters") as service:
+        adder = Adder(service, COUNTERS, timeout=5)  # the default of an ask
+        with Load(adder.add, threads=8) as load:
+            added = lab.citus.add_worker()
+            lab.citus.sql("SELECT citus_rebalance_start()")
+            lab.citus.sql("SELECT citus_rebalance_wait()")
+            load.await_steps()
+        adder.check_store()
+        moved = len(service.schema.shards_of(added))
+        expect(moved >= 6, f"only {moved} shards have moved")
+        print(f"  {moved} shards moved; the slowest of {load.steps} calls: {adder.slowest:.2f} s")
+
+
+def rows_read(lab, service):
+    """Ends the node and its sessions, which publishes their statistics."""
+    service.nodes[0].kill()
+    query = (
+        "SET citus.override_table_visibility = off; SELECT sum(seq_tup_read + idx_tup_fetch)"
+        f" FROM pg_stat_user_tables WHERE schemaname = '{service.schema.name}'"
+    )
+    sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'"
+    workers = lab.citus.workers
+    wait_until(lambda: all(one.sql(sessions) == "0" for one in workers), "the sessions have ended")
+    return sum(int(one.sql(query)) for one in workers)
+
+
+def dump(lab):
+    """A dump is consistent across the workers, and moves a service from one server to Citus."""
+    plain = postgresql.Server("plain").create().start()
+    with Service(lab, "counters", count=1, url=plain.url()) as service:
+        service.fetch("fill?n=1&amount=12000")
+        Path("counters.dump").write_text(run("janusc", "state", "dump") + "\n")
+    plain.kill()
+    with Service(lab, "counters", count=0) as service:
+        output = expect_output("12000 restored", "janusc", "state", "restore", "counters.dump")
+        expect("restoring: 10" in output, "the restore has shown no progress")
+        service.start(0)
+        wait_until(lambda: '"number":12000' in service.call("top")[1], "the index is complete")
+        expect_equal(service.fetch("add?n=777&amount=5000"), "778")
+        expect_output("12000 intact", "janusc", "state", "verify")
+
+        before = rows_read(lab, service)
+        service.start(0)
+        for _ in range(20):
+            service.fetch("top")
+        read = rows_read(lab, service) - before
+        expect(read < 12000, f"20 queries for three rows have read {read} rows")
+
+    # Each call begins after the previous one has ended, so at any one moment no counter is ahead of
+    # an earlier one, and none is more than one behind the first.
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, [])
+        numbers = itertools.cycle(range(1, 40, 2))
+        with Load(lambda: adder.add(next(numbers)), threads=1, pause=0):
+            dumps = [run("janusc", "state", "dump") for _ in range(10)]
+    for index, text in enumerate(dumps):
+        Path("counters.dump").write_text(text + "\n")
+        configure(store=f"copy{index}.db")
+        run("janusc", "state", "restore", "counters.dump")
+        get = lambda number: run("janusc", "state", "get", "counters.Counter", number, "--json")
+        counts = [int(re.search(r'"count":(\d+)', get(number))[1]) for number in range(1, 40, 2)]
+        is_consistent = counts == sorted(counts, reverse=True) and counts[0] - counts[-1] <= 1
+        expect(is_consistent, f"no moment had the counts {counts}")
+
+
+def wallet(lab):
+    """The wallet is right after kills, a failover, a partition and a kill during a shard move."""
+    citus = lab.citus
+    kills = int(os.environ.get("KILLS", 100))
+    standby = citus.add_standby(citus.workers[0], is_synchronous=True)
+    with Service(lab, "wallet", count=3) as service:
+
+        def restart(number):
+            service.nodes[number].crash()
+            service.start(number)
+
+        payer = Payer(service)
+        with Load(payer.pay, threads=6, pause=0.05) as load:
+            for kill in range(kills):
+                restart(kill % 3)
+                load.await_steps(10)
+
+            citus.fail_over(citus.workers[0], standby)
+            load.await_steps()
+
+            cut_off(lab, citus.workers[1])
+            wait_until(
+                lambda: any(node.logged("has not responded") for node in service.nodes.values()),
+                "a node has given up on the worker",
+            )
+            lab.network.heal()
+            load.await_steps()
+
+            source, target = citus.workers[1:3]
+            for kill in lambda: restart(0), lambda: (target.kill(), target.start()):
+                statement = service.schema.move_shard_sql(source, target)
+                move = Process([*citus.coordinator.psql(), "-c", statement], "move.log")
+                is_moving = "SELECT count(*) > 0 FROM pg_replication_slots"
+                wait_until(lambda: source.sql(is_moving) == "t", "the move has begun", interval=0)
+                expect(move.is_running(), "the move has ended before the kill")
+                kill()
+                move.wait()
+                load.await_steps()
+                citus.sql("CALL citus_cleanup_orphaned_resources()")
+        payer.check_store()
+        expect_equal(service.schema.sql("SELECT sum(balance) FROM accounts"), "6000")
+        print(f"  all balances are right after {kills} kills and {payer.transfers} transfers")
+
+
+SCENARIOS = [conformance, bad_input, distributed_by_hand, forwarded_write, dead_worker, failover]
+SCENARIOS += [dump, features, wallet, rebalance]
+by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
+names = sys.argv[1:] or list(by_name)
+expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))
+network = Network()
+lab = SimpleNamespace(network=network, citus=Citus(3, network))
+print(lab.citus.sql("SELECT split_part(citus_version(), ' on ', 1)"))
+for name in names:
+    print(f"{name}: {by_name[name].__doc__}")
+    by_name[name](lab)
+    lab.citus.drop_schemas()
+print("all scenarios have passed")
