@@ -23,6 +23,8 @@ from processes import expect, expect_equal, expect_output, expect_refusal
 from services import Adder, Load, Payer, Service
 
 COUNTERS = range(200)
+FEATURE_TESTS = [["cluster/posts", "3"], ["workflows/orders", "3"]]
+FEATURE_TESTS += [["cluster/queries"], ["cluster/purge"], ["cluster/repair"]]
 
 
 def numbers_on(service, worker):
@@ -75,13 +77,14 @@ def features(lab):
             return lab.citus.coordinator.url(database) if database else super().url()
 
     lab.citus.sql("ALTER ROLE app CREATEDB; ALTER ROLE app SET citus.shard_count = 8")
-    tests = os.environ.get("FEATURES") or "cluster/posts cluster/queries workflows/orders"
     plain, postgresql.Server = postgresql.Server, Store
-    for test in tests.split():
+    for test, *arguments in FEATURE_TESTS:
+        if not re.search(os.environ.get("FEATURES", ""), test):
+            continue
         os.mkdir(folder := test.replace("/", "_"))
         os.chdir(folder)
-        sys.argv = [test, *{"cluster/purge": []}.get(test, ["3"]), "postgresql"]
-        runpy.run_path(HERE.parent / f"{test}.py")
+        sys.argv = [test, *arguments, "postgresql"]
+        runpy.run_path(str(HERE.parent / f"{test}.py"))
         os.chdir("..")
         print(f"  {test} has passed")
     postgresql.Server = plain
@@ -289,6 +292,27 @@ def dump(lab):
         expect(is_consistent, f"no moment had the counts {counts}")
 
 
+def upgrade(lab):
+    """A rehearsal reads all workers, and a query shows a renamed grain once."""
+    old = (HERE / "counters.jan").read_text()
+    new = old.replace("Counter(", "Tally(").replace("Counter.by_", "Tally.by_")
+    for folder, text in ("old", old), ("new", new.replace("@view", '@was("Counter") @view')):
+        os.mkdir(folder)
+        Path(folder, "counters.jan").write_text(text)
+    run("janusc", "build", "new/counters.jan", "-o", "renamed")
+    with Service(lab, "counters", count=1) as service:
+        service.fetch("fill?n=1&amount=500")
+        rehearse = ["janusc", "test", "--upgrade-from", "old", "--seeds", 1, "new/counters.jan"]
+        expect_output("grains: 500,", *rehearse, "--store", service.schema.url())
+        service.nodes[0].drain()
+        service.program = "renamed"
+        service.start(0)
+        service.fetch("add?n=500&amount=5000")
+        top = lambda: re.findall(r'"count":(\d+)', service.call("top")[1])
+        wait_until(lambda: top() == ["501", "499", "498"], "the query shows the new row alone")
+        expect_equal(service.schema.sql("SELECT count(*), max(count) FROM counters"), "500|501")
+
+
 def wallet(lab):
     """The wallet is right after kills, a failover, a partition and a kill during a shard move."""
     citus = lab.citus
@@ -334,7 +358,7 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, distributed_by_hand, forwarded_write, dead_worker, failover]
-SCENARIOS += [dump, features, wallet, rebalance]
+SCENARIOS += [dump, upgrade, features, wallet, rebalance]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

@@ -25,7 +25,7 @@ class Service:
         if not Path(program).exists():
             run("janusc", "build", SOURCES[program], "-o", program)
         self._lab = lab
-        self._program = program
+        self.program = program
         self.schema = Schema(lab.citus)
         configure(store=url or self.schema.url())
         self.nodes = {}
@@ -42,7 +42,7 @@ class Service:
     def start(self, number):
         """A node returns to its former address, which proves that its predecessor is dead."""
         options = ["--cluster=shop", f"--listen=127.0.0.1:{7470 + number}"]
-        node = Node(f"n{number}", f"./{self._program}", *options, "--", 8080 + number)
+        node = Node(f"n{number}", f"./{self.program}", *options, "--", 8080 + number)
         self.nodes[number] = node
         node.await_log("serving|is served")
         return node
