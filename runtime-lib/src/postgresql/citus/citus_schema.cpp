@@ -42,14 +42,9 @@ std::uint64_t group_of(Pipeline& server)
     return server.run().back().number(0);
 }
 
-// The senders of logical replication, which moves shards, and of backups are not standbys.
-void refuse_asynchronous_standby(Session& session)
+void refuse_any_standby(Session& session)
 {
     Pipeline& server = session.server();
-    server.queue("SELECT current_setting('synchronous_standby_names') <> ''");
-    if (server.run().back().number(0) != 0 && session.waits_for_standby()) {
-        return;
-    }
     if (session.access().sees_standbys) {
         server.queue(fmt::format("SELECT {}", has_standby_sql).c_str());
         if (server.run().back().number(0) == 0) {
@@ -133,7 +128,7 @@ void refuse_distributed_tables(Pipeline& server)
     }
 }
 
-void verify_citus_server(Session& session, std::uint64_t group)
+bool verify_citus_server(Session& session, std::uint64_t group)
 {
     require_tested_version(session.server());
     if (group_of(session.server()) != group) {
@@ -141,7 +136,13 @@ void verify_citus_server(Session& session, std::uint64_t group)
             "another server of Citus has responded at this address", PostgresError::Kind::refused,
             "Check the addresses in pg_dist_node, and that its metadata is synced.");
     }
-    refuse_asynchronous_standby(session);
+    session.server().queue("SELECT current_setting('synchronous_standby_names') <> ''");
+    bool const is_synchronous =
+        session.server().run().back().number(0) != 0 && session.waits_for_standby();
+    if (!is_synchronous) {
+        refuse_any_standby(session);
+    }
+    return is_synchronous;
 }
 
 } // namespace janus::detail

@@ -20,7 +20,7 @@ void create_distributed_tables(Session& session);
 /// Throws if Citus has distributed any table of a store without buckets.
 void refuse_distributed_tables(Pipeline& server);
 /// Throws unless the server is the primary of `group`, runs a tested version of Citus, and has no
-/// asynchronous standby.
-void verify_citus_server(Session& session, std::uint64_t group);
+/// asynchronous standby. Returns whether its commits wait for a standby.
+bool verify_citus_server(Session& session, std::uint64_t group);
 
 } // namespace janus::detail

@@ -130,7 +130,7 @@ void Coordinator::require_unmoved(ShardMap const& map)
 
 std::shared_ptr<SessionGroup> Coordinator::make_worker_group(Endpoint const& worker) const
 {
-    auto group = std::make_shared<SessionGroup>(group_->finder.url(), SchemaChanges::forbidden);
+    auto group = std::make_shared<SessionGroup>(group_->finder.url(), group_->schema_changes);
     group->finder.pin_to(worker);
     group->search_path = group_->search_path;
     group->has_buckets = true;

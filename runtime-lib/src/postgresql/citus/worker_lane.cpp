@@ -85,7 +85,7 @@ PostgresError WorkerLane::explain(PostgresError const& error)
 
 void WorkerLane::check_server()
 {
-    verify_citus_server(session_, group_);
+    has_standby_ = verify_citus_server(session_, group_);
 }
 
 // A ping has no row, and no statement.
@@ -127,6 +127,7 @@ try {
             shard_ids.insert(map_->shards[group[0].route].id);
         }
     });
+    queue_wait_for_standby(requests);
     queue_placement_check(shard_ids);
     session_.server().queue("COMMIT");
     batch.run();
@@ -146,6 +147,19 @@ void WorkerLane::run_in_snapshot(Requests requests, StoredKeys const& keys)
     prepare_buckets(requests);
     Lane::run_in_snapshot(requests, keys);
     router_.coordinator().require_unmoved(router_.map_of_snapshot());
+}
+
+// A commit whose wait for the standby was cut short is visible to all nodes. If a node took over a
+// grain because of it, nothing would tell that node when a failover undoes it. A batch that reads
+// rows therefore writes too, so that it ends only when the standby has all that it has seen.
+void WorkerLane::queue_wait_for_standby(Requests requests)
+{
+    auto const read =
+        std::ranges::find_if(requests, [](Request const& one) { return one.loaded != nullptr; });
+    if (has_standby_ && read != requests.end() &&
+        sessions().schema_changes == SchemaChanges::allowed) {
+        queue_empty_write(tables_of(*read));
+    }
 }
 
 void WorkerLane::queue_placement_check(std::set<std::uint64_t> const& shard_ids)

@@ -36,12 +36,14 @@ private:
     void prepare_buckets(Requests requests);
     std::set<std::uint64_t> find_dead_owners(Requests requests, StoredKeys const& keys);
     void mark_dead_candidates(Requests requests);
+    void queue_wait_for_standby(Requests requests);
     void queue_placement_check(std::set<std::uint64_t> const& shard_ids);
 
     ShardRouter& router_;
     std::uint64_t const group_;
     std::shared_ptr<ShardMap const> map_; // as of the present batch
     std::uint64_t move_count_ = 0;
+    bool has_standby_ = false;
     bool has_tried_ = false;
     std::optional<PostgresError> first_error_;
 };

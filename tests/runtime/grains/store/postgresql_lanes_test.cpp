@@ -25,6 +25,13 @@ std::future<LoadResult> start_read(Store& store, StoreKey key)
     return promise->get_future();
 }
 
+void set_standby_names(Person& admin, std::string const& names)
+{
+    admin.sql("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
+    admin.sql("SELECT pg_reload_conf()");
+    admin.await("current_setting('synchronous_standby_names') = '" + names + "'");
+}
+
 // A store whose first connection can be kept busy by a write, which fails in the end.
 struct BusyStore {
     PostgresqlServer const server;
@@ -68,12 +75,6 @@ struct BusyStore {
         FAIL("no request has overtaken the first lane");
         return {};
     }
-    void set_standby_names(std::string const& names)
-    {
-        admin.sql("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
-        admin.sql("SELECT pg_reload_conf()");
-        admin.await("current_setting('synchronous_standby_names') = '" + names + "'");
-    }
 };
 
 TEST_CASE("a full connection to PostgreSQL holds up only the requests for its own keys", "[store]")
@@ -91,7 +92,7 @@ TEST_CASE("a full connection to PostgreSQL holds up only the requests for its ow
 
     // The standby lacks a write of the second lane. The first lane must not show that write.
     s.admin.sql("SET synchronous_commit = local");
-    s.set_standby_names("absent");
+    set_standby_names(s.admin, "absent");
     std::string const waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     auto unreplicated = start_commit(*s.store, write_of(other, 1, 1, "b"));
     s.admin.await("EXISTS (SELECT " + waiting + ")");
@@ -101,7 +102,7 @@ TEST_CASE("a full connection to PostgreSQL holds up only the requests for its ow
     s.admin.sql("DELETE FROM busy");
     s.admin.await("EXISTS (SELECT " + waiting + ")");
     CHECK(is_pending(reread));
-    s.set_standby_names("");
+    set_standby_names(s.admin, "");
     CHECK(wait_for(std::move(reread)).row.bytes == "b");
     CHECK(wait_for(std::move(follower)).status == StoreStatus::done);
 }
@@ -199,6 +200,21 @@ void internal_error_has_an_unknown_outcome(TwoServers const& s, Store& store)
     s.worker->tell("sql", "DROP TRIGGER lost ON janus_grains");
 }
 
+void read_shows_only_what_the_standby_has(TwoServers const& s)
+{
+    Person admin(s.worker->url());
+    std::string const waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+    set_standby_names(admin, "absent");
+    auto const reader = s.coordinator.open();
+    admin.sql("SET synchronous_commit = local"); // like a commit whose wait was cancelled
+    admin.sql("UPDATE janus_grains SET owner = " + std::to_string(reader->owner()));
+    auto read = start_read(*reader, s.key_in(2));
+    admin.await("EXISTS (SELECT " + waiting + ")");
+    CHECK(is_pending(read));
+    set_standby_names(admin, "");
+    CHECK(wait_for(std::move(read)).row.owner == reader->owner());
+}
+
 void snapshot_fails_after_a_move(TwoServers const& s)
 {
     auto const reader = s.coordinator.open();
@@ -256,6 +272,7 @@ TEST_CASE("a store on two PostgreSQL servers follows their map, and outlives a w
         moved_shard_is_written_only_on_its_new_server(servers, *store);
         internal_error_has_an_unknown_outcome(servers, *store);
     }
+    read_shows_only_what_the_standby_has(servers);
     snapshot_fails_after_a_move(servers);
     unsafe_setups_are_refused(servers);
     dead_worker_fails_only_its_own_shards(servers);
