@@ -1,5 +1,7 @@
 #include "postgresql/postgresql_members.hpp"
 
+#include <span>
+
 #include <janus/store.hpp>
 
 #include "postgresql/database_watch.hpp"
@@ -17,13 +19,17 @@ constexpr Duration heartbeat_timeout = seconds(3);
 constexpr char const* synchronous_query =
     "SELECT current_setting('synchronous_standby_names') <> ''";
 
-void queue_table_writes(Pipeline& server, TableRequest const& request)
+void queue_heartbeat(Pipeline& server, TableRequest const& request)
 {
     server.queue(R"(
         INSERT INTO janus_heartbeats AS h (node, counter, at, report)
         SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
         ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
                  {request.heartbeat_node, request.report});
+}
+
+void queue_replacement(Pipeline& server, TableRequest const& request)
+{
     Pipeline::Array silent_nodes;
     Pipeline::Array silent_counters;
     for (auto const& [node, counter] : request.silent) {
@@ -34,12 +40,16 @@ void queue_table_writes(Pipeline& server, TableRequest const& request)
     // prevents the update, or its node reads that it has been declared dead.
     server.queue(R"(
         UPDATE janus_members SET version = version + 1, document = $1
-        WHERE version = $2 AND length($1::bytea) > 0 AND (
+        WHERE version = $2 AND (
             SELECT coalesce(bool_and(counter = ($4::bigint[])[array_position($3::bigint[], node)]), true)
             FROM (SELECT node, counter FROM janus_heartbeats WHERE node = ANY ($3::bigint[])
                   ORDER BY node FOR UPDATE) AS silent)
         RETURNING 1)",
                  {request.document, request.version, silent_nodes, silent_counters});
+}
+
+void queue_deletions(Pipeline& server, TableRequest const& request)
+{
     Pipeline::Array forgotten;
     for (std::uint64_t const node : request.forgotten) {
         forgotten.add(node);
@@ -164,9 +174,14 @@ private:
     // commit stops waiting without a warning when `synchronous_standby_names` is cleared.
     TableResult exchange(TableRequest const& request)
     {
-        enum Statement : std::size_t { update = 1, members = 3, heartbeats, before, after };
         Pipeline& server = session_.server();
-        queue_table_writes(server, request);
+        queue_heartbeat(server, request);
+        if (!request.document.empty()) {
+            queue_replacement(server, request);
+        }
+        if (!request.forgotten.empty()) {
+            queue_deletions(server, request);
+        }
         cache_.queue_reads(server);
         server.queue(synchronous_query);
         server.send();
@@ -174,8 +189,10 @@ private:
             std::string(synchronous_query) + ", " + has_standby_sql;
         server.queue(session_.access().sees_standbys ? replication_query.c_str()
                                                      : synchronous_query);
-        std::vector<Pipeline::Rows> const rows = server.commit();
-        TableResult result{.was_replaced = rows[update].count() == 1,
+        std::vector<Pipeline::Rows> const all = server.commit();
+        enum Read : std::size_t { members, heartbeats, before, after, reads };
+        std::span const rows = std::span(all).last(reads);
+        TableResult result{.was_replaced = !request.document.empty() && all[1].count() == 1,
                            .version = rows[members].number(0),
                            .document = cache_.update_document(rows[members]),
                            .heartbeats = cache_.update_heartbeats(rows[heartbeats]),
