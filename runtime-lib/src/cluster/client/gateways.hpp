@@ -42,7 +42,7 @@ public:
     explicit Gateways(Peers& its_peers) : peers(its_peers) {}
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
-    bool scans_reminders_of(GrainType const&) override { return false; }
+    ScanShare share_of_scan(GrainType const&) override { return {}; }
     bool holds_lease() const override { return false; }
     OwnerKind kind_of_owner(std::uint64_t) override { return OwnerKind::live_member; }
 

@@ -9,21 +9,44 @@ std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
     return std::make_unique<Route>(*this, grain);
 }
 
-// The oldest member that has the type's highest revision does the scanning. A draining member scans
-// only if no other member knows the type.
-bool Placement::scans_reminders_of(GrainType const& type)
+// The oldest members that have the type's highest revision do the scanning. A draining member scans
+// only if no other member knows the type. Only a large cluster divides the work, because an earlier
+// Janus scans either everything or nothing.
+std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type)
 {
-    auto const view = membership();
-    NodeId scanner = 0;
+    constexpr std::size_t members_per_scanner = 32;
+    std::size_t const wanted = view.is_large() ? view.count_live() / members_per_scanner : 1;
+    std::vector<NodeId> scanners;
     std::pair<bool, std::uint32_t> best{false, 0};
-    for (Member const& member : view->members) {
-        std::pair const rank{!member.is_draining, member.revision_of(type.name)};
-        if (member.status == Member::active && rank.second != 0 && rank > best) {
-            scanner = member.id;
-            best = rank;
+    for (Member const& member : view.members) {
+        std::pair const rank{!member.is_draining, member.revision_of(type)};
+        if (member.status != Member::active || rank.second == 0 || rank < best) {
+            continue;
+        }
+        if (std::exchange(best, rank) != rank) {
+            scanners.clear();
+        }
+        if (scanners.size() < wanted) {
+            scanners.push_back(member.id);
         }
     }
-    return lease.is_held_by(scanner);
+    return scanners;
+}
+
+// The scan of each shard asks for each type every second, so the choice is kept for one view.
+GrainRoutes::ScanShare Placement::share_of_scan(GrainType const& type)
+{
+    LockGuard const guard(lock_);
+    auto const [entry, is_new] = scanners_.try_emplace(&type);
+    std::vector<NodeId>& scanners = entry->second;
+    if (is_new) {
+        scanners = choose_scanners(*membership_, type.name);
+    }
+    auto const self = std::ranges::find(scanners, lease.holder());
+    if (self == scanners.end() || !lease.is_held_by(*self)) {
+        return {};
+    }
+    return {static_cast<std::size_t>(self - scanners.begin()), scanners.size()};
 }
 
 // A view that does not have this node as an active member may lack other members too.
@@ -46,6 +69,7 @@ void Placement::set_membership(MembershipView membership)
 {
     LockGuard const guard(lock_);
     membership_ = std::make_shared<MembershipView>(std::move(membership));
+    scanners_.clear();
     if (membership_->is_active(peers.self())) {
         active_ids_.insert(peers.self());
     }

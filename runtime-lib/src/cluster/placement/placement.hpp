@@ -2,6 +2,7 @@
 // Placement opens the routes of one node's grains, and holds what these routes share. It is
 // thread-safe. docs/internals/migration.md describes the protocols of this folder.
 
+#include <map>
 #include <set>
 
 #include "activation/grain_host.hpp"
@@ -13,6 +14,10 @@
 
 namespace janus::detail {
 
+/// Returns the members that scan the store for overdue rows of the type, each for a part of the
+/// keys.
+std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type);
+
 class Placement final : public GrainRoutes {
 public:
     Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease)
@@ -21,7 +26,7 @@ public:
     {}
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
-    bool scans_reminders_of(GrainType const& type) override;
+    ScanShare share_of_scan(GrainType const& type) override;
     bool holds_lease() const override { return lease.is_held(); }
     OwnerKind kind_of_owner(std::uint64_t owner) override;
 
@@ -49,6 +54,7 @@ public:
 private:
     Lock lock_;
     std::shared_ptr<MembershipView const> membership_ = std::make_shared<MembershipView>();
+    std::map<GrainType const*, std::vector<NodeId>> scanners_; // as chosen for `membership_`
     std::set<NodeId> active_ids_; // one for each time that this node has joined
 };
 

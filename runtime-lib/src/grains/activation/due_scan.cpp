@@ -14,6 +14,7 @@
 #include "commit/grain_bugs.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
+#include "store/key_hash.hpp"
 #include "store/retired_row.hpp"
 #include "store/store_call.hpp"
 #include <fmt/format.h>
@@ -28,6 +29,8 @@ constexpr Duration scan_interval = seconds(1);
 constexpr Duration scan_margin = milliseconds(200);
 // The next page is read when half of a page has been handled, which bounds the grains in progress.
 constexpr std::size_t scan_page_size = 4'096;
+// The shards divide that number among them, but the pacing needs two batches in a page.
+constexpr std::size_t min_page_size_of_shard = 2 * due_batch_size;
 // While the store is congested, the pages are small, so that reminders are slowed down like sends.
 constexpr std::size_t congested_page_size = 32;
 // Fewer dormant rows cost too little to be set aside.
@@ -37,6 +40,8 @@ constexpr Duration max_backlog_interval = minutes(1);
 constexpr Duration min_backlog_age = seconds(30);
 
 using GrainTypes = std::vector<GrainType const*>;
+using ScanShare = GrainRoutes::ScanShare;
+using ScanShares = std::map<GrainType const*, ScanShare>;
 
 ScanNeed scan_need_of(GrainType const* type)
 {
@@ -47,9 +52,10 @@ ScanNeed scan_need_of(GrainType const* type)
     return type->persist == Persist::never ? ScanNeed::none : need;
 }
 
+// Each shard of the store has its own scan, so that a slow or dead server delays no other shard.
 class DueScan final : public Body {
 public:
-    explicit DueScan(GrainHost& host) : host_(host) {}
+    DueScan(GrainHost& host, std::size_t shard) : host_(host), shard_(shard) {}
 
     std::string_view name() const noexcept override { return "reminder scan"; }
     Behaviour run() override
@@ -59,6 +65,7 @@ public:
                 if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
+                start_scan_of_next_shard(*store);
                 std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
                 Task<> scanned = scan_recent(*store, until);
                 co_await scanned;
@@ -109,6 +116,13 @@ private:
         }
     }
 
+    void start_scan_of_next_shard(Store const& store)
+    {
+        if (!std::exchange(has_started_next_, true) && shard_ + 1 < store.shard_count()) {
+            start_background_scan(host_, std::make_unique<DueScan>(host_, shard_ + 1));
+        }
+    }
+
     Task<> scan_recent(Store& store, std::int64_t until)
     {
         Task<> scanning = scan_page(store, recent_, backlog_ ? backlog_->until + 1 : 0, until);
@@ -147,25 +161,50 @@ private:
             (pass.has_live_rows ? backlog_->backoff.next_without_jitter() : max_backlog_interval);
     }
 
-    bool is_in_charge_of(Store const& store, GrainType const& type) const
+    // Returns the types that this node scans, each with its share of the rows in this shard. The
+    // nodes divide the shards if there are any, and otherwise the rows of each page.
+    ScanShares own_shares(Store const& store) const
     {
-        return (store.is_shared() || scan_need_of(&type) != ScanNeed::none) &&
-               (host_.routes == nullptr || host_.routes->scans_reminders_of(type));
+        ScanShares shares;
+        for (GrainType const* const type : host_.types()) {
+            if (!store.is_shared() && scan_need_of(type) == ScanNeed::none) {
+                continue;
+            }
+            constexpr ScanShare all_rows{0, 1};
+            ScanShare const share =
+                host_.routes != nullptr ? host_.routes->share_of_scan(*type) : all_rows;
+            if (share.count != 0 && store.shard_count() == 1) {
+                shares[type] = share;
+            } else if (share.count != 0 && shard_ % share.count == share.index) {
+                shares[type] = all_rows;
+            }
+        }
+        return shares;
+    }
+
+    std::size_t choose_page_size(Store const& store, ScanShares const& shares) const
+    {
+        std::size_t scanners = SIZE_MAX; // of each page
+        for (auto const& [type, share] : shares) {
+            scanners = std::min(scanners, share.count);
+        }
+        return host_.store_gates()[shard_].is_congested()
+                   ? congested_page_size
+                   : std::max(scanners * scan_page_size / store.shard_count(),
+                              min_page_size_of_shard);
     }
 
     Task<> scan_page(Store& store, Pass& pass, std::int64_t from, std::int64_t until)
     {
         pass.reported.begin_page();
-        GrainTypes types = host_.types();
-        std::erase_if(types, [&](GrainType const* type) { return !is_in_charge_of(store, *type); });
-        if (types.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
+        ScanShares const shares = own_shares(store);
+        if (shares.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
             co_return;
         }
-        bool const is_store_congested = host_.runtime().congested_store.load() != nullptr;
-        std::size_t const page_size = is_store_congested ? congested_page_size : scan_page_size;
+        std::size_t const page_size = choose_page_size(store, shares);
         ScanCursor::Query const query = pass.cursor.next_query(until, page_size);
         auto listing = call_store<ListResult>([&](auto done) {
-            store.due(std::max(from, query.from), query.until, query.limit, done);
+            store.due_in_shard(shard_, std::max(from, query.from), query.until, query.limit, done);
         });
         ListResult const page = co_await listing;
         if (!page.keys.empty() && !host_.is_stopping() && !host_.renames().is_fresh(store)) {
@@ -173,21 +212,37 @@ private:
                 call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
             co_await refreshing;
         }
+        Task<> reporting = report_page(store, pass, shares, pass.cursor.advance(page, page_size));
+        co_await reporting;
+    }
+
+    Task<> report_page(Store& store, Pass& pass, ScanShares const& shares,
+                       std::vector<StoreKey> page)
+    {
         std::map<std::string, std::vector<StoreKey>> rows_by_name;
-        for (StoreKey const& row : pass.cursor.advance(page, page_size)) {
+        for (StoreKey const& row : page) {
             rows_by_name[row.type].push_back(row);
         }
         for (auto const& group : rows_by_name) {
             GrainTypes const readers = readers_of(group.first);
             pass.dormant_rows += readers.empty() ? group.second.size() : 0;
             for (GrainType const* const type : readers) {
-                if (std::ranges::count(types, type) == 0) {
+                if (!shares.contains(type)) {
                     pass.has_live_rows = true; // this node may have to take over from their scanner
                     continue;
                 }
-                auto choosing = live_rows_among(store, *type, group.second);
+                std::vector<StoreKey> own = group.second;
+                ScanShare const share = shares.at(type);
+                std::erase_if(own, [&](StoreKey const& row) {
+                    return shard_of(row.key, share.count) != share.index;
+                });
+                pass.has_live_rows |= own.size() != group.second.size();
+                if (own.empty()) {
+                    continue;
+                }
+                auto choosing = live_rows_among(store, *type, own);
                 std::vector<StoreKey> const live = co_await choosing;
-                pass.dormant_rows += group.second.size() - live.size();
+                pass.dormant_rows += own.size() - live.size();
                 pass.has_live_rows |= !live.empty();
                 Task<> reporting = report(pass, *type, live);
                 co_await reporting;
@@ -268,9 +323,11 @@ private:
     }
 
     GrainHost& host_;
+    std::size_t const shard_;
     Pass recent_; // covers the due times after those of the backlog
     std::optional<Backlog> backlog_;
     bool has_failed_to_open_ = false;
+    bool has_started_next_ = false;
 };
 
 } // namespace
@@ -288,7 +345,7 @@ bool needs_scan(GrainHost const& host)
 
 void start_due_scan(GrainHost& host)
 {
-    start_background_scan(host, std::make_unique<DueScan>(host));
+    start_background_scan(host, std::make_unique<DueScan>(host, 0));
 }
 
 void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan)

@@ -88,12 +88,23 @@ public:
 class GrainRoutes {
 public:
     enum class OwnerKind : std::uint8_t { live_member, former_member, outsider };
+    /// Says that a node scans one of `count` parts of the keys, or none if `count` is 0.
+    struct ScanShare {
+        std::size_t index = 0;
+        std::size_t count = 0;
+    };
 
     // Any thread may call this. It must not call back into the GrainHost.
     virtual std::unique_ptr<GrainRoute> open(GrainActivation& grain) = 0;
-    /// Returns whether this node should now scan the store for overdue reminders of the type. It is
-    /// harmless if several nodes do. Any thread may call it.
-    virtual bool scans_reminders_of(GrainType const& type) = 0;
+    /// Returns which overdue rows of the type this node should now look for. It is harmless if the
+    /// shares of several nodes overlap. Any thread may call it.
+    virtual ScanShare share_of_scan(GrainType const& type) = 0;
+    /// Returns whether this node does the work for the type that is not divided among nodes.
+    bool is_first_scanner_of(GrainType const& type)
+    {
+        ScanShare const share = share_of_scan(type);
+        return share.count != 0 && share.index == 0;
+    }
     /// Returns whether this node is sure to be a member now. Any thread may call it.
     virtual bool holds_lease() const = 0;
     /// Classifies the owner of a row. The result is reliable if this node has held its lease since

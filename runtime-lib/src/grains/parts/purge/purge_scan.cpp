@@ -171,7 +171,7 @@ private:
             return true;
         }
         if (GrainRoutes* const routes = context_.host.routes) {
-            if (!routes->scans_reminders_of(type)) {
+            if (!routes->is_first_scanner_of(type)) {
                 return false;
             }
             if (auto const kind = routes->kind_of_owner(row.owner);

@@ -81,7 +81,7 @@ private:
     bool is_responsible() const
     {
         return !host_.is_stopping() &&
-               (host_.routes == nullptr || host_.routes->scans_reminders_of(type_));
+               (host_.routes == nullptr || host_.routes->is_first_scanner_of(type_));
     }
     Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
 
