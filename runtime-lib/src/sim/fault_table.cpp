@@ -254,6 +254,41 @@ std::string lock_row(World& world, SeededRandom& random)
                        connection == Connection::rows ? "write" : "heartbeat");
 }
 
+// Moves a shard, or makes a worker fail for all nodes or for some.
+std::string disturb_shards(World& world, SeededRandom& random)
+{
+    enum How { moves, fails_over, cuts_some_nodes, cuts_all_nodes, ways };
+    constexpr Duration max_pause_of_move = milliseconds(1'200); // as measured on Citus
+    ModelShards& shards = world.store().shards();
+    if (shards.count() == 0) {
+        return {};
+    }
+    std::size_t const worker = random.below(ModelShards::workers);
+    auto const how = static_cast<How>(random.below(ways));
+    if (how == moves) {
+        std::size_t const shard = random.below(shards.count());
+        return shards.try_move(shard, worker, time_below(random, max_pause_of_move))
+                   ? fmt::format("shard {} moves to the store's worker {}", shard, worker)
+                   : "";
+    }
+    if (how == fails_over) {
+        Duration const time = time_below(random, milliseconds(20'000 >> random.below(8)));
+        bool const takes_over = random.below(4) != 0;
+        world.store().lose_standby_of(worker, time, takes_over);
+        return fmt::format("the standby of the store's worker {} is away for {} ms, and then {}",
+                           worker, time.millis(), takes_over ? "takes over" : "catches up");
+    }
+    Duration const time = long_time(random);
+    Nodes const victims =
+        how == cuts_some_nodes ? some_nodes(world, random) : Nodes{ModelShards::all_nodes};
+    for (std::size_t const node : victims) {
+        shards.cut(node, worker, time, any_failure_of_store(random));
+    }
+    return fmt::format("{} cannot reach the store's worker {} for {} ms",
+                       how == cuts_some_nodes ? names_of(victims) : "the nodes", worker,
+                       time.millis());
+}
+
 std::string step_clock(World& world, SeededRandom& random)
 {
     Duration const step = time_below(random, minutes(20)) - minutes(5);
@@ -279,6 +314,7 @@ constexpr FaultKind all_fault_kinds[] = {
     {"outage", FaultKind::harsh, "the store is away, or ends sessions", interrupt_store, 3},
     {"lock", FaultKind::harsh, "a person or a suspended node keeps a row locked", lock_row, 3},
     {"clock", FaultKind::mild, "the store's clock steps forwards or backwards", step_clock, 6},
+    {"shard", FaultKind::harsh, "the store's shards fail separately, and move", disturb_shards, 6},
 };
 
 } // namespace

@@ -1,11 +1,9 @@
 #pragma once
-// ModelSession is one node's connection to the ModelStore. Like the PostgreSQL store, it runs
-// requests in order, sets those for locked rows aside, and fails them when the server is away.
-// Without faults and service times, a request completes inside the call. It is not thread-safe.
+// ModelSession is one node's connection to the ModelStore. It has a queue for the coordinator. With
+// shards, it has another one for each shard, and one for the requests that need all shards. It is
+// not thread-safe.
 
-#include <deque>
-
-#include "sim/model_store.hpp"
+#include "sim/model_queue.hpp"
 #include "store/purging.hpp"
 
 namespace janus::detail {
@@ -30,7 +28,7 @@ public:
     /// Discards all requests without calling back, because the node has crashed.
     void close();
     /// Returns the number of requests that have not completed.
-    std::size_t queued() const { return queue_.size() + set_aside_.size(); }
+    std::size_t queued() const;
 
     void read(StoreKey key, Loaded done) override;
     void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
@@ -40,6 +38,15 @@ public:
     void release(StoreKey key) override;
     void list(StoreKey from, std::size_t limit, Listed done) override;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
+    void list_type(StoreKey from, std::size_t limit, Listed done) override;
+    void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
+                      Listed done) override;
+    void probe(std::size_t shard, Listed done) override;
+    void flush(Listed done) override;
+    std::size_t shard_count() const override
+    {
+        return std::max<std::size_t>(model_.shards_.count(), 1);
+    }
     void use_view(ViewRequest const& request, ViewUsed done) override;
     void list_candidates(CandidateQuery query, CandidatesListed done) override;
     void edit(RowEdit change, Committed done) override;
@@ -52,18 +59,17 @@ public:
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
+    bool can_lose_commits() const override { return model_.shards_.count() == 0; }
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
+    friend class ModelQueue;
     class Table;
 
-    struct Request {
-        StoreKey key; // empty for a listing
+    struct Target {
+        ModelShards::Part part;
+        StoreKey key = {}; // empty for a listing
         bool is_write = false;
-        // Runs the request, and passes the result to the caller only if `reports` is true.
-        std::function<void(Store& rows, bool reports)> execute;
-        std::function<void(StoreStatus)> fail;
-        Duration submitted{};
     };
     struct Stall {
         Connection connection;
@@ -71,14 +77,8 @@ private:
     };
 
     template <class Result, class Work>
-    void submit(StoreKey key, bool is_write, std::function<void(Result)> done, Work work);
-    void advance();
-    void begin_batch();
-    void run_first_request();
-    void execute(Request const& request);
-    void fail_set_aside();
-    void set_aside(Request request);
-    void pause(Duration time);
+    void submit(Target target, std::function<void(Result)> done, Work work);
+    Target write_to(StoreKey const& key) const;
     bool try_stall(Connection connection, StoreKey const& key,
                    std::function<void(bool is_rolled_back)> resume);
     Duration now() const { return nanoseconds(model_.timeline_.now()); }
@@ -88,14 +88,8 @@ private:
     std::size_t const node_;
     std::uint64_t owner_;
     std::uint64_t wanted_timeline_ = 0;
-    std::deque<Request> queue_;
-    std::vector<Request> set_aside_; // waiting for locked rows
-    std::size_t left_in_batch_ = 0;  // requests at the front whose service time has been spent
-    Duration batch_end_;
-    bool is_advancing_ = false;
-    bool is_paused_ = false;
+    std::map<ModelShards::Part, ModelQueue> queues_;
     bool is_closed_ = false;
-    bool awaits_standby_ = false; // a commit was not replicated, so the next session must wait
     bool breaks_ = false;
     std::optional<Stall> stall_;
     std::function<void()> notify_; // see `try_notify_once`

@@ -8,10 +8,12 @@
 namespace janus::detail {
 
 ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
-                       Replication its_replication)
+                       Replication its_replication, bool is_sharded)
     : replication(its_replication), timeline_(timeline), random_(seed),
-      observers_(std::move(observers))
-{}
+      observers_(std::move(observers)), shards_(timeline, is_sharded)
+{
+    JANUS_ASSERT(!is_sharded || replication != Replication::asynchronous);
+}
 
 std::unique_ptr<Stores> ModelStore::open(std::size_t node)
 {
@@ -74,13 +76,53 @@ void ModelStore::lose_standby(Duration time, bool takes_over)
         if (missing_standby_ && takes_over) {
             promote(missing_standby_->snapshot);
         } else {
-            catch_up();
+            catch_up(missing_standby_);
         }
     });
 }
 
+void ModelStore::lose_standby_of(std::size_t worker, Duration time, bool takes_over)
+{
+    std::optional<MissingStandby>& standby = missing_worker_standbys_[worker];
+    if (standby) {
+        return;
+    }
+    standby = MissingStandby{primary_.snapshot()};
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this, &standby] {
+        if (standby && takes_over) {
+            promote_standby_of(worker);
+        } else {
+            catch_up(standby);
+        }
+    });
+    shards_.cut(all_nodes, worker, time, Reach::served);
+}
+
+void ModelStore::promote_standby_of(std::size_t worker)
+{
+    auto const is_on_worker = [&](auto const& row) {
+        ModelShards::Part const part = shards_.part_of(row.first);
+        return part != ModelShards::coordinator && shards_.worker_of(part) == worker;
+    };
+    std::optional<MissingStandby> const standby =
+        std::exchange(missing_worker_standbys_[worker], {});
+    std::erase_if(rows(), is_on_worker);
+    std::ranges::copy_if(standby->snapshot.rows, std::inserter(rows(), rows().end()), is_on_worker);
+}
+
+std::optional<ModelStore::MissingStandby>& ModelStore::missing_standby_of(ModelShards::Part part)
+{
+    return part < shards_.count() ? missing_worker_standbys_[shards_.worker_of(part)]
+                                  : missing_standby_;
+}
+
 void ModelStore::promote(ModelServer::Snapshot standby)
 {
+    auto const is_on_worker = [this](auto const& row) {
+        return shards_.part_of(row.first) != ModelShards::coordinator;
+    };
+    std::erase_if(standby.rows, is_on_worker);
+    std::ranges::copy_if(rows(), std::inserter(standby.rows, standby.rows.end()), is_on_worker);
     primary_.restore(std::move(standby));
     // A timeline may also decrease, because each standby numbers its own.
     ++failovers_;
@@ -90,9 +132,9 @@ void ModelStore::promote(ModelServer::Snapshot standby)
     locks_.clear();
 }
 
-void ModelStore::catch_up()
+void ModelStore::catch_up(std::optional<MissingStandby>& standby)
 {
-    if (std::optional<MissingStandby> const missed = std::exchange(missing_standby_, {})) {
+    if (std::optional<MissingStandby> const missed = std::exchange(standby, {})) {
         for (auto const& [write, writer] : missed->unreplicated) {
             written(primary_, write, writer);
         }
@@ -129,7 +171,11 @@ void ModelStore::heal()
     cut_.clear();
     isolated_.clear();
     locks_.end_transactions_of_people();
-    catch_up();
+    shards_.heal();
+    catch_up(missing_standby_);
+    for (std::optional<MissingStandby>& standby : missing_worker_standbys_) {
+        catch_up(standby);
+    }
     for (auto const& [node, session] : sessions_) {
         session->cancel_planned_faults();
     }
@@ -150,7 +196,7 @@ bool ModelStore::is_writable_for(std::size_t node) const
     return reach(node) == Reach::served && !isolated_.contains(node) && !missing_standby_;
 }
 
-bool ModelStore::has_faults() const noexcept
+bool ModelStore::has_faults_beyond_shards() const noexcept
 {
     return !cut_.empty() || !isolated_.empty() || locks_.has_locks_of_people() ||
            service_times != ServiceTimes();
@@ -184,8 +230,8 @@ ModelServer& ModelStore::server_of(std::size_t node)
 
 void ModelStore::written(ModelServer const& server, StoreWrite const& write, NodeId writer)
 {
-    if (missing_standby_) {
-        missing_standby_->unreplicated.emplace_back(write, writer);
+    if (std::optional<MissingStandby>& standby = missing_standby_of(shards_.part_of(write.key))) {
+        standby->unreplicated.emplace_back(write, writer);
         return;
     }
     // What a removed member writes to the former primary replaces nothing on the current one.

@@ -1,9 +1,10 @@
 #pragma once
 // ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
-// presents it: a primary server with an optional standby, one session for each node, and row locks.
-// Its public members inject faults. ModelSession is the other half, through which a node uses it.
-// It is not thread-safe.
+// presents it: a primary server with an optional standby, optional workers for shards, one session
+// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
+// through which a node uses it. It is not thread-safe.
 
+#include <array>
 #include <optional>
 #include <set>
 
@@ -13,20 +14,17 @@
 #include "sim/expiring_set.hpp"
 #include "sim/model_locks.hpp"
 #include "sim/model_server.hpp"
+#include "sim/model_shards.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace janus::detail {
 
+class ModelQueue;
 class ModelSession;
 
 class ModelStore {
 public:
-    /// Describes what becomes of a node's requests.
-    enum class Reach : std::uint8_t {
-        served,
-        refused, ///< they fail at once
-        ignored  ///< they wait until they time out
-    };
+    using Reach = StoreReach;
     struct Observers {
         std::function<void(std::string)> violated;
         std::function<void()> exchanged;               ///< after a membership transaction
@@ -40,11 +38,11 @@ public:
         Duration per_write{}; ///< for a claim, a load, a commit or a release
         friend bool operator==(ServiceTimes, ServiceTimes) = default;
     };
-    /// Stands for every node, including those that start later.
-    static constexpr std::size_t all_nodes = SIZE_MAX;
+    static constexpr std::size_t all_nodes = ModelShards::all_nodes;
 
+    /// A sharded store must not have an asynchronous standby.
     ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
-               Replication replication = Replication::none);
+               Replication replication = Replication::none, bool is_sharded = false);
 
     /// Returns the store as the given node sees it.
     std::unique_ptr<Stores> open(std::size_t node);
@@ -74,6 +72,8 @@ public:
     /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
     /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
     void lose_standby(Duration time, bool takes_over);
+    /// Does the same to a worker, whose failover begins no new timeline on the coordinator.
+    void lose_standby_of(std::size_t worker, Duration time, bool takes_over);
     /// Replaces the view, as a tool would.
     void set_membership(MembershipView view);
     /// Deletes former members from the table, as an operator might.
@@ -90,7 +90,8 @@ public:
     /// Returns whether the node can commit on the current primary.
     bool is_writable_for(std::size_t node) const;
     /// Returns whether any fault or service time is delaying requests.
-    bool has_faults() const noexcept;
+    bool has_faults() const noexcept { return has_faults_beyond_shards() || shards_.has_faults(); }
+    bool has_faults_beyond_shards() const noexcept;
     /// Returns how often a fault that affects whole nodes has begun or ended.
     std::uint64_t changes() const noexcept;
     /// Returns whether the node has yet to recover from a failover, in which case the rows and the
@@ -102,6 +103,7 @@ public:
     std::size_t failovers() const noexcept { return failovers_; }
     std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
+    ModelShards& shards() noexcept { return shards_; }
     ModelLocks& locks() noexcept { return locks_; }
 
     Replication replication;
@@ -110,6 +112,7 @@ public:
     std::int64_t failing_exchange = 0;
 
 private:
+    friend class ModelQueue;
     friend class ModelSession;
 
     // The state while the synchronous standby is away.
@@ -123,7 +126,9 @@ private:
     TableResult exchange(std::size_t node, TableRequest const& request);
     void note_isolated_heartbeat(NodeId member);
     void promote(ModelServer::Snapshot standby);
-    void catch_up();
+    void catch_up(std::optional<MissingStandby>& standby);
+    void promote_standby_of(std::size_t worker);
+    std::optional<MissingStandby>& missing_standby_of(ModelShards::Part part);
 
     Timeline& timeline_;
     SeededRandom random_;
@@ -132,6 +137,8 @@ private:
     ModelServer primary_;
     ModelServer old_primary_;
     std::optional<MissingStandby> missing_standby_;
+    ModelShards shards_;
+    std::array<std::optional<MissingStandby>, ModelShards::workers> missing_worker_standbys_;
     ModelLocks locks_{timeline_};
     ExpiringSet<std::pair<std::size_t, Reach>> cut_{timeline_};
     ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`

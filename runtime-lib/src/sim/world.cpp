@@ -35,12 +35,20 @@ private:
     std::int64_t const drift_;
 };
 
+bool is_store_sharded(World::Settings const& settings, std::uint64_t seed)
+{
+    return settings.is_sharded ||
+           (settings.nodes > 1 && settings.faults.chosen_by(seed).has("shard"));
+}
+
 Replication replication_for(World::Settings const& settings, std::uint64_t seed)
 {
     if (settings.replication || !settings.faults.chosen_by(seed).has("failover")) {
         return settings.replication.value_or(Replication::none);
     }
-    return mixed(seed + 0x5B) % 2 == 0 ? Replication::synchronous : Replication::asynchronous;
+    return mixed(seed + 0x5B) % 2 == 0 || is_store_sharded(settings, seed)
+               ? Replication::synchronous
+               : Replication::asynchronous;
 }
 
 // Ends the actors and grains of all these nodes, which stay members.
@@ -102,7 +110,7 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
                           settings_.on_stored(write.key);
                       }
                   }},
-             replication_for(settings_, seed))
+             replication_for(settings_, seed), is_store_sharded(settings_, seed))
 {
     sockets_.stalls = settings_.faults.chosen_by(seed).has("net");
     sockets_.hangs_up = settings_.faults.chosen_by(seed).has("hangup");

@@ -37,6 +37,8 @@ public:
         ProgramTypes const* types = nullptr; // null for all types of the process
         // By default the store has a standby only if the seed arms failovers.
         std::optional<Replication> replication{};
+        // Gives the ModelStore shards, even if the seed does not arm their faults.
+        bool is_sharded = false;
         // Gives a single node the ModelStore too, instead of the store that `options` names.
         bool always_models_store = false;
         // Allows scheduled faults to end the first node, which must then run no program.

@@ -47,10 +47,16 @@ public:
             std::min(observed_.at(node).last_outside, last_change_ + time_to_rejoin);
         return std::max(now() - std::max(recovered_by_, rejoined_by), Duration());
     }
+    // Returns for how long a part of the store has had to serve calls again after its own faults.
+    Duration promised_time_of_shards(janus::detail::ModelShards::Part part) const
+    {
+        return std::max(world_.store().shards().healthy_time(part) - time_to_retry, Duration());
+    }
     // Returns for how long the cluster has been free of faults and of their after-effects.
     Duration undisturbed_time() const
     {
-        return std::max(now() - std::max(recovered_by_, last_disturbed_), Duration());
+        return std::clamp(now() - std::max(recovered_by_, last_disturbed_), Duration(),
+                          promised_time_of_shards(janus::detail::ModelShards::all_shards));
     }
     // Returns whether a node has crashed, has rejoined, or has learnt of a death since that time.
     // An earlier loss counts for a moment longer, because each grain notices it in its own turn.
@@ -71,6 +77,8 @@ private:
 
     // A majority of the members votes a silent node out within this time.
     static constexpr Duration time_to_vote = janus::milliseconds(4'500);
+    // A node repeats a request to a shard within the time that it has after an outage of the store.
+    static constexpr Duration time_to_retry = time_to_vote;
     // Without such a majority, the cluster must wait for the grace period.
     static constexpr Duration time_without_majority = janus::seconds(16);
     static constexpr Duration time_with_asynchronous_standby = janus::seconds(71);

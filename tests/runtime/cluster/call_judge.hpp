@@ -42,8 +42,12 @@ public:
     {
         availability_.update();
         Duration const now = availability_.now();
-        Duration const promised =
-            is_locked(call) ? Duration() : availability_.promised_time(call.node);
+        auto const shards = call.is_nested ? janus::detail::ModelShards::all_shards
+                                           : world_.store().shards().part_of(row_of(call));
+        Duration const promised = is_locked(call)
+                                      ? Duration()
+                                      : std::min(availability_.promised_time(call.node),
+                                                 availability_.promised_time_of_shards(shards));
         if (now > call.begun + call.timeout + max_lateness &&
             !was_frozen_since(call.node, call.begun)) {
             report(describe(call) + " has outlasted its deadline");
@@ -140,12 +144,16 @@ private:
                            janus::detail::World::name_of(call.node), call.key, call.begun.millis());
     }
 
+    static janus::StoreKey row_of(Call const& call)
+    {
+        return {std::string(janus::actor_traits<Ledger>::name),
+                *janus::detail::encode_key(std::tuple{call.key})};
+    }
+
     bool is_locked(Call const& call) const
     {
         return availability_.was_any_locked() &&
-               (call.is_nested ||
-                availability_.was_locked({std::string(janus::actor_traits<Ledger>::name),
-                                          *janus::detail::encode_key(std::tuple{call.key})}));
+               (call.is_nested || availability_.was_locked(row_of(call)));
     }
 
     // An asynchronous failover can undo a migration whose mailbox has already been transferred.

@@ -58,8 +58,8 @@ namespace idle_reminders_test {
 
 // Each node behaves as if it had thousands of grains.
 struct Sleepers : world_test::Grains {
-    Sleepers(std::size_t nodes, std::int64_t grains, janus::Duration delay)
-        : Grains(1, under_memory_pressure(nodes))
+    Sleepers(std::size_t nodes, std::int64_t grains, janus::Duration delay, bool is_sharded = false)
+        : Grains(1, under_memory_pressure(nodes, is_sharded))
     {
         record = {};
         std::int64_t const due = clock.wall_nanoseconds() / 1'000'000 + delay.millis();
@@ -68,10 +68,11 @@ struct Sleepers : world_test::Grains {
         }
         pass(delay - janus::seconds(5));
     }
-    static world_test::World::Settings under_memory_pressure(std::size_t nodes)
+    static world_test::World::Settings under_memory_pressure(std::size_t nodes, bool is_sharded)
     {
         auto made = settings(nodes, "wake");
         made.faults.always = true;
+        made.is_sharded = is_sharded;
         return made;
     }
     GrainHost& host(std::size_t node) { return host_of(world.node(node).runtime()); }
@@ -103,6 +104,30 @@ TEST_CASE("a drain deactivates idle grains with their hooks, and their reminders
     CHECK(record.deactivations[janus::DeactivationReason::shutdown] == hosted);
     CHECK(record.deactivations.size() == 1);
     CHECK(record.fired == 8);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a dead worker of the store delays no reminder of another worker", "[cluster]")
+{
+    using janus::detail::StoreReach;
+    constexpr std::int64_t grains = 60;
+    Sleepers sim(3, grains, janus::seconds(10), true);
+    janus::detail::ModelShards& shards = sim.world.store().shards();
+    auto const unaffected = std::ranges::count_if(sim.world.store().rows(), [&](auto const& row) {
+        return row.second.next_reminder != 0 && shards.worker_of(shards.part_of(row.first)) != 0;
+    });
+    REQUIRE((unaffected > 0 && unaffected < grains));
+    auto const pending = [&] {
+        return std::ranges::count_if(sim.world.store().rows(),
+                                     [](auto const& row) { return row.second.next_reminder != 0; });
+    };
+    shards.cut(shards.all_nodes, 0, janus::seconds(30),
+               GENERATE(StoreReach::refused, StoreReach::ignored));
+    sim.world.crash(1, true); // only the scan can find the reminders of this node
+    sim.pass(janus::seconds(8));
+    CHECK(pending() == grains - unaffected);
+    sim.pass(janus::seconds(30));
+    CHECK(pending() == 0);
     CHECK(sim.finish() == "");
 }
 

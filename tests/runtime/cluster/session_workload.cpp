@@ -225,7 +225,8 @@ private:
         bool const is_justified =
             is_over_ || may_lose_members() || error == "Timeout" || error == "Overloaded" ||
             (error == "ActorCrashed" && request == Baskets::add_and_crash) ||
-            (error == "StorageFailed" && world_.settings().faults.has("refuse"));
+            (error == "StorageFailed" &&
+             (world_.settings().faults.has("refuse") || world_.settings().faults.has("shard")));
         expect(is_justified, fmt::format("a call to basket {} has failed with {}", key, error));
     }
 

@@ -119,6 +119,7 @@ private:
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
             made.faults.set(kind.name, one_in(kind.severity == kind.mild ? 2 : 3));
         }
+        made.faults.set("shard", made.faults.has("shard") || made.is_sharded);
         made.faults.always = true;
         made.may_end_first_node = true;
         return made;
@@ -155,6 +156,11 @@ private:
             janus::detail::Placement& placement = world_.member(node).placement();
             if (placement.lease.is_held() && started_.insert(node).second) {
                 start_program(node);
+            }
+            if (!placement.lease.is_held() && started_.contains(node) &&
+                !has_any({"net", "freeze", "drain", "crash", "partition", "failover", "outage",
+                          "lock"})) {
+                report(World::name_of(node) + " has lost its lease without a reason");
             }
             if (world_.frozen().contains(node)) {
                 judge_.on_frozen(node);
@@ -245,7 +251,7 @@ private:
         }
         // A fault may make the barrier of a migration time out.
         if (!has_any({"store", "refuse", "net", "freeze", "drain", "crash", "partition", "failover",
-                      "outage", "lock"})) {
+                      "outage", "lock", "shard"})) {
             read(0, listener_key);
         }
     }

@@ -95,6 +95,8 @@ struct Cluster {
 
     // Lets a test change the worlds that a workload creates.
     static inline std::function<void(World&)> on_created;
+    // Gives every cluster a sharded store.
+    static inline bool is_always_sharded = false;
 
     static World::Settings settings(std::size_t nodes, std::string_view faults,
                                     std::optional<janus::detail::PlantedBug> planted = {})
@@ -104,6 +106,7 @@ struct Cluster {
         made.faults = janus::detail::FaultKinds::named(faults);
         made.faults.planted = planted;
         made.options.store = "memory";
+        made.is_sharded = is_always_sharded && nodes > 1;
         return made;
     }
     void pass(janus::Duration time)

@@ -93,6 +93,7 @@ int main(int argc, char** argv)
     janus::detail::add_number(app, "--seeds", seeds, "how many seeds");
     std::string bug;
     app.add_option("--plant", bug, "plant the bug with this name, such as serves_alone");
+    app.add_flag("--sharded", world_test::Cluster::is_always_sharded, "give every store shards");
     CLI11_PARSE(app, argc, argv);
     auto const planted = bug.empty() ? std::nullopt : std::optional(janus::detail::PlantedBug{bug});
     int failed = 0;

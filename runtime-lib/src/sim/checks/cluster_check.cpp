@@ -44,8 +44,8 @@ void ClusterCheck::check_members()
 
 void ClusterCheck::check_progress()
 {
-    bool is_calm =
-        !world_.network().has_cuts() && !world_.store().has_faults() && world_.frozen().empty();
+    bool is_calm = !world_.network().has_cuts() && !world_.store().has_faults_beyond_shards() &&
+                   world_.frozen().empty();
     for (std::size_t const number : world_.living()) {
         if (world_.store().is_behind(number)) {
             recovers_until_ms_ = verdict.now() + 5'000; // the node waits for unlisted members
@@ -56,8 +56,8 @@ void ClusterCheck::check_progress()
     verdict.see(is_calm && verdict.now() >= recovers_until_ms_ && world_.is_stable());
     if (verdict.now() - last_progress_check_ms_ >= 1'000) {
         last_progress_check_ms_ = verdict.now();
-        checks.progress.check(living_runtimes(), world_.store().rows(),
-                              world_.store().membership());
+        checks.progress.check(living_runtimes(), world_.store().rows(), world_.store().membership(),
+                              world_.store().shards());
     }
 }
 

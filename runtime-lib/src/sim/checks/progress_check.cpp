@@ -17,6 +17,7 @@ constexpr std::int64_t max_pause = 4'000;
 // The scan for reminders that no node has in memory runs every second, and finds those that are a
 // second late.
 constexpr std::int64_t max_reminder_delay = 4'000 + max_pause;
+constexpr Duration check_period = seconds(1);
 
 } // namespace
 
@@ -82,7 +83,7 @@ void ProgressCheck::follow(Waits& waits, Grains const& waiting, std::set<StoreKe
 }
 
 void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-                          MembershipView const& membership)
+                          MembershipView const& membership, ModelShards const& shards)
 {
     Grains awaited;
     std::set<StoreKey> busy;
@@ -104,9 +105,17 @@ void ProgressCheck::check(std::span<Runtime* const> nodes, std::map<StoreKey, St
             }
         });
     }
+    Grains const due = overdue(rows, membership);
+    for (Grains const* const waiting : {&std::as_const(awaited), &due}) {
+        for (auto const& [key, text] : *waiting) {
+            if (shards.healthy_time(shards.part_of(key)) < check_period) {
+                busy.insert(key);
+            }
+        }
+    }
     follow(messages_, awaited, busy, max_pause, " is free, but its messages wait too long");
     busy.merge(backing_off);
-    follow(reminders_, overdue(rows, membership), busy, max_reminder_delay, " is not reminded");
+    follow(reminders_, due, busy, max_reminder_delay, " is not reminded");
 }
 
 } // namespace janus::detail

@@ -1,7 +1,8 @@
 #pragma once
 // ProgressCheck verifies that a grain that is not busy receives the messages that
 // wait for it on any node, even while it migrates, and receives its reminders, but never early.
-// Time that the grain spends in its handlers depends on the program and does not count.
+// Time that the grain spends in its handlers depends on the program and does not count. A fault of
+// a shard excuses only the grains of that shard.
 
 #include <map>
 #include <set>
@@ -9,6 +10,7 @@
 
 #include "membership/membership_view.hpp"
 #include "sim/checks/verdict.hpp"
+#include "sim/model_shards.hpp"
 
 namespace janus::detail {
 
@@ -22,7 +24,7 @@ public:
     void reminds(GrainActivation const& grain, std::int64_t due);
     // Call it about once a second, between turns.
     void check(std::span<Runtime* const> nodes, std::map<StoreKey, StoreRow> const& rows,
-               MembershipView const& membership);
+               MembershipView const& membership, ModelShards const& shards);
 
 private:
     using Grains = std::map<StoreKey, std::string>; // with their display names
