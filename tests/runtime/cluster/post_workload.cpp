@@ -286,6 +286,11 @@ private:
             return;
         }
         WalletRow const& sender = wallets[random_.below(wallets.size())];
+        // A worker without its standby may hold a commit that the sender would not deliver yet.
+        janus::detail::ModelShards const& shards = world_.store().shards();
+        if (shards.healthy_time(shards.part_of({"", sender.key})) == janus::Duration()) {
+            return;
+        }
         auto const oldest = sender.posts.outbox.first();
         if (oldest.is_none() || std::get<1>(*oldest).error.is_some()) {
             return;
