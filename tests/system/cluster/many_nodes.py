@@ -1,8 +1,8 @@
 """usage: many_nodes.py [NODES]
 
 Grows a cluster on PostgreSQL to 100 processes, kills three in ten, restarts some, and shrinks it.
-No acknowledged write and no reminder may be lost. It needs an optimised build. A busy machine may
-stall and evict any node, so the test waits for results, and only prints times and costs.
+No acknowledged write and no reminder may be lost. It needs an optimised build and two cores. A busy
+machine may stall and evict any node, so the test waits for results and only prints the times.
 
 If $EARLIER_PROGRAM names many_nodes.jan as built by a Janus that allows only 64 members, one node
 runs that program before and after the cluster is large, and the bytes that it reads are compared.
@@ -153,19 +153,19 @@ nodes.append(driver)
 await_members()
 proxies = {"this Janus": CountingProxy("present")}
 observed = start(store=proxies["this Janus"].url)
-with step(f"growing to {FORMER_LIMIT} nodes"):
-    grow_to(FORMER_LIMIT - bool(EARLIER))
 if EARLIER:
     earlier_proxy = CountingProxy("earlier")
     earlier = start(EARLIER, earlier_proxy.url)
-    await_members()
-    write_to_all_grains()
+with step(f"growing to {FORMER_LIMIT} nodes"):
+    grow_to(FORMER_LIMIT)
+if EARLIER:
     reads = measure_idle(observed, {**proxies, "the earlier Janus": earlier_proxy})
     print(f"  ratio of the reads: {reads['this Janus'] / reads['the earlier Janus']:.3f}")
     if SIZE > FORMER_LIMIT:
         refused = Node("refused", "many_nodes", "--serve")
         refused.await_log(f"node '{earlier.name}' runs an earlier Janus")
         refused.expect_exit(2)
+    write_to_all_grains()
     stop([earlier])
 
 with step(f"growing to {SIZE} nodes"):
