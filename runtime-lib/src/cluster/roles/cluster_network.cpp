@@ -9,6 +9,7 @@
 #include "platform/platform.hpp"
 #include "seams/machine.hpp"
 #include "store/store_address.hpp"
+#include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_net.hpp"
 #include "wire/actor_types.hpp"
@@ -75,6 +76,7 @@ ClusterNetwork::ClusterNetwork(Options const& options, Net* simulated,
 {
     if (!is_simulated()) {
         check_addresses_to_connect(options.cluster);
+        raise_open_file_limit();
     }
 }
 

@@ -9,6 +9,7 @@
 #include "net/flusher.hpp"
 #include "net/node_network.hpp"
 #include "task/completion.hpp"
+#include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
 
@@ -27,6 +28,7 @@ std::shared_ptr<Net> net_of(Runtime& runtime)
     if (runtime.executor() != nullptr) {
         fail_with(NetError::not_simulable{});
     }
+    raise_open_file_limit();
     try {
         return open_tcp_net(PeerKind::any_host);
     } catch (std::runtime_error const& error) {

@@ -12,7 +12,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <netinet/tcp.h>
-#include <sys/resource.h>
 
 #include <fmt/format.h>
 
@@ -449,11 +448,6 @@ private:
 
 std::unique_ptr<Net> open_tcp_net(PeerKind peer_kind)
 {
-    // Raise the limit of open files. The usual 1,024 only protects `select`, which we do not use.
-    if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
-        files.rlim_cur = files.rlim_max;
-        ::setrlimit(RLIMIT_NOFILE, &files);
-    }
     return std::make_unique<TcpNet>(peer_kind);
 }
 
