@@ -48,7 +48,7 @@ private:
                        done = std::move(done)]() mutable {
             TableResult result = run(model, node, std::move(request));
             bool const times_out =
-                model.reach(node) == ModelStore::Reach::ignored || model.missing_standby_;
+                model.reach(node) == ModelStore::Reach::ignored || model.missing_standbys_.back();
             std::int64_t const due =
                 times_out ? model.timeline_.now() + model_heartbeat_timeout.nanoseconds()
                           : after_delay(model);
@@ -68,7 +68,7 @@ private:
             request.document.clear();
         }
         TableResult result = model.exchange(node, request);
-        bool const is_lost = --model.failing_exchange == 0 || model.missing_standby_;
+        bool const is_lost = --model.failing_exchange == 0 || model.missing_standbys_.back();
         return is_lost ? TableResult{model_store_failure} : result;
     }
 

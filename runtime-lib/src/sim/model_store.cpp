@@ -46,13 +46,13 @@ std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated
             return;
         }
         isolated_.clear();
-        isolated_members_.clear();
+        members_of_old_primary_.all.clear();
         old_primary_.restore(primary_.snapshot());
         old_primary_.timeline = primary_.timeline;
         for (std::size_t const node : isolated) {
             isolated_.add(node, time);
         }
-        promote(missing_standby_ ? missing_standby_->snapshot : standby);
+        promote(missing_standbys_.back() ? missing_standbys_.back()->snapshot : standby);
     };
 }
 
@@ -67,23 +67,23 @@ std::function<void()> ModelStore::copy_timeline()
 void ModelStore::lose_standby(Duration time, bool takes_over)
 {
     JANUS_ASSERT(replication == Replication::synchronous);
-    if (missing_standby_) {
+    if (missing_standbys_.back()) {
         return;
     }
-    missing_standby_ = MissingStandby{primary_.snapshot()};
+    missing_standbys_.back() = MissingStandby{primary_.snapshot()};
     cut_.add({all_nodes, Reach::served}, time); // counts the beginning and the end as changes
     timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this] {
-        if (missing_standby_ && takes_over) {
-            promote(missing_standby_->snapshot);
+        if (missing_standbys_.back() && takes_over) {
+            promote(missing_standbys_.back()->snapshot);
         } else {
-            catch_up(missing_standby_);
+            catch_up(missing_standbys_.back());
         }
     });
 }
 
 void ModelStore::lose_standby_of(std::size_t worker, Duration time, bool takes_over)
 {
-    std::optional<MissingStandby>& standby = missing_worker_standbys_[worker];
+    std::optional<MissingStandby>& standby = missing_standbys_[worker];
     if (standby) {
         return;
     }
@@ -104,16 +104,15 @@ void ModelStore::promote_standby_of(std::size_t worker)
         ModelShards::Part const part = shards_.part_of(row.first);
         return part != ModelShards::coordinator && shards_.worker_of(part) == worker;
     };
-    std::optional<MissingStandby> const standby =
-        std::exchange(missing_worker_standbys_[worker], {});
+    std::optional<MissingStandby> const standby = std::exchange(missing_standbys_[worker], {});
     std::erase_if(rows(), is_on_worker);
     std::ranges::copy_if(standby->snapshot.rows, std::inserter(rows(), rows().end()), is_on_worker);
 }
 
 std::optional<ModelStore::MissingStandby>& ModelStore::missing_standby_of(ModelShards::Part part)
 {
-    return part < shards_.count() ? missing_worker_standbys_[shards_.worker_of(part)]
-                                  : missing_standby_;
+    return part < shards_.count() ? missing_standbys_[shards_.worker_of(part)]
+                                  : missing_standbys_.back();
 }
 
 void ModelStore::promote(ModelServer::Snapshot standby)
@@ -127,7 +126,7 @@ void ModelStore::promote(ModelServer::Snapshot standby)
     // A timeline may also decrease, because each standby numbers its own.
     ++failovers_;
     primary_.timeline = 1 + failovers_ + 100 * random_.below(2);
-    missing_standby_.reset();
+    missing_standbys_.back().reset();
     recovered_.clear();
     locks_.clear();
 }
@@ -172,8 +171,7 @@ void ModelStore::heal()
     isolated_.clear();
     locks_.end_transactions_of_people();
     shards_.heal();
-    catch_up(missing_standby_);
-    for (std::optional<MissingStandby>& standby : missing_worker_standbys_) {
+    for (std::optional<MissingStandby>& standby : missing_standbys_) {
         catch_up(standby);
     }
     for (auto const& [node, session] : sessions_) {
@@ -193,7 +191,7 @@ ModelStore::Reach ModelStore::reach(std::size_t node) const
 
 bool ModelStore::is_writable_for(std::size_t node) const
 {
-    return reach(node) == Reach::served && !isolated_.contains(node) && !missing_standby_;
+    return reach(node) == Reach::served && !isolated_.contains(node) && !missing_standbys_.back();
 }
 
 bool ModelStore::has_faults_beyond_shards() const noexcept
@@ -209,17 +207,17 @@ std::uint64_t ModelStore::changes() const noexcept
 
 bool ModelStore::is_split_off(NodeId member) const
 {
-    return split_members_.contains(member) && !membership().is_active(member);
+    return members_of_old_primary_.split.contains(member) && !membership().is_active(member);
 }
 
 void ModelStore::note_isolated_heartbeat(NodeId member)
 {
     MembershipView const& view = old_primary_.table.membership;
-    isolated_members_.insert(member);
-    auto const active =
-        std::ranges::count_if(isolated_members_, [&](NodeId one) { return view.is_active(one); });
+    members_of_old_primary_.all.insert(member);
+    auto const active = std::ranges::count_if(members_of_old_primary_.all,
+                                              [&](NodeId one) { return view.is_active(one); });
     if (static_cast<std::size_t>(active) * 2 >= view.count(Member::active)) {
-        split_members_.insert(member);
+        members_of_old_primary_.split.insert(member);
     }
 }
 

@@ -121,6 +121,11 @@ private:
         std::vector<std::pair<StoreWrite, NodeId>> unreplicated{}; // with the writer of each
     };
 
+    struct IsolatedMembers {
+        std::set<NodeId> all;   // those that have sent `old_primary_` a heartbeat
+        std::set<NodeId> split; // those that did so as part of half of the members or more
+    };
+
     ModelServer& server_of(std::size_t node);
     void written(ModelServer const& server, StoreWrite const& write, NodeId writer);
     TableResult exchange(std::size_t node, TableRequest const& request);
@@ -136,14 +141,13 @@ private:
     StoreCheck check_{observers_.violated};
     ModelServer primary_;
     ModelServer old_primary_;
-    std::optional<MissingStandby> missing_standby_;
+    // One for each worker, and the coordinator's last.
+    std::array<std::optional<MissingStandby>, ModelShards::workers + 1> missing_standbys_;
     ModelShards shards_;
-    std::array<std::optional<MissingStandby>, ModelShards::workers> missing_worker_standbys_;
     ModelLocks locks_{timeline_};
     ExpiringSet<std::pair<std::size_t, Reach>> cut_{timeline_};
     ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`
-    std::set<NodeId> isolated_members_; // those that have sent `old_primary_` a heartbeat
-    std::set<NodeId> split_members_;    // those that did so as part of half of the members or more
+    IsolatedMembers members_of_old_primary_;
     std::map<std::size_t, ModelSession*> sessions_;
     std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
     std::size_t failovers_ = 0;
