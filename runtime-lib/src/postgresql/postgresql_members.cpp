@@ -41,7 +41,8 @@ void queue_replacement(Pipeline& server, TableRequest const& request)
     server.queue(R"(
         UPDATE janus_members SET version = version + 1, document = $1
         WHERE version = $2 AND (
-            SELECT coalesce(bool_and(counter = ($4::bigint[])[array_position($3::bigint[], node)]), true)
+            SELECT coalesce(
+                bool_and(counter = ($4::bigint[])[array_position($3::bigint[], node)]), true)
             FROM (SELECT node, counter FROM janus_heartbeats WHERE node = ANY ($3::bigint[])
                   ORDER BY node FOR UPDATE) AS silent)
         RETURNING 1)",
