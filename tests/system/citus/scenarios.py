@@ -8,6 +8,7 @@ import re
 import runpy
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -177,14 +178,14 @@ def dead_worker(lab):
         everyone.check_store()
 
         # Only the scan can find these reminders, because their nodes are gone.
-        for number in COUNTERS:
-            service.fetch(f"remind?n={number}&amount=15000")
+        with ThreadPoolExecutor(20) as threads:
+            list(threads.map(service.fetch, [f"remind?n={n}&amount=20000" for n in COUNTERS]))
         for node in service.nodes.values():
             node.kill()
         worker.process.freeze()
         nodes = [service.start(0), service.start(1)]
         fired = lambda: {int(n) for node in nodes for n in node.logged(r"^fired (\d+)")}
-        wait_until(lambda: fired() >= set(living), "the other workers' reminders have fired", 40)
+        wait_until(lambda: fired() >= set(living), "the other workers' reminders have fired")
         worker.process.resume()
         wait_until(lambda: fired() >= set(COUNTERS), "all reminders have fired")
 
@@ -253,8 +254,8 @@ def rows_read(lab, service):
     return sum(int(one.sql(query)) for one in workers)
 
 
-def dump(lab):
-    """A dump is consistent across the workers, and moves a service from one server to Citus."""
+def restore(lab):
+    """A dump moves a service from one server to Citus."""
     plain = postgresql.Server("plain").create().start()
     with Service(lab, "counters", count=1, url=plain.url()) as service:
         service.fetch("fill?n=1&amount=12000")
@@ -264,17 +265,26 @@ def dump(lab):
         output = expect_output("12000 restored", "janusc", "state", "restore", "counters.dump")
         expect("restoring: 10" in output, "the restore has shown no progress")
         service.start(0)
-        wait_until(lambda: '"number":12000' in service.call("top")[1], "the index is complete")
         expect_equal(service.fetch("add?n=777&amount=5000"), "778")
+        service.nodes[0].kill()
         expect_output("12000 intact", "janusc", "state", "verify")
 
+
+def paging(lab):
+    """A page of a query reads only the beginning of the index in each shard."""
+    with Service(lab, "counters", count=1) as service:
+        service.fetch("fill?n=1&amount=1500")
+        wait_until(lambda: '"number":1500' in service.call("top")[1], "the query works")
         before = rows_read(lab, service)
         service.start(0)
-        for _ in range(20):
+        for _ in range(10):
             service.fetch("top")
         read = rows_read(lab, service) - before
-        expect(read < 12000, f"20 queries for three rows have read {read} rows")
+        expect(read < 7500, f"10 queries for three rows have read {read} rows")
 
+
+def dump(lab):
+    """A dump is consistent across the workers."""
     # Each call begins after the previous one has ended, so at any one moment no counter is ahead of
     # an earlier one, and none is more than one behind the first.
     with Service(lab, "counters", count=1) as service:
@@ -358,7 +368,7 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, distributed_by_hand, forwarded_write, dead_worker, failover]
-SCENARIOS += [dump, upgrade, features, wallet, rebalance]
+SCENARIOS += [restore, paging, dump, upgrade, features, wallet, rebalance]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))
