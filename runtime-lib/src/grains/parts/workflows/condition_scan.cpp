@@ -82,7 +82,7 @@ private:
     }
     bool is_responsible() const
     {
-        return host_.routes == nullptr || host_.routes->scans_reminders_of(type_);
+        return host_.routes == nullptr || host_.routes->is_first_scanner_of(type_);
     }
     // Every row in a private store was written by this version.
     bool has_nothing_to_find() const
