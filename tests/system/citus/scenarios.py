@@ -306,14 +306,17 @@ def upgrade(lab):
     """A rehearsal reads all workers, and a query shows a renamed grain once."""
     old = (HERE / "counters.jan").read_text()
     new = old.replace("Counter(", "Tally(").replace("Counter.by_", "Tally.by_")
-    for folder, text in ("old", old), ("new", new.replace("@view", '@was("Counter") @view')):
+    rename = '@was("counters.Counter") @view'
+    for folder, text in ("old", old), ("new", new.replace("@view", rename)):
         os.mkdir(folder)
         Path(folder, "counters.jan").write_text(text)
     run("janusc", "build", "new/counters.jan", "-o", "renamed")
     with Service(lab, "counters", count=1) as service:
         service.fetch("fill?n=1&amount=500")
         rehearse = ["janusc", "test", "--upgrade-from", "old", "--seeds", 1, "new/counters.jan"]
-        expect_output("grains: 500,", *rehearse, "--store", service.schema.url())
+        report = expect_output("rollback passed", *rehearse, "--store", service.schema.url())
+        grains = int(re.search(r"grains: (\d+)", report)[1])
+        expect(grains >= 2 * 500, f"the upgrade and the rollback have seen {grains} grains in all")
         service.nodes[0].drain()
         service.program = "renamed"
         service.start(0)
