@@ -323,7 +323,8 @@ def upgrade(lab):
         service.fetch("add?n=500&amount=5000")
         top = lambda: re.findall(r'"count":(\d+)', service.call("top")[1])
         wait_until(lambda: top() == ["501", "499", "498"], "the query shows the new row alone")
-        expect_equal(service.schema.sql("SELECT count(*), max(count) FROM counters"), "500|501")
+        view = lambda: service.schema.sql("SELECT count(*), max(count) FROM counters")
+        wait_until(lambda: view() == "500|501", "the new version has replaced the view")
 
 
 def wallet(lab):
