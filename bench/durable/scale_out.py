@@ -92,7 +92,14 @@ def measure_citus():
                 "PostgreSQL": lambda: cost(alone, [plain]),
                 "Citus": lambda: cost(node, [citus.coordinator, *citus.workers]),
             }
-            compare("server CPU microseconds for a write", measures)
+            # Batches are full only while requests queue up, which slow commits ensure.
+            for delay_ms in 100, 0:
+                for server in plain, *citus.workers:
+                    server.sql(f"ALTER SYSTEM SET commit_delay = {delay_ms * 1000}")
+                    server.sql("ALTER SYSTEM SET commit_siblings = 0")
+                    server.sql("SELECT pg_reload_conf()")
+                title = f"server CPU microseconds for a write, commits delayed by {delay_ms} ms"
+                compare(title, measures)
             alone.kill()
         node.kill()
         updates = (
@@ -112,7 +119,7 @@ run("janusc", "build", source, "-o", "newer")
 if OLDER:
     run(Path(os.environ["OLDPWD"], OLDER, "bin/janusc"), "build", source, "-o", "older")
     server = Server().create().start()
-    for callers, delay_ms in (CALLERS, 20), (CALLERS, 0), (200, 0), (1, 0):
+    for callers, delay_ms in (CALLERS, 100), (CALLERS, 20), (CALLERS, 0), (200, 0), (1, 0):
         compare_builds(server, callers, delay_ms)
     server.kill()
 if find_citus():
