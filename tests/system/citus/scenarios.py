@@ -372,7 +372,7 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, distributed_by_hand, forwarded_write, dead_worker, failover]
-SCENARIOS += [restore, paging, dump, upgrade, features, wallet, rebalance]
+SCENARIOS += [restore, paging, dump, features, wallet, rebalance, upgrade]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))
