@@ -9,6 +9,7 @@
 #include <janus/grain.hpp>
 
 #include "api/decoding.hpp"
+#include "message/owned_envelope.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/no_references.hpp"
 
