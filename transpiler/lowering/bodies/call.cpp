@@ -344,8 +344,8 @@ static std::vector<Operand> builtin_operands(Call const& call)
         bool const is_start = i == 1 && ownership::library_method(call, {"fold", "reduce"});
         Use const use{deduced || receiver, is_start || (!receiver && function.mutates_self)};
         bool const changed = (receiver && function.mutates_self) || borrows(function, i);
-        wanted.push_back(
-            {call.arguments[i], use, receiver || (changed && function.foreign), changed});
+        wanted.push_back({call.arguments[i], use, receiver || (changed && function.foreign),
+                          changed, is_library_default(function, *call.arguments[i])});
     }
     return wanted;
 }

@@ -294,7 +294,8 @@ std::vector<cpp::Expr> Operands::operands(std::vector<Operand> const& wanted, Op
         for (cpp::Stmt& statement : before) {
             add(std::move(statement));
         }
-        if (!one.is_place && one.effect == Effect::reads && is_left_alone(wanted, at)) {
+        if (wanted[at].is_constant ||
+            (!one.is_place && one.effect == Effect::reads && is_left_alone(wanted, at))) {
             one.effect = Effect::none;
         }
         lowered.push_back(std::move(one));

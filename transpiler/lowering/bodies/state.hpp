@@ -55,8 +55,9 @@ struct Target {
 struct Operand {
     semantics::Expr* expression = nullptr;
     Use use;
-    bool place = false;   // the operation needs the place and not its value, as for a receiver
-    bool borrows = false; // the operation writes to the place, as for `&mut`
+    bool place = false;       // the operation needs the place and not its value, as for a receiver
+    bool borrows = false;     // the operation writes to the place, as for `&mut`
+    bool is_constant = false; // it needs no temporary, and may be left out
 };
 
 /// The order in which C++ evaluates the operands of an operation.

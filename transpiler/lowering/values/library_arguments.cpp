@@ -21,15 +21,20 @@ static void add_option(cpp::Expr& options, std::string_view path, cpp::Expr valu
     add_option(options.parts.back().parts[1], path.substr(dot + 1), std::move(value));
 }
 
+// Only a default argument is written in the prelude.
+bool is_library_default(Function const& function, Expr const& argument)
+{
+    return !function.module && argument.span.file == function.span.file;
+}
+
 std::vector<cpp::Expr> library_arguments(Function const& function, std::span<Expr* const> arguments,
                                          std::vector<cpp::Expr> lowered)
 {
     if (function.module) {
         return lowered;
     }
-    // Only a default argument is written in the prelude.
     auto const is_given = [&](std::size_t at) {
-        return at >= arguments.size() || arguments[at]->span.file != function.span.file;
+        return at >= arguments.size() || !is_library_default(function, *arguments[at]);
     };
     auto const& parameters = function.parameters;
     cpp::Expr options = cpp::construct("", {});

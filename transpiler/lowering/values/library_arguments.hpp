@@ -10,6 +10,9 @@
 
 namespace janus::lowering {
 
+/// Returns whether the argument is a default of a library function. Such a default is a constant.
+bool is_library_default(semantics::Function const& function, semantics::Expr const& argument);
+
 /// Returns the C++ arguments for `lowered`, which has one expression for each of `arguments`.
 /// Expressions beyond those are never omitted, and those beyond the parameters follow the options.
 std::vector<cpp::Expr> library_arguments(semantics::Function const& function,
