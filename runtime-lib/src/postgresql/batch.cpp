@@ -226,7 +226,9 @@ void Batch::queue_reads(Group const& reads)
 
 void Batch::queue_commits(Group const& commits)
 {
-    if (constexpr std::size_t min_grouped = 8; commits.size() < min_grouped) {
+    // Citus plans every statement again, which costs far more than the arrays do.
+    std::size_t const min_grouped = tables_.has_buckets() ? 2 : 8;
+    if (commits.size() < min_grouped) {
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
         return;
     }
