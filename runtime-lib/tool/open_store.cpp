@@ -15,6 +15,7 @@
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "store/checksum.hpp"
+#include "store/key_hash.hpp"
 #include "store/purging.hpp"
 #include "store/retired_row.hpp"
 #include "store/store_address.hpp"
@@ -178,12 +179,9 @@ bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
     });
 }
 
-// A page costs one statement for each shard, so it grows with their number.
 std::size_t OpenStore::page_rows() const
 {
-    constexpr std::size_t rows_for_one_shard = 128;
-    constexpr std::size_t max_factor = 8; // bounds the memory for the states of a page
-    return rows_for_one_shard * std::min(store_->shard_count(), max_factor);
+    return detail::scan_page_rows(store_->shard_count());
 }
 
 void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)> const& visit,

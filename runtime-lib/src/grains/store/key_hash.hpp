@@ -1,6 +1,8 @@
 #pragma once
 // The hashes of a StoreKey.
 
+#include <algorithm>
+
 #include <janus/store.hpp>
 
 #include "store/checksum.hpp"
@@ -17,6 +19,15 @@ inline std::size_t shard_of(std::string_view key, std::size_t shard_count)
     // A CRC is linear, so keys with a regular pattern could share some of its bits.
     constexpr std::uint64_t golden_ratio = 0x9E37'79B9'7F4A'7C15;
     return static_cast<std::size_t>((checksum_of(key) * golden_ratio >> 32) * shard_count >> 32);
+}
+
+/// Returns how many rows a scan should read or write at once. A page costs one statement for each
+/// shard, so it grows with their number.
+inline std::size_t scan_page_rows(std::size_t shard_count)
+{
+    constexpr std::size_t rows_for_one_shard = 128; // half of a batch
+    constexpr std::size_t max_factor = 8;           // bounds the memory for the states of a page
+    return rows_for_one_shard * std::min(shard_count, max_factor);
 }
 
 /// Serves tables in memory. Do not store this hash, because it may differ between builds.

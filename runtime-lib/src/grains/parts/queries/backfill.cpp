@@ -7,6 +7,7 @@
 #include "activation/due_scan.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
+#include "store/key_hash.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/former_views.hpp"
@@ -21,8 +22,6 @@ constexpr Duration backfill_interval = seconds(1);
 // The schema is checked rarely, because a missing permission lasts, and because an index is only
 // lost when another version of the program starts.
 constexpr Duration schema_check_interval = seconds(60);
-// The reads of one page take half of a batch of the store.
-constexpr std::size_t backfill_page_size = 128;
 
 class Backfill final : public Body {
 public:
@@ -47,7 +46,7 @@ public:
             if (store != nullptr && is_responsible()) {
                 Task<> updating = update_schema(*store);
                 co_await updating;
-                FindIncomplete search{.after = {}, .limit = backfill_page_size};
+                FindIncomplete search;
                 Task<bool> filling = fill_all(*store, search);
                 bool const has_finished = co_await filling;
                 if (has_finished && std::exchange(keeps_earlier_indexes_, false)) {
@@ -144,6 +143,7 @@ private:
     // at least half of the time.
     Task<bool> fill_all(Store& store, FindIncomplete& search)
     {
+        search.limit = scan_page_rows(store.shard_count());
         while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
@@ -203,7 +203,7 @@ private:
     SchemaCheck schema_check_{};
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search_ =
-        FindIncomplete{.after = {}, .limit = backfill_page_size, .lists_failed = true};
+        FindIncomplete{.after = {}, .lists_failed = true};
 };
 
 } // namespace
