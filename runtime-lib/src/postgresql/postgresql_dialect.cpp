@@ -27,7 +27,7 @@ SqlPhrases postgresql_phrases(Tables tables)
         .raise_format = fmt::format("INSERT INTO janus_format VALUES ({}) ON CONFLICT DO NOTHING",
                                     postgresql_format_with_views),
         .script_preamble = add_field_columns_sql,
-        .later_row = tables.sql("/*+ AND janus_grains.bucket = ?*/"),
+        .shard_column = tables.has_buckets() ? "bucket" : "",
     };
 }
 
@@ -127,17 +127,31 @@ public:
         return {fmt::format("COMMENT ON VIEW {} IS '{}'", quoted_name, mark)};
     }
 
-    // A view that is up to date is kept, because dropping it would lose its grants.
+    // The script is printed without a connection, and the view of a renamed type differs on Citus.
     std::vector<std::string> create_view_guarded(GrainView const& view) const override
     {
-        ViewSql const sql(view, *this);
+        ViewSql const plain(view, postgresql_dialect());
+        ViewSql const citus(view, citus_dialect());
+        if (plain.view_mark() == citus.view_mark()) {
+            return {create_view_unless(view, plain, "")};
+        }
+        return {create_view_unless(view, plain, " OR to_regclass('janus_buckets') IS NOT NULL"),
+                create_view_unless(view, citus, " OR to_regclass('janus_buckets') IS NULL")};
+    }
+
+private:
+    // A view that is up to date is kept, because dropping it would lose its grants.
+    static std::string create_view_unless(GrainView const& view, ViewSql const& sql,
+                                          std::string_view or_condition)
+    {
         std::string const name = quote_sql(view.name, '"');
-        return {fmt::format(R"(DO $janus$
+        return fmt::format(
+            R"(DO $janus$
 DECLARE
     existing regclass := to_regclass(quote_ident(current_schema()) || '.' || {0});
     mark text := coalesce(obj_description(existing, 'pg_class'), '');
 BEGIN
-IF mark = '{1}' THEN
+IF mark = '{1}'{6} THEN
     RETURN;
 ELSIF {2} THEN
     DROP VIEW {3};
@@ -147,12 +161,10 @@ END IF;
 CREATE VIEW {3} AS {5};
 COMMENT ON VIEW {3} IS '{1}';
 END $janus$)",
-                            quote_sql(name, '\''), sql.view_mark(),
-                            sql.has_any_mark("starts_with(mark, '", "')"), name,
-                            quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
+            quote_sql(name, '\''), sql.view_mark(), sql.has_any_mark("starts_with(mark, '", "')"),
+            name, quote_sql(describe_name_clash(view), '\''), sql.view_definition(), or_condition);
     }
 
-private:
     Tables const tables_;
 };
 
@@ -164,7 +176,7 @@ SqlDialect const& postgresql_dialect()
     return *dialect;
 }
 
-SqlDialect const& citus_query_dialect()
+SqlDialect const& citus_dialect()
 {
     static auto const* const dialect = new PostgresqlDialect(Tables::all_buckets());
     return *dialect;

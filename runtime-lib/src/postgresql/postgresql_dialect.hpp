@@ -7,8 +7,7 @@ namespace janus::detail {
 
 /// Returns the dialect, which is never destroyed, because a store may still be open at exit.
 SqlDialect const& postgresql_dialect();
-/// Returns the dialect for queries on a store with buckets. Its indexes and SQL views are those of
-/// `postgresql_dialect`.
-SqlDialect const& citus_query_dialect();
+/// Returns the dialect of a store with buckets. Its indexes are those of `postgresql_dialect`.
+SqlDialect const& citus_dialect();
 
 } // namespace janus::detail

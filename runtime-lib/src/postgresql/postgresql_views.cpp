@@ -60,9 +60,9 @@ private:
 
     Pipeline& server() { return session_->server(); }
 
-    SqlDialect const& query_dialect() const
+    SqlDialect const& dialect() const
     {
-        return group_->has_buckets ? citus_query_dialect() : postgresql_dialect();
+        return group_->has_buckets ? citus_dialect() : postgresql_dialect();
     }
 
     // Returns the number of statements that it has queued. The shards of Citus ignore the settings
@@ -109,7 +109,7 @@ private:
     // On one server, all statements see one snapshot. They need one round trip.
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
-        ViewSql const sql(view, query_dialect());
+        ViewSql const sql(view, dialect());
         std::vector<ViewStatement> const ranges = sql.select(page);
         std::size_t const readiness =
             queue_begin("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
@@ -130,7 +130,7 @@ private:
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
         queue_begin("BEGIN");
-        queue(ViewSql(view, query_dialect()).find_incomplete(search));
+        queue(ViewSql(view, dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
         add_rows(result, run_and_commit(), search.limit);
         return result;
@@ -213,14 +213,14 @@ private:
 
     std::vector<std::string> find_changes(GrainView const& view, UpdateSchema update)
     {
-        server().queue(postgresql_dialect().select_schema_objects(view).c_str());
+        server().queue(dialect().select_schema_objects(view).c_str());
         Pipeline::Rows const rows = server().run()[0];
         std::vector<SchemaObject> existing;
         for (int i = 0; i < rows.count(); ++i) {
             existing.push_back(
                 {std::string(rows.bytes(0, i)), rows.number(1, i) != 0, rows.number(2, i) != 0});
         }
-        return schema_changes(view, postgresql_dialect(), existing, update.only_adds);
+        return schema_changes(view, dialect(), existing, update.only_adds);
     }
 
     std::shared_ptr<SessionGroup> const group_;

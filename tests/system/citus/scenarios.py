@@ -266,6 +266,9 @@ def restore(lab):
         expect("restoring: 10" in output, "the restore has shown no progress")
         service.start(0)
         expect_equal(service.fetch("add?n=777&amount=5000"), "778")
+        started = time.monotonic()
+        wait_until(lambda: '"number":12000' in service.call("top")[1], "the index is filled")
+        print(f"  the index of 12,000 rows was filled in {time.monotonic() - started:.1f} s")
         service.nodes[0].kill()
         expect_output("12000 intact", "janusc", "state", "verify")
 
@@ -325,6 +328,11 @@ def upgrade(lab):
         wait_until(lambda: top() == ["501", "499", "498"], "the query shows the new row alone")
         view = lambda: service.schema.sql("SELECT count(*), max(count) FROM counters")
         wait_until(lambda: view() == "500|501", "the new version has replaced the view")
+        service.nodes[0].kill()
+        service.schema.sql("DROP VIEW counters")
+        script = run("janusc", "schema", "sql", "postgresql", "new/counters.jan")
+        run(*service.schema.psql(), input=script)
+        expect_equal(view(), "500|501")
 
 
 def wallet(lab):

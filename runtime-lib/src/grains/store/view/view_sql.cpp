@@ -97,13 +97,18 @@ std::string ViewSql::is_shown() const
 
 std::string ViewSql::is_current() const
 {
+    std::string columns = "key AS later_key";
+    std::string join = "later_key = key";
+    if (std::string const& shard = dialect_.phrases.shard_column; !shard.empty()) {
+        columns += fmt::format(", {} AS later_shard", shard);
+        join += " AND later_shard = " + shard;
+    }
     std::string condition = is_shown();
     for (std::string_view const name : later_names_of(view_)) {
-        condition += fmt::format(" AND NOT EXISTS (SELECT 1 FROM (SELECT key AS later_key FROM {} "
-                                 "WHERE type = {} AND etag <> 0 AND (bytes IS NOT NULL OR checksum "
-                                 "<> {}){}) later WHERE later_key = key)",
-                                 dialect_.phrases.table, quote_sql(name, '\''), retired_checksum,
-                                 dialect_.phrases.later_row);
+        condition += fmt::format(
+            " AND NOT EXISTS (SELECT 1 FROM (SELECT {} FROM {} WHERE type = {} AND etag <> 0 AND "
+            "(bytes IS NOT NULL OR checksum <> {})) later WHERE {})",
+            columns, dialect_.phrases.table, quote_sql(name, '\''), retired_checksum, join);
     }
     return condition;
 }
