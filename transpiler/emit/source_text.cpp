@@ -20,7 +20,7 @@ namespace {
 /// Breaks each long line after a comma, and prefers the commas of the outermost values.
 std::string wrap_json(std::string json)
 {
-    constexpr std::size_t width = 100;
+    constexpr std::size_t max_line = 100;
     constexpr std::string_view continuation = "\n        ";
     std::size_t line = 0;
     std::size_t gap = 0; // the best space to replace, if it comes after `line`
@@ -41,7 +41,7 @@ std::string wrap_json(std::string json)
             gap = at;
             gap_depth = depth;
         }
-        if (at >= line + width && gap > line) {
+        if (at >= line + max_line && gap > line) {
             json.replace(gap, 1, continuation);
             at = line = gap + 1;
             depth = gap_depth;

@@ -91,12 +91,12 @@ bool Spacing::bounds_directive(std::uint32_t token) const
 // Distinguishes closure parameters `|x, y|` from the operator `a | b` and from the `|` of an arm.
 void Spacing::classify_bar(std::uint32_t token)
 {
-    using K = NodeKind;
     NodeView const owner = tree_.owner(token);
-    if (owner.is(K::closure_parameters, K::catch_handler, K::or_handler, K::nursery,
-                 K::with_else)) {
-        bool const is_first = owner.is(K::closure_parameters) ? token == owner.first()
-                                                              : !tree_.owner(token - 1).is(K::name);
+    if (owner.is(NodeKind::closure_parameters, NodeKind::catch_handler, NodeKind::or_handler,
+                 NodeKind::nursery, NodeKind::with_else)) {
+        bool const is_first = owner.is(NodeKind::closure_parameters)
+                                  ? token == owner.first()
+                                  : !tree_.owner(token - 1).is(NodeKind::name);
         roles_[token] = is_first ? Role::bar_open : Role::bar_close;
     } else {
         roles_[token] = Role::infix;
