@@ -301,6 +301,7 @@ Behaviour GrainActivation::begin_turn()
         return {};
     }
     turn_metrics_.begin(*this);
+    ++incarnation_->state().turns_begun;
     return incarnation_->scheduler().begin_turn();
 }
 
