@@ -25,7 +25,12 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/wallet.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/agent"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/agent.py")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace.py")
 if(NOT JANUS_SANITIZE)
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace simulated"
+    COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
+    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/examples/marketplace")
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
             "${PROJECT_SOURCE_DIR}/examples/wallet/main.jan")
