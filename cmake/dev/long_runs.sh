@@ -1,5 +1,5 @@
-# Implements the long-running commands of `dev`: `sim`, `soak`, `crash`, `faults` and `oracle`.
-# Sourced by `dev`.
+# Implements the long-running commands of `dev`: `sim`, `soak`, `crash`, `faults`, `production` and
+# `oracle`. Sourced by `dev`.
 
 fault_lab_packages=(iproute2 nftables socat libfaketime)
 
@@ -114,6 +114,16 @@ command_faults() {
     build "$preset" janus_installed faults_service
     as_root env SEED="${SEED:-1}" python3 -B "$root/tests/system/faults/faults.py" \
         --programs "$root/build/$preset/bin" "$@"
+}
+
+command_production() {
+    local preset=gcc
+    ! choose_build "${1:-}" || shift
+    packages+=(python3 postgresql pgbouncer "${fault_lab_packages[@]}")
+    set_up_for "$preset"
+    build "$preset" janus_installed
+    as_root python3 -B "$root/tests/system/production/production.py" \
+        --programs "$root/build/$preset/bin" --keep "$root/build/production" "$@"
 }
 
 command_oracle() {
