@@ -15,6 +15,8 @@ namespace {
 // notice a lost session, and replace it quickly.
 constexpr Duration session_check_interval = seconds(1);
 constexpr Duration reopen_interval = milliseconds(250);
+// A refusal is much faster than this, and `connect_timeout` cannot be shorter.
+constexpr Duration slow_attempt = seconds(1);
 
 } // namespace
 
@@ -128,9 +130,14 @@ try {
     }
 }
 
-// The waiting requests fail, because they were meant for the former server or owner number.
+// The waiting requests fail, because they were meant for the former server or owner number. After
+// an attempt that has timed out, the queued batches fail together instead of each making its own.
 void Lane::reopen_session()
 {
+    Duration const start = time_since_boot();
+    if (start < next_attempt_) {
+        return;
+    }
     fail_waiting("the session ended while the row was locked");
     if (std::exchange(may_have_written_, false)) {
         server_->add_session_in_doubt(session_number_);
@@ -144,6 +151,9 @@ void Lane::reopen_session()
         settle_doubts();
     } catch (PostgresError const& error) {
         close_session(error);
+        if (Duration const now = time_since_boot(); now - start >= slow_attempt) {
+            next_attempt_ = now + reopen_interval;
+        }
     }
     on_reopened();
 }

@@ -161,6 +161,7 @@ private:
     std::uint64_t session_number_ = 0;
     std::set<Tables> prepared_;
     Duration next_check_;
+    Duration next_attempt_;         // to open a session
     bool may_have_written_ = false; // in the present session
     bool has_just_checked_ = false;
     bool has_begun_snapshot_ = false;

@@ -148,8 +148,10 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
     return result;
 }
 
+// Call it after the threads have stopped.
 std::size_t count_messages(Cell& cell)
 {
+    cell.in_place = nullptr; // the cell may still be linked in a run queue
     absorb(cell);
     std::size_t count = 0;
     for (Envelope const* envelope = cell.queue; envelope != nullptr; envelope = envelope->next) {
