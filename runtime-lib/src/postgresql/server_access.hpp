@@ -16,12 +16,13 @@ std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
 
 /// An SQL condition that holds if the server has a standby, even one that is not connected. A role
 /// without special rights sees the rows of these views, but not `sync_state`. The senders of
-/// logical replication and of backups are left out, because their receivers cannot be promoted.
+/// logical replication and of backups are left out, because their receivers cannot be promoted. A
+/// logical sender is connected to a database, but has no slot while Citus copies a shard.
 inline constexpr char const* has_standby_sql = R"(
     EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
-    OR EXISTS (SELECT pid FROM pg_stat_replication
-               WHERE application_name NOT IN ('pg_basebackup', 'pg_receivewal')
-               EXCEPT SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'logical'))";
+    OR EXISTS (SELECT FROM pg_stat_replication sender, pg_stat_get_activity(sender.pid) activity
+               WHERE sender.application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+                   AND activity.datid IS NULL))";
 
 /// Lists the internals that a session can use.
 struct ServerAccess {
