@@ -49,6 +49,7 @@ std::string bucket_edit_sql(RowEdit::Kind kind)
             WHERE g.type = ANY (ARRAY[e.type]) AND g.key = e.key /*+AND g.bucket = ?*/
                 AND g.owner = e.owner AND g.epoch = e.epoch AND g.etag = e.etag
                 AND coalesce(g.write_id, 0) = e.write_id AND e.spares = 0
+                /*+AND length(e.key) * 0 = 0*/
             RETURNING g.type, g.key, e.kind, e.place),
         dropped AS (DELETE FROM janus_changes c USING edited e
                     WHERE e.kind > 0 AND c.type = ANY (ARRAY[e.type]) AND c.key = e.key
@@ -211,7 +212,8 @@ void Batch::queue_purge_times(Group const& commits)
         UPDATE janus_grains g SET purge_at = w.due
         FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[]) w(type, key, due, write_id)
         WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.write_id = w.write_id
-            /*+AND g.bucket = ?*/ AND g.purge_at NOT BETWEEN 1 AND w.due)",
+            /*+AND g.bucket = ? AND length(w.key) * 0 = 0*/
+            AND g.purge_at NOT BETWEEN 1 AND w.due)",
                      {rows.types, rows.keys, times, ids});
 }
 

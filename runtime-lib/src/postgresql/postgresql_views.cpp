@@ -181,7 +181,7 @@ private:
             UPDATE janus_grains g
             SET indexed_fields = l.indexed::jsonb, plain_fields = nullif(l.plain, '')::jsonb
             FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key])
-                /*+AND g.bucket = ?*/)",
+                /*+AND g.bucket = ? AND length(l.key) * 0 = 0*/)",
                                                stored_key_sql("f.key"));
         queue_begin("BEGIN");
         server().queue(tables.sql(update).c_str(),

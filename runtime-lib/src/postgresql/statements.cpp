@@ -20,6 +20,9 @@ struct Preparer {
 
 // The joins use `= ANY`, which forces the planner to look up each key. With `=`, PostgreSQL 15
 // scans the whole index if the table was small when it was analysed, and keeps that plan.
+// With buckets, a shard without statistics seems to have almost no rows in its bucket, so the
+// planner would scan it and read the arrays again for each row. `length(key) * 0 = 0` prevents
+// that, because it makes the arrays seem as short.
 // A row that is only claimed is hidden from queries, which would otherwise wait for its backfill.
 void prepare_claims(Preparer const& prepare)
 {
@@ -32,7 +35,7 @@ void prepare_claims(Preparer const& prepare)
         FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[], $6::int8[])
             c(type, key, new_owner, owner, epoch, spares)
         WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
-            AND g.owner = c.owner AND g.epoch = c.epoch
+            AND g.owner = c.owner AND g.epoch = c.epoch /*+AND length(c.key) * 0 = 0*/
             AND (c.spares = 0 /*-OR pg_try_advisory_xact_lock_shared(c.owner)*/)
         RETURNING g.type, g.key)");
     prepare("adopt", !prepare.tables.has_buckets() ? R"(
@@ -45,7 +48,7 @@ void prepare_claims(Preparer const& prepare)
         UPDATE janus_grains g SET owner = $3, epoch = g.epoch + 1
         FROM unnest($1::text[], $2::bytea[]) c(type, key)
         WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
-            AND g.owner = ANY ($4::int8[]))");
+            AND g.owner = ANY ($4::int8[]) /*+AND length(c.key) * 0 = 0*/)");
     prepare("release", R"(
         DELETE FROM janus_grains
         WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");
@@ -61,11 +64,11 @@ void prepare_reads(Preparer const& prepare)
             next_reminder, place, indexed_fields::text, plain_fields::text
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+WHERE g.bucket = ?*/)");
+        /*+WHERE g.bucket = ? AND length(r.key) * 0 = 0*/)");
     prepare("owners", R"(
         SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+WHERE g.bucket = ?*/)");
+        /*+WHERE g.bucket = ? AND length(r.key) * 0 = 0*/)");
 }
 
 // The index orders long keys with a common prefix by their hashes. `list` therefore starts at the
@@ -152,6 +155,7 @@ void prepare_grouped_commits(Preparer const& prepare)
                      next_reminder, indexed, plain, place)
             WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key /*+AND g.bucket = ?*/
                 AND g.owner = $3 AND g.etag = w.etag AND g.epoch = w.epoch
+                /*+AND length(w.key) * 0 = 0*/
             RETURNING g.type, g.key, {}) {})";
     prepare("replace_all", fmt::format(pattern, ", bytes = w.bytes", "w.place", R"(,
         dropped AS (DELETE FROM janus_changes c USING written w
