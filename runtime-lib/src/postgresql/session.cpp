@@ -89,12 +89,15 @@ void Session::take_over(Session& other)
 }
 
 // Citus refuses generic plans for most statements. It forwards a write to its own server, on
-// another connection, unless it may execute it locally.
+// another connection, unless it may execute it locally. The last two settings keep the defaults of
+// a role from changing the tables that the store creates.
 void Session::plan_for_buckets()
 {
     server().queue("SET plan_cache_mode = force_custom_plan");
     server().queue("SET citus.enable_local_execution = on");
     server().queue("SET citus.propagate_set_commands = 'local'");
+    server().queue("SET citus.shard_replication_factor = 1");
+    server().queue("SET citus.use_citus_managed_tables = off");
     server().run();
 }
 

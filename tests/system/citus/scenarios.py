@@ -111,12 +111,49 @@ def bad_input(lab):
         standbys = "SELECT count(*) FROM pg_stat_replication"
         wait_until(lambda: worker.sql(standbys) == "0", "the standby is gone")
 
+        # While Citus copies a shard, it keeps such a sender without a slot.
+        sender = [*worker.psql()[:-1], worker.url() + "&replication=database"]
+        sender = Process(sender, "sender.log", reads_input=True)
+        wait_until(lambda: worker.sql(standbys) == "1", "the logical sender is connected")
+        service.start(0)
+        adder.add(number)
+        sender.kill()
+
+        calls = "undistribute_table('{}')", "alter_distributed_table('{}', shard_count => 4)"
+        for table in "janus_grains", "janus_changes":
+            for call in calls:
+                command = [*service.schema.psql(), "-c", "SELECT " + call.format(table)]
+                expect("identity column" in attempt(*command).stderr, f"{call} was not refused")
+
+        lock = Process(service.schema.psql(), "lock.log", reads_input=True)
+        lock.send("BEGIN; UPDATE janus_grains SET etag = etag;", r"\warn locked")
+        lock.await_log("locked")
+        expect("cannot be paused" in attempt("janusc", "state", "dump").stderr, "no reason given")
+        lock.kill()
+        service.nodes[0].kill()
+
         cut_off(lab, worker)
         service.start(0).await_log(f"the worker {worker.host}:5432: .* Its grains wait")
         lab.network.heal()
         wait_until(lambda: service.call("top")[0] == 200, "queries work")
         adder.add(number)
         adder.check_store()
+
+
+def settings(lab):
+    """The defaults of a role do not change the store's tables."""
+    unusual = ["citus.shard_replication_factor = 2", "citus.use_citus_managed_tables = on"]
+    for setting in unusual:
+        lab.citus.sql("ALTER ROLE app SET " + setting)
+    with Service(lab, "counters", count=2) as service:
+        Adder(service, COUNTERS).add(1)
+        service.nodes[0].kill()
+        service.start(0)
+    lab.citus.sql("ALTER ROLE app RESET ALL")
+
+    schema = Schema(lab.citus)
+    lab.citus.sql(f"SELECT citus_schema_distribute('{schema.name}')")
+    expect_refusal("distributed as a whole", "./counters", "--store", schema.url(), 0)
 
 
 def distributed_by_hand(lab):
@@ -286,6 +323,17 @@ def paging(lab):
         expect(read < 7500, f"10 queries for three rows have read {read} rows")
 
 
+def lookups(lab):
+    """A batch reads only its own rows, although new and moved shards have no statistics."""
+    lab.citus.sql("ALTER ROLE app SET citus.shard_count = 3")
+    with Service(lab, "counters", count=1) as service:
+        service.schema.sql("ALTER TABLE janus_grains SET (autovacuum_enabled = off)")
+        service.fetch("fill?n=1&amount=6000")
+        read = rows_read(lab, service)
+        expect(read < 60_000, f"6,000 new grains have read {read} rows")
+    lab.citus.sql("ALTER ROLE app RESET citus.shard_count")
+
+
 def dump(lab):
     """A dump is consistent across the workers."""
     # Each call begins after the previous one has ended, so at any one moment no counter is ahead of
@@ -379,8 +427,8 @@ def wallet(lab):
         print(f"  all balances are right after {kills} kills and {payer.transfers} transfers")
 
 
-SCENARIOS = [conformance, bad_input, distributed_by_hand, forwarded_write, dead_worker, failover]
-SCENARIOS += [restore, paging, dump, features, wallet, rebalance, upgrade]
+SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
+SCENARIOS += [failover, restore, paging, lookups, dump, features, wallet, rebalance, upgrade]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

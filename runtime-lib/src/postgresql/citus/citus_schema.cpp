@@ -36,6 +36,16 @@ void require_tested_version(Pipeline& server)
     }
 }
 
+void refuse_distributed_schema(Pipeline& server)
+{
+    server.queue("SELECT FROM pg_dist_schema JOIN pg_namespace ON oid = schemaid"
+                 " WHERE nspname = current_schema()");
+    if (server.run().back().count() != 0) {
+        throw PostgresError("its schema is distributed as a whole", PostgresError::Kind::refused,
+                            "Create a schema with citus.enable_schema_based_sharding = off.");
+    }
+}
+
 std::uint64_t group_of(Pipeline& server)
 {
     server.queue("SELECT groupid::bigint FROM pg_dist_local_group");
@@ -87,6 +97,7 @@ void create_distributed_tables(Session& session)
         return;
     }
     require_tested_version(server);
+    refuse_distributed_schema(server);
     if (buckets > max_buckets) {
         throw PostgresError(fmt::format("citus.shard_count is above {}", max_buckets),
                             PostgresError::Kind::refused, "Set it to four times the workers.");

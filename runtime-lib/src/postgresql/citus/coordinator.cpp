@@ -55,6 +55,20 @@ ShardMap read_shard_map(Pipeline& server)
     return map;
 }
 
+// Only the timeout of the whole statement ends a wait on a worker.
+void lock_all_shards(Pipeline& server)
+try {
+    server.queue("LOCK janus_grains IN EXCLUSIVE MODE");
+    server.run();
+} catch (PostgresError const& error) {
+    if (constexpr std::string_view query_canceled = "57014"; error.sqlstate() != query_canceled) {
+        throw;
+    }
+    throw PostgresError("its writes cannot be paused for a snapshot", PostgresError::Kind::refused,
+                        "A worker is silent, or a transaction holds a lock on janus_grains. "
+                        "`janusc cluster doctor` names such transactions.");
+}
+
 } // namespace
 
 Coordinator::Coordinator(std::shared_ptr<SessionGroup> group)
@@ -111,8 +125,7 @@ void Coordinator::pause_writes(std::function<void()> const& take_snapshots)
              {"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"}) {
             server.queue(fmt::format("SET LOCAL {} = '3s'", timeout).c_str());
         }
-        server.queue("LOCK janus_grains IN EXCLUSIVE MODE");
-        server.run();
+        lock_all_shards(server);
         take_snapshots();
         server.queue("COMMIT");
         server.commit();

@@ -21,6 +21,7 @@ inline void pretend_to_be_citus(PostgresqlServer const& server)
         CREATE TABLE pg_dist_placement AS
             SELECT shardid::bigint, 0 AS groupid FROM generate_series(100, 103) shardid;
         CREATE TABLE pg_dist_partition (logicalrelid regclass, partkey text, colocationid int);
+        CREATE TABLE pg_dist_schema (schemaid oid);
         CREATE FUNCTION citus_version() RETURNS text RETURN 'Citus 14.0.1 on a stand-in';
         CREATE FUNCTION column_to_column_name(t regclass, key text) RETURNS text RETURN key;
         CREATE FUNCTION get_shard_id_for_distribution_column(t regclass, bucket bigint)
