@@ -16,7 +16,11 @@ ApiFailure failure_of_handler(AskError const& error, bool is_view)
         return {409, error.name(), "the grain has refused the message",
                 error.maybe_executed() && !is_view};
     }
-    return error.maybe_executed() ? ApiFailure::internal(!is_view) : ApiFailure::of_ask(error);
+    if (!error.maybe_executed()) {
+        return ApiFailure::of_ask(error);
+    }
+    return {500, "Internal", fmt::format("the grain has replied with {}", error.name().view()),
+            !is_view};
 }
 
 } // namespace
