@@ -8,10 +8,28 @@
 
 namespace janus::semantics {
 
+/// Returns the closure that is the whole body, if any.
+static ast::Expr const* deferred_closure(ast::Defer const& syntax)
+{
+    auto const& statements = syntax.body->statements;
+    if (syntax.block_form || statements.size() != 1 ||
+        statements[0]->kind != ast::StmtKind::expression) {
+        return nullptr;
+    }
+    ast::Expr const* const value = ast::as<ast::ExprStmt>(*statements[0]).value;
+    return value->kind == ast::ExprKind::closure ? value : nullptr;
+}
+
 Stmt* Statements::defer(ast::Defer const& syntax)
 {
     auto* made = statement_node<Defer>(StmtKind::defer, syntax.span);
     made->on_error = syntax.on_error;
+    if (ast::Expr const* const closure = deferred_closure(syntax)) {
+        Diagnostic problem{Code::S0005, closure->span, "this closure would never be called"};
+        return wrap(fail(problem.suggest(
+            syntax.on_error ? "write `errdefer do … end`; to see the error, use `catch |e|` instead"
+                            : "write `defer do … end`")));
+    }
     Frame& frame = body_.frame_here();
     std::size_t const outer_loops = std::exchange(frame.outer_loops, frame.loops.size());
     made->body = block(*syntax.body, Want::nothing, nullptr);
