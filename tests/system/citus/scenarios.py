@@ -119,7 +119,8 @@ def bad_input(lab):
         adder.add(number)
         sender.kill()
 
-        calls = "undistribute_table('{}')", "alter_distributed_table('{}', shard_count => 4)"
+        calls = ["undistribute_table('{}')"]
+        calls += ["alter_distributed_table('{}', shard_count => 4, cascade_to_colocated => true)"]
         for table in "janus_grains", "janus_changes":
             for call in calls:
                 command = [*service.schema.psql(), "-c", "SELECT " + call.format(table)]
