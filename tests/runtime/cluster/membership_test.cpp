@@ -79,6 +79,21 @@ TEST_CASE("a step of the server's clock evicts no node that is still serving", "
     });
 }
 
+TEST_CASE("nodes that keep failing to join let a new node go first", "[cluster]")
+{
+    StoreCluster sim(2, Replication::none);
+    for (int failing = 0; failing < 5; ++failing) {
+        separate(sim.world, 0, sim.world.start_another());
+    }
+    sim.world.run_for(janus::seconds(90));
+    for (int added = 0; added < 3; ++added) {
+        std::size_t const node = sim.world.start_another();
+        sim.world.run_for(janus::seconds(13)); // the attempt of another node may just have begun
+        CHECK(sim.has_lease(node));
+    }
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("no second cluster is founded beside members that a failover forgot", "[cluster]")
 {
     check_needs_rule(janus::detail::bugs::adopts_timeline_early, [](auto bug) {

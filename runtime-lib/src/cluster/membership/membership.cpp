@@ -22,6 +22,8 @@ constexpr Duration max_contact_age_for_vote = seconds(2);
 // applies again after one to three times `min_join_backoff`.
 constexpr Duration confirmation_timeout = seconds(10);
 constexpr Duration min_join_backoff = seconds(5);
+// Such a node also waits this long after the attempt of any other, so that a new node goes first.
+constexpr Duration head_start_of_new_nodes = joining_heartbeat_interval * 3;
 
 constexpr char const* lost_writes = "the store has lost its last writes";
 
@@ -140,6 +142,13 @@ bool Membership::Applying::is_backing_off(BootTime now, MembershipView const& vi
     auto const is_live = [&view](NodeId member) { return view.is_live(member); };
     return now < backoff_until &&
            (unreachable.is_empty() || std::any_of(unreachable.begin(), unreachable.end(), is_live));
+}
+
+void Membership::Applying::yield_to_new_nodes(BootTime now, MembershipView const& view)
+{
+    if (!unreachable.is_empty() && view.count(Member::joining) != 0) {
+        backoff_until = std::max(backoff_until, now + head_start_of_new_nodes);
+    }
 }
 
 PolledTask<> Membership::withdraw()
@@ -323,7 +332,8 @@ Proposal Membership::propose()
         proposal.leave(leaving->reason);
     } else if (!is_adopted) {
         // No node joins or votes on a timeline that the table has not adopted.
-    } else if (Applying const* const applying = std::get_if<Applying>(&phase_)) {
+    } else if (Applying* const applying = std::get_if<Applying>(&phase_)) {
+        applying->yield_to_new_nodes(context_.now(), view_);
         if (!applying->is_backing_off(context_.now(), view_)) {
             if (auto const why = proposal.apply_to_join(grace_period_.to_record()); !why.empty()) {
                 notify_listeners([&](auto& listener) { listener.on_join_refused(why); });

@@ -47,6 +47,7 @@ private:
 
         // The backoff ends early when all those members have been removed.
         bool is_backing_off(BootTime now, MembershipView const& view) const;
+        void yield_to_new_nodes(BootTime now, MembershipView const& view);
     };
     // The node is listed as joining, and waits for every member to confirm it.
     struct Joining {};
