@@ -251,6 +251,10 @@ void RecoveringStore::recover(std::uint64_t timeline, std::function<void(Recover
 {
     access_ = Access::none;
     ++recoveries_;
+    if (!is_recording_) { // nothing is written back, so a silent worker need not be awaited
+        pass_on_timeline(timeline);
+        return done({});
+    }
     store_->flush([this, timeline, done = std::move(done)](ListResult const&) {
         pass_on_timeline(timeline);
         auto const progress = std::make_shared<Progress>(done);
