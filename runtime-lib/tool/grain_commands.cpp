@@ -58,18 +58,15 @@ bool masks_everything(Command const& command, std::string_view type)
     return command.secrets == Secrets::masked && type.ends_with(']');
 }
 
-// The key of a session's row is the type of its grain, a space, and the grain's key. A grain that
-// has only a session stores no schema, so nothing says whether its key is secret.
+// A grain that has only a session stores no schema, so nothing says whether its key is secret.
 json::value json_of_session_key(Command const& command, std::string const& key)
 {
-    // The name of a generic type may contain spaces, but an encoded key begins with this byte.
-    constexpr char key_start = 1 << 3 | static_cast<char>(detail::WireKind::bytes);
-    std::size_t const space = key.find(std::string{' ', key_start});
-    std::string const type = space != key.npos ? key.substr(0, space) : "";
+    std::size_t const position = detail::grain_key_position(key);
+    std::string const type = position != 0 ? key.substr(0, position - 1) : "";
     Schema const schema = command.store.schema_of(type);
     json::value const parts = schema.facts.is_null() && command.secrets == Secrets::masked
                                   ? json::value(secret_mask)
-                                  : json_of_key(schema, key.substr(space + 1), command.secrets);
+                                  : json_of_key(schema, key.substr(position), command.secrets);
     json::array all = parts.is_array() ? parts.get_array() : json::array(1, parts);
     all.insert(all.begin(), json::value(type));
     return all;

@@ -201,7 +201,7 @@ void ModelSession::due_in_shard(std::size_t shard, std::int64_t from, std::int64
     submit({shard}, std::move(done), [=, this](Store& rows, Listed const& report) {
         rows.due(from, until, SIZE_MAX, [&](ListResult found) {
             std::erase_if(found.keys, [&](StoreKey const& key) {
-                return shard_of(key.key, shard_count()) != shard;
+                return shard_of_row(key, shard_count()) != shard;
             });
             found.keys.resize(std::min(found.keys.size(), limit));
             auto const& all = model_.server_of(node_).rows.all();

@@ -19,7 +19,7 @@ ModelShards::Part ModelShards::part_of(StoreKey const& key) const
 {
     bool const is_in_shard =
         count() != 0 && (!key.type.starts_with('@') || key.type == session_row_type);
-    return is_in_shard ? shard_of(key.key, count()) : coordinator;
+    return is_in_shard ? shard_of_row(key, count()) : coordinator;
 }
 
 void ModelShards::cut(std::size_t node, std::size_t worker, Duration time, StoreReach reach)

@@ -57,6 +57,32 @@ TEST_CASE("a dead worker stops only its own grains, and ends no lease", "[cluste
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a dead worker does not prolong the failover of the coordinator", "[cluster]")
+{
+    ShardedCluster sim;
+    std::size_t const dead = (sim.worker_of(1) + 1) % 3;
+    sim.shards().cut(ModelShards::all_nodes, dead, janus::seconds(60), StoreReach::ignored);
+    sim.fail_over_after(janus::milliseconds(100));
+    sim.world.run_for(janus::seconds(4));
+    std::int64_t const start = sim.now();
+    CHECK(sim.write());
+    CHECK(sim.now() - start < 1'000);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("the row of a session is in the shard of its grain", "[cluster]")
+{
+    ShardedCluster sim;
+    for (std::int64_t key = 0; key < 50; ++key) {
+        std::string const row = "a.Pair[i64, i64] " + *janus::detail::encode_key(std::tuple{key});
+        CHECK(sim.shards().part_of({"@session", row}) == sim.shard_of(key));
+    }
+    std::string const no_key = *janus::detail::encode_key(std::tuple{});
+    CHECK(sim.shards().part_of({"@session", "a.Only " + no_key}) ==
+          sim.shards().part_of({"a.Only", no_key}));
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a shard that moves fails no call, and then depends on its new worker", "[cluster]")
 {
     ShardedCluster sim;

@@ -6,10 +6,11 @@
 #include <janus/store.hpp>
 
 #include "store/checksum.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::detail {
 
-/// Returns the shard of the rows with this `StoreKey::key`. Stores depend on the result, so the
+/// Returns the shard of the grains with this encoded key. Stores depend on the result, so the
 /// function must never change. It ignores the type, so that a renamed grain stays in its shard.
 inline std::size_t shard_of(std::string_view key, std::size_t shard_count)
 {
@@ -19,6 +20,17 @@ inline std::size_t shard_of(std::string_view key, std::size_t shard_count)
     // A CRC is linear, so keys with a regular pattern could share some of its bits.
     constexpr std::uint64_t golden_ratio = 0x9E37'79B9'7F4A'7C15;
     return static_cast<std::size_t>((checksum_of(key) * golden_ratio >> 32) * shard_count >> 32);
+}
+
+/// Returns the shard of a row. That of a session is the shard of its grain, so that the grain
+/// depends on only one server.
+inline std::size_t shard_of_row(StoreKey const& row, std::size_t shard_count)
+{
+    std::string_view key = row.key;
+    if (row.type == session_row_type) {
+        key.remove_prefix(grain_key_position(key));
+    }
+    return shard_of(key, shard_count);
 }
 
 /// Returns how many rows a scan should read or write at once. A page costs one statement for each

@@ -12,6 +12,14 @@ inline constexpr std::string_view session_row_type = "@session";
 // The type name of the rows that record the renames of grain types.
 inline constexpr std::string_view rename_row_type = "@renamed";
 
+// The key of a session's row is the type of its grain, a space, and the grain's key. Returns where
+// the latter begins, or 0 if the key has another form. The name of a generic type may contain
+// spaces, but an encoded key begins with the byte 10.
+inline std::size_t grain_key_position(std::string_view session_key)
+{
+    return session_key.find(" \n") + 1;
+}
+
 // Returns whether rows of this type belong to the runtime, and not to a grain.
 inline bool is_runtime_row_type(std::string_view type)
 {

@@ -124,7 +124,7 @@ void ShardRouter::submit(Request&& request)
         if (is_catalog_type(request.write.key.type)) {
             return main_.add(std::move(request));
         }
-        request.route = static_cast<std::uint32_t>(shard_of(request.write.key.key, shards_.size()));
+        request.route = static_cast<std::uint32_t>(shard_of_row(request.write.key, shards_.size()));
     }
     LockGuard const guard(lock_);
     Shard& shard = shards_[request.route];

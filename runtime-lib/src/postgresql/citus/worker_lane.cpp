@@ -31,7 +31,7 @@ WorkerLane::WorkerLane(LaneContext& context, ShardRouter& router, std::uint64_t 
            std::make_shared<RowServer>(std::move(sessions), context.store.name(),
                                        [this](StoreKey const& key) {
                                            return tables_of_shard(
-                                               *map_, shard_of(key.key, map_->shards.size()));
+                                               *map_, shard_of_row(key, map_->shards.size()));
                                        }),
            BatchQueue::Order::route),
       router_(router), group_(group)
