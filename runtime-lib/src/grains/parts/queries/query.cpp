@@ -83,30 +83,32 @@ SelectPage page_of(std::size_t column, UntypedQuery const& query)
 
 // A row lacks a column that this version has added until the backfill reaches it. That column is
 // computed from the state here, so that adding a field does not disturb the existing queries.
-// Returns false if such a row cannot be read, or has been erased since the query.
+// Returns false if such a row cannot be read, has been erased since the query, or has gone back
+// with the failover of a worker.
 Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const& view,
                          std::vector<ViewResult::Row>& rows)
 {
     std::string const mark = completeness_mark(view);
     std::vector<std::string> keys;
-    std::vector<StoreColumns*> incomplete;
+    std::vector<ViewResult::Row*> incomplete;
     for (ViewResult::Row& row : rows) {
         if (lacks_column(row.columns, mark) &&
             !std::ranges::all_of(decode_columns(view, row.columns),
                                  [](auto const& value) { return value.has_value(); })) {
             keys.push_back(row.key);
-            incomplete.push_back(&row.columns);
+            incomplete.push_back(&row);
         }
     }
     auto reading = read_rows(host, type, view.type, keys);
     std::vector<LoadResult> results = co_await reading;
     for (std::size_t i = 0; i < keys.size(); ++i) {
+        bool const is_older = results[i].row.stored_at < incomplete[i]->times.stored_at;
         StoreColumns const computed =
             compute_columns(host, type, keys[i], std::move(results[i].row));
-        if (results[i].status != StoreStatus::done || computed.indexed == hidden_row) {
+        if (results[i].status != StoreStatus::done || computed.indexed == hidden_row || is_older) {
             co_return false;
         }
-        merge_columns(*incomplete[i], computed);
+        merge_columns(incomplete[i]->columns, computed);
     }
     co_return true;
 }
