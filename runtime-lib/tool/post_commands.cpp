@@ -16,6 +16,7 @@
 #include "delivery/stored_message.hpp"
 #include "renamed_types.hpp"
 #include "seams/real_world.hpp"
+#include "workflow_repair.hpp"
 
 namespace janus::tool {
 
@@ -186,9 +187,10 @@ bool has_stored_replies(StoreRow const& row)
     return posts.is_some() && !posts->replies.is_empty();
 }
 
-bool keep_only_posts(StoreRow& row)
+bool keep_only_posts(StoreRow& row, std::string_view type)
 {
     Option<StoredPosts> posts = posts_in(row);
+    dismiss_joiners(row, type, posts);
     if (posts.is_some()) {
         posts->replies = {};
         row.bytes = detail::encode_posts(*posts);

@@ -17,6 +17,7 @@
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
+#include "workflow_repair.hpp"
 
 namespace janus::tool {
 
@@ -226,6 +227,10 @@ private:
             row.stored_at = std::max(row.stored_at, locations[i].hidden_stored_at);
             if (target.key() != key && row.layout.empty()) {
                 row.layout = store_.infer_layout(key.type, row.revision);
+            }
+            if (intact_ == IntactState::replace) {
+                require_restorable_step(locations[i].found.row, row);
+                carry_over_joiners(locations[i].found.row, row);
             }
             carry_over_posts(locations[i].found.row, row);
         }

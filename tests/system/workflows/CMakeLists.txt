@@ -6,7 +6,7 @@ janus_add_sources(workflow_service SOURCES service.jan PROGRAM)
 janus_share_program_header(workflow_service)
 
 set(here "${CMAKE_CURRENT_SOURCE_DIR}")
-foreach(name failures limits orders)
+foreach(name failures limits orders repairs)
   add_test(NAME "${JANUS_TEST_PREFIX}workflows/${name}" COMMAND ${harness} "${here}/${name}.py")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/orders postgresql"

@@ -8,6 +8,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
@@ -17,7 +18,6 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::string_view join_protocol = "@Workflow";
 // The quarantine also gives up after so many processes.
 constexpr std::int64_t max_lost_attempts = 3;
 // This is enough for a loop that skips its remaining items, and takes a store a few seconds.
@@ -25,25 +25,6 @@ constexpr std::int64_t max_ignored_cancellations = 1'000;
 constexpr std::string_view endless_loop_reason =
     "it is cancelled, but a loop keeps catching `Cancelled`; let that error leave the loop, or end "
     "the workflow on the dashboard";
-
-// The content of the notices `Join`, which has the parent, and `Joined`, which has the outcome.
-struct JoinNotice {
-    String step_id;
-    GrainId parent;
-    StepOutcome outcome = {};
-
-    StoredMessage to_message(char const* case_name) const
-    {
-        std::string const bytes = encode(*this).unwrap();
-        return {String(join_protocol), 1, String(case_name), Bytes(std::string_view(bytes))};
-    }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("step_id", step_id, "#1");
-        archive& stored_field("parent", parent, "#2");
-        archive& stored_field("outcome", outcome, "#3");
-    }
-};
 
 // This is the backoff of posts, with which ten attempts take almost nine minutes.
 Duration delay_after_failures(std::int64_t failures)

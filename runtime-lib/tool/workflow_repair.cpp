@@ -1,0 +1,83 @@
+#include "workflow_repair.hpp"
+
+#include <fmt/format.h>
+
+#include "codec/change_log.hpp"
+#include "commands.hpp"
+#include "delivery/post_state.hpp"
+#include "parts/workflows/join_notice.hpp"
+#include "parts/workflows/stored_workflow.hpp"
+#include "seams/real_world.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using detail::StoredWorkflow;
+
+StoredWorkflow workflow_in(StoreRow const& row)
+{
+    Option<StoredWorkflow> workflow;
+    StateReader(row.bytes, Unknown::skip).read_field(StoredWorkflow::tag, workflow);
+    return std::move(workflow).unwrap_or(StoredWorkflow());
+}
+
+bool waits_for_grain(StoredWorkflow const& workflow)
+{
+    return workflow.is_at(detail::StepKind::ask, detail::StepPhase::in_flight) ||
+           workflow.is_at(detail::StepKind::join, detail::StepPhase::waiting);
+}
+
+} // namespace
+
+void require_restorable_step(StoreRow const& present, StoreRow const& dumped)
+{
+    StoredWorkflow const former = workflow_in(dumped);
+    StoredWorkflow const current = workflow_in(present);
+    if (waits_for_grain(former) &&
+        !(waits_for_grain(current) && current.step_id() == former.step_id() &&
+          current.step.call == former.step.call)) {
+        throw Problem(fmt::format(
+            "in this dump the workflow waits at the step '{}' for another grain, which may have "
+            "replied since and would not reply again; use another dump, or `rm` to reset it",
+            former.step.name.view()));
+    }
+}
+
+void carry_over_joiners(StoreRow const& replaced, StoreRow& restored)
+{
+    auto const joiners = workflow_in(replaced).joiners;
+    if (joiners.is_empty()) {
+        return;
+    }
+    StoredWorkflow workflow = workflow_in(restored);
+    workflow.joiners = joiners;
+    StateWriter writer;
+    writer.write_field(StoredWorkflow::tag, workflow);
+    std::string operations;
+    detail::append_replace(operations, std::array{StoredWorkflow::tag}, writer.take());
+    if (!restored.has_fields() ||
+        detail::fold_changes(restored.bytes += detail::change_of(operations, false)) ==
+            detail::Folded::damaged) {
+        throw Problem("another workflow waits for this one, which has no state in this dump; use "
+                      "another dump, or `rm` to reset it");
+    }
+    if (std::int64_t const due = workflow.due_time();
+        due != 0 && (restored.next_reminder == 0 || due < restored.next_reminder)) {
+        restored.next_reminder = due;
+    }
+}
+
+void dismiss_joiners(StoreRow const& removed, std::string_view type,
+                     Option<detail::StoredPosts>& posts)
+{
+    for (auto const joiners = workflow_in(removed).joiners; auto const& [parent, step] : joiners) {
+        detail::JoinNotice const notice{step, {}, {Error(AskError{AskError::ActorDead{}})}};
+        detail::PostState state(posts.unwrap_or(detail::StoredPosts()));
+        state.add({parent, notice.to_message("Joined")}, type,
+                  nanoseconds(detail::RealClock().wall_nanoseconds()));
+        posts = state.stored();
+    }
+}
+
+} // namespace janus::tool
