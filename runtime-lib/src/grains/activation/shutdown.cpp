@@ -90,21 +90,27 @@ struct ShutdownTimes {
     Duration give_up_at; // ends the wait for the store
 };
 
+// A commit that is merely in flight counts too, because a frozen server fails no request for ten
+// seconds, and a locked row fails none at all.
 void await_round(GrainHost& host, RoundResult const& result, ShutdownTimes& times)
 {
     Runtime& runtime = host.runtime();
     for (;;) {
         Duration const now = time_since_start(runtime);
-        bool const waits_for_store = host.outage().has_retries();
+        bool const is_store_away = host.outage().has_retries();
+        bool const is_over = result.is_over; // first, because its last commits precede it
+        bool const waits_for_store = is_store_away || host.committing_grains != 0;
+        Duration const extended =
+            std::min(now + milliseconds(runtime.shutdown_milliseconds()), times.give_up_at);
         if (waits_for_store) {
-            Duration const extended = now + milliseconds(runtime.shutdown_milliseconds());
-            times.deadline = std::min(extended, times.give_up_at);
+            times.deadline = is_store_away ? extended : std::max(times.deadline, extended);
         }
-        if (now >= times.deadline || (result.is_over && !waits_for_store)) {
+        if (now >= times.deadline || (is_over && !waits_for_store)) {
             return;
         }
-        runtime.block_until([&] { return result.is_over && !waits_for_store; },
-                            std::min(now + outage_check_interval, times.deadline).millis());
+        Duration const pause = is_over && !is_store_away ? milliseconds(1) : outage_check_interval;
+        runtime.block_until([&] { return result.is_over != is_over; },
+                            std::min(now + pause, times.deadline).millis());
     }
 }
 

@@ -79,6 +79,7 @@ void CommitQueue::add(Commit&& commit, EffectBuffer& effects)
         effects_.append(effects);
     }
     grain_.runtime().begin_pending();
+    ++grain_.storage().committing_grains;
     begin(std::move(commit));
 }
 
@@ -258,6 +259,7 @@ void CommitQueue::finish()
 {
     Cell& cell = grain_.cell();
     Runtime& runtime = grain_.runtime();
+    GrainStorage& storage = grain_.storage();
     in_flight_.spans.clear();
     std::unique_ptr<Waiting> next;
     for (EffectBuffer stored;; stored.release()) {
@@ -277,6 +279,7 @@ void CommitQueue::finish()
     if (next != nullptr) {
         begin(std::move(next->commit));
     } else {
+        --storage.committing_grains;
         runtime.end_pending();
     }
 }
@@ -289,6 +292,7 @@ void CommitQueue::fail(Failure failure)
         log_dead_letter(grain_, name_of(in_flight_.send), failure.error);
     }
     fail_spans(in_flight_, failure.error);
+    --grain_.storage().committing_grains;
     failure_ = std::make_unique<Failure>(std::move(failure));
     {
         LockGuard const guard(lock_);

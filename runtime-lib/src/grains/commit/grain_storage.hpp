@@ -1,6 +1,9 @@
 #pragma once
 // GrainStorage is what the grains of a node share to reach the store. Any thread may use it.
 
+#include <atomic>
+#include <cstddef>
+
 #include <janus/store.hpp>
 
 namespace janus::detail {
@@ -20,7 +23,8 @@ public:
     virtual StoreGates& store_gates() noexcept = 0;
     virtual CompletionQueue& completions() noexcept = 0;
 
-    StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.
+    std::atomic<std::size_t> committing_grains{0}; ///< Those whose CommitQueue is open.
+    StateObserver* state_observer = nullptr;       ///< Null outside tests and simulations.
 
 protected:
     ~GrainStorage() = default;
