@@ -304,6 +304,10 @@ void Browsers::finish(std::function<bool()> const& heal)
         }
     }
     Duration const limit = ledger_.now() + seconds(240);
+    // An activation may wait this long for the copies of its session; see docs/guides/sessions.md.
+    bool const may_lose_session =
+        ledger_.plan.has(Feature::sessions) && ledger_.plan.may_lose_nodes();
+    Duration const allowed = max_catch_up_time + seconds(may_lose_session ? 30 : 0);
     Duration since = ledger_.now();
     std::string lagging;
     do {
@@ -314,7 +318,7 @@ void Browsers::finish(std::function<bool()> const& heal)
             since = ledger_.now();
         }
     } while ((!lagging.empty() || ledger_.now() - since < milliseconds(500)) &&
-             ledger_.now() - since < max_catch_up_time && ledger_.now() < limit);
+             ledger_.now() - since < allowed && ledger_.now() < limit);
     ledger_.expect(lagging.empty(), Rule::browsers, "a view does not catch up", lagging);
     is_open_ = false;
     for (Page& page : pages_) {
