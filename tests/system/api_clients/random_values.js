@@ -74,7 +74,7 @@ async function check(seed) {
       assert.deepEqual(followed, await view.get(), place);
       assert.deepEqual(normal(plain(followed)), normal(value), place);
       for (const earlier of shown.splice(0)) {
-        if (earlier !== followed) assert.deepEqual(normal(plain(earlier)), normal(before), place);
+        if (!Object.is(earlier, followed)) assert.deepEqual(normal(plain(earlier)), normal(before), place);
       }
       assert(validate(await (await fetch(`${url}/Holder/Get${at}`)).json()), `${place}: ${JSON.stringify(validate.errors)}`);
       // TypeScript gives every object literal a member `constructor`, and treats `__proto__` specially.
