@@ -7,6 +7,7 @@
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
 #include "message/inbox_level.hpp"
+#include "message/mailbox_admission.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {
@@ -111,6 +112,9 @@ void OutboxBackpressure::serve_asks_behind_send()
     refuse_asks_if(grain_.cell(), AskError{AskError::MailboxFull{}}, [&](Envelope& message) {
         bool const is_taken = message.operations->is_for_runtime &&
                               grain_.host().try_intercept(grain_.cell(), message);
+        if (is_taken) { // a part may keep the request for long, but it has left the mailbox
+            end_probe_if_any(grain_.cell(), message);
+        }
         if (is_ask(message) && (is_taken || !has_reserve_for(*request_slot(message.slot)))) {
             return true;
         }
