@@ -147,7 +147,9 @@ janus::Behaviour use_sagas_at_random(Ledger& ledger)
         if (reply.is_ok() || janus::which(reply.error()) == janus::AskError::Case::Failed) {
             script.results.insert(reply.is_ok());
         } else {
-            ledger.expect(reply.error().name() == "Timeout" || !ledger.plan.is_calm(),
+            bool const is_refused =
+                reply.error().name() == "MailboxFull" && ledger.plan.has(Feature::small_outboxes);
+            ledger.expect(reply.error().name() == "Timeout" || is_refused || !ledger.plan.is_calm(),
                           Rule::workflows, "a caller of Result is dropped",
                           reply.error().name().view());
         }
