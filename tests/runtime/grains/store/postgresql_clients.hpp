@@ -35,12 +35,16 @@ public:
         sql("BEGIN");
         sql(statement);
     }
+    // Returns as soon as the condition has been true once. It may be false again by then.
     void await(std::string const& condition)
     {
-        for (int i = 0; i < 6'000 && sql("SELECT " + condition) == 0; ++i) {
+        for (int i = 0; i < 6'000; ++i) {
+            if (sql("SELECT " + condition) != 0) {
+                return;
+            }
             sql("SELECT pg_sleep(0.01)");
         }
-        REQUIRE(sql("SELECT " + condition) != 0);
+        FAIL("waited in vain until " << condition);
     }
 
 private:
