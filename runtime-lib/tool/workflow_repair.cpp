@@ -54,11 +54,8 @@ void carry_over_joiners(StoreRow const& replaced, StoreRow& restored)
     workflow.joiners = joiners;
     StateWriter writer;
     writer.write_field(StoredWorkflow::tag, workflow);
-    std::string operations;
-    detail::append_replace(operations, std::array{StoredWorkflow::tag}, writer.take());
     if (!restored.has_fields() ||
-        detail::fold_changes(restored.bytes += detail::change_of(operations, false)) ==
-            detail::Folded::damaged) {
+        !detail::try_replace_field(restored.bytes, StoredWorkflow::tag, writer.take())) {
         throw Problem("another workflow waits for this one, which has no state in this dump; use "
                       "another dump, or `rm` to reset it");
     }
@@ -72,9 +69,8 @@ void dismiss_joiners(StoreRow const& removed, std::string_view type,
                      Option<detail::StoredPosts>& posts)
 {
     for (auto const joiners = workflow_in(removed).joiners; auto const& [parent, step] : joiners) {
-        detail::JoinNotice const notice{step, {}, {Error(AskError{AskError::ActorDead{}})}};
         detail::PostState state(posts.unwrap_or(detail::StoredPosts()));
-        state.add({parent, notice.to_message("Joined")}, type,
+        state.add(detail::JoinNotice::of_removed_child(parent, step), type,
                   nanoseconds(detail::RealClock().wall_nanoseconds()));
         posts = state.stored();
     }

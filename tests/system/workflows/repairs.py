@@ -1,12 +1,16 @@
-"""Repairing one row with `janusc state` leaves no workflow waiting forever."""
+"""Repairing rows with `janusc state` leaves no workflow waiting forever."""
 
+import glob
+import sqlite3
+from contextlib import closing
 from pathlib import Path
 
 from nodes import configure
-from processes import Process, attempt, expect, run, wait_until
+from processes import Process, Skip, attempt, expect, run, wait_until
 
 configure(store="flows.db")
 PROGRAM = ["janusc", "run", Path(__file__).with_name("repairs.jan")]
+STATE = ["janusc", "state"]
 
 
 def tell(program, *lines):
@@ -15,21 +19,59 @@ def tell(program, *lines):
         program.await_log(f"^{line} has ended")
 
 
+def expect_outcomes(program, **outcomes):
+    for name, outcome in outcomes.items():
+        tell(program, f"await {name}")
+        expect(program.logged(f"^{name}: {outcome}"), f"expected {outcome} for {name}")
+
+
+def damage(name):
+    with closing(sqlite3.connect("flows.db")) as store, store:
+        change = "UPDATE grains SET bytes = substr(bytes, 2) WHERE instr(key, ?) > 0"
+        expect(store.execute(change, [name.encode()]).rowcount == 1, f"{name} has no single row")
+
+
 first = Process(PROGRAM, "first.log", reads_input=True)
-tell(first, "start order order", "start restored child", "start removed child")
+children = "restored", "removed", "torn", "wiped", "mangled"
+tell(first, "start order order", "start purchase order", *(f"start {c} child" for c in children))
 first.await_log("the stock is asked")
-Path("flows.dump").write_text(run("janusc", "state", "dump") + "\n")
+Path("flows.dump").write_text(run(*STATE, "dump") + "\n")
 Path("restocked").touch()
-tell(first, "await order", "start parent1 restored", "start parent2 removed")
-wait_until(lambda: not run("janusc", "state", "outbox", "ls"), "the children know their parents")
+tell(first, "await order", "await purchase")
+tell(first, *(f"start parent{number} {child}" for number, child in enumerate(children)))
+tell(first, "start early unborn")
+wait_until(lambda: not run(*STATE, "outbox", "ls"), "the children know their parents")
 first.kill()
 
-refusal = attempt("janusc", "state", "restore", "flows.dump", "repairs.Flow", "order").stderr
+refusal = attempt(*STATE, "restore", "flows.dump", "repairs.Flow", "order").stderr
 expect("waits at the step 'take'" in refusal, f"the restore has said: {refusal}")
-run("janusc", "state", "restore", "flows.dump", "repairs.Flow", "restored")
-run("janusc", "state", "rm", "repairs.Flow", "removed")
+run(*STATE, "restore", "flows.dump", "repairs.Flow", "restored")
+run(*STATE, "rm", "repairs.Flow", "removed")
 
 second = Process(PROGRAM, "second.log", reads_input=True)
-tell(second, "cancel restored", "await order", "await parent1", "await parent2")
-for outcome in "order: Ok.*done", "parent1: Err.*Cancelled", "parent2: Err.*ActorDead":
-    expect(second.logged(outcome), f"expected {outcome}")
+tell(second, "cancel restored")
+expect_outcomes(second, order="Ok.*done", parent0="Err.*Cancelled", parent1="Err.*ActorDead")
+second.kill()
+
+# A damaged row does not name its parents, so they have to notice the repair by themselves.
+libraries = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
+if not libraries:
+    raise Skip("libfaketime is not installed")
+damage("mangled")
+damage("purchase")
+run(*STATE, "restore", "flows.dump")
+damage("torn")
+damage("wiped")
+run(*STATE, "restore", "flows.dump", "repairs.Flow", "torn")
+run(*STATE, "rm", "repairs.Flow", "wiped")
+
+LATER = {"LD_PRELOAD": libraries[0], "FAKETIME": "+1h", "FAKETIME_DONT_FAKE_MONOTONIC": 1}
+third = Process(PROGRAM, "third.log", env=LATER, reads_input=True)
+tell(third, "cancel torn", "cancel mangled")
+expect_outcomes(third, purchase="Err.*NodeLost")
+expect_outcomes(third, parent2="Err.*Cancelled", parent3="Err.*ActorDead", parent4="Err.*Cancelled")
+
+# A child that has not started yet is no child that was removed.
+wait_until(lambda: not run(*STATE, "outbox", "ls"), "the parents have repeated their joins")
+tell(third, "start unborn order")
+expect_outcomes(third, early="Ok.*done")

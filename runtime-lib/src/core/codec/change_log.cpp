@@ -242,4 +242,11 @@ Folded fold_changes(std::string& stored, std::string* layout)
     return is_whole ? Folded::changes : Folded::damaged;
 }
 
+bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view field)
+{
+    std::string operations;
+    append_replace(operations, {&tag, 1}, field);
+    return fold_changes(stored += change_of(operations, false)) != Folded::damaged;
+}
+
 } // namespace janus::detail

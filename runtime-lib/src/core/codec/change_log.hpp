@@ -42,4 +42,8 @@ enum class Folded : std::uint8_t { nothing, changes, damaged };
 // change, and is moved to `layout`.
 Folded fold_changes(std::string& stored, std::string* layout = nullptr);
 
+/// Replaces or adds the field `tag` of a stored state, and folds the state. `field` includes its
+/// key. Returns false if the state is damaged.
+bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view field);
+
 } // namespace janus::detail

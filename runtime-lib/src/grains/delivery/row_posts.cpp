@@ -1,7 +1,5 @@
 #include "delivery/row_posts.hpp"
 
-#include <array>
-
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
@@ -63,9 +61,7 @@ std::string encode_posts(StoredPosts const& posts)
 
 bool try_replace_posts(std::string& state, StoredPosts const& posts)
 {
-    std::string operations;
-    append_replace(operations, std::array{StoredPosts::tag}, encode_posts(posts));
-    return fold_changes(state += change_of(operations, false)) != Folded::damaged;
+    return try_replace_field(state, StoredPosts::tag, encode_posts(posts));
 }
 
 void store_posts(StoreRow& row, StoredPosts const& posts)

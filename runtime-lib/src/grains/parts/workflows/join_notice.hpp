@@ -10,12 +10,19 @@ namespace janus::detail {
 
 inline constexpr std::string_view join_protocol = "@Workflow";
 
-/// The content of the notices `Join`, which has the parent, and `Joined`, which has the outcome.
+/// The content of the notices `Join` and `JoinAgain`, which have the parent, and of `Joined`, which
+/// has the outcome.
 struct JoinNotice {
     String step_id;
     GrainId parent;
     StepOutcome outcome = {};
 
+    /// Returns the post that fails the join of a parent whose child has lost its state.
+    static StoredPost of_removed_child(GrainId const& parent, String const& step_id)
+    {
+        JoinNotice const notice{step_id, {}, {Error(AskError{AskError::ActorDead{}})}};
+        return {parent, notice.to_message("Joined")};
+    }
     StoredMessage to_message(char const* case_name) const
     {
         std::string const bytes = encode(*this).unwrap();

@@ -28,7 +28,7 @@ struct StoredStep {
     std::int64_t attempts = 0;
     std::int64_t max_attempts = 0;
     PostNumber call = 0;
-    Option<StoredPost> request = {}; ///< The post of a deferred step, which may be repeated.
+    Option<StoredPost> request = {}; ///< The post of a join or a deferred step, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
     std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
 

@@ -26,6 +26,11 @@ constexpr std::string_view endless_loop_reason =
     "it is cancelled, but a loop keeps catching `Cancelled`; let that error leave the loop, or end "
     "the workflow on the dashboard";
 
+// A parent repeats its `Join` whenever its wait has doubled, within these bounds. Short joins thus
+// cost nothing, and a million long ones a dozen posts a second.
+constexpr Duration min_join_interval = minutes(2);
+constexpr Duration max_join_interval = hours(24);
+
 // This is the backoff of posts, with which ten attempts take almost nine minutes.
 Duration delay_after_failures(std::int64_t failures)
 {
@@ -172,13 +177,26 @@ void WorkflowInstance::on_reply(PostNumber call, AskError const& outcome)
     }
 }
 
-void WorkflowInstance::recover_reply()
+bool WorkflowInstance::has_pending_call() const
 {
+    auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    return posts != nullptr && posts->stored().outbox.contains(stored().step.call);
+}
+
+void WorkflowInstance::recover_call()
+{
+    bool const is_asking = stored().is_at(StepKind::ask, StepPhase::in_flight);
+    if (!(is_asking || stored().is_at(StepKind::join, StepPhase::waiting)) || has_pending_call()) {
+        return;
+    }
     auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
-    if (posts != nullptr && stored().is_at(StepKind::ask, StepPhase::in_flight)) {
-        if (Option<StoredPost> const call = posts->take_dead_letter(stored().step.call)) {
-            on_reply(stored().step.call, *call->error);
-        }
+    Option<StoredPost> const returned =
+        posts != nullptr ? posts->take_dead_letter(stored().step.call) : none;
+    if (is_asking) {
+        on_reply(stored().step.call,
+                 returned.is_some() ? *returned->error : AskError{AskError::NodeLost{}});
+    } else if (returned.is_some()) {
+        end_step({Error(*returned->error)});
     }
 }
 
@@ -190,11 +208,27 @@ bool WorkflowInstance::on_notice(StoredMessage const& notice)
     }
     if (notice.case_name.view() == "Join") {
         field_.edit().joiners.set(content->parent, content->step_id);
+    } else if (notice.case_name.view() == "JoinAgain") {
+        on_repeated_join(content->parent, content->step_id);
     } else if (stored().is_at(StepKind::join, StepPhase::waiting) &&
                stored().step_id() == content->step_id) {
         end_step(content->outcome);
     }
     return true;
+}
+
+// If the result is already on its way, the parent gets that first and ignores the second notice.
+void WorkflowInstance::on_repeated_join(GrainId const& parent, String const& step_id)
+{
+    if (stored().joiners.get(parent) == Option<String>(step_id)) {
+        return;
+    }
+    if (stored().status() != WorkflowStatus::New) {
+        field_.edit().joiners.set(parent, step_id);
+    } else if (!has_full_outbox()) {
+        add_stored_post(grain_, JoinNotice::of_removed_child(parent, step_id));
+        wake(grain_.cell()); // the part for posts has already looked at the outbox
+    }
 }
 
 bool WorkflowInstance::enter(StoredStep step)
@@ -219,11 +253,12 @@ bool WorkflowInstance::enter(StoredStep step)
 void WorkflowInstance::call(StoredPost post)
 {
     StoredStep& step = field_.edit().step;
-    if (step.is_deferred) {
+    bool const is_join = step.kind == StepKind::join;
+    if (step.is_deferred || is_join) {
         step.request = post;
     }
-    step.phase = step.kind == StepKind::ask ? StepPhase::in_flight : StepPhase::waiting;
-    step.due_at = 0;
+    step.phase = is_join ? StepPhase::waiting : StepPhase::in_flight;
+    step.due_at = is_join ? now() + min_join_interval.millis() : 0;
     ++step.attempts;
     step.call = add_stored_post(grain_, std::move(post));
 }
@@ -235,6 +270,20 @@ void WorkflowInstance::join(GrainId const& child)
         panic("P004", "a workflow cannot join itself, because it would wait forever");
     }
     call({child, JoinNotice{stored().step_id(), self}.to_message("Join")});
+}
+
+void WorkflowInstance::repeat_join()
+{
+    StoredStep& step = field_.edit().step;
+    step.due_at = now() + std::clamp(now() - step.entered_at, min_join_interval.millis(),
+                                     max_join_interval.millis());
+    if (step.request.is_none() || has_pending_call() || has_full_outbox()) {
+        return;
+    }
+    StoredPost notice = *step.request;
+    notice.message.case_name = String("JoinAgain");
+    step.call = add_stored_post(grain_, std::move(notice));
+    wake(grain_.cell()); // the part for posts has already looked at the outbox
 }
 
 // `due_at` becomes the earliest time at which a process can have tried the next segment, which is

@@ -50,8 +50,11 @@ public:
     void get_stuck(std::string_view reason, bool is_deferred_error = false);
 
     // -- Between turns
-    /// Takes a reply that a version without `on_run` has set aside as a dead letter.
-    void recover_reply();
+    /// Ends a call or a join whose post has become a dead letter, for example in a version without
+    /// `on_run`. A call fails with `NodeLost` if a repair of a row has lost its reply.
+    void recover_call();
+    /// Reminds the child of this parent, because a repair may have replaced the child's row.
+    void repeat_join();
     void count_attempt();
     void end_attempt(StepOutcome outcome);
     /// Ends an attempt whose process has stored no outcome.
@@ -65,6 +68,9 @@ private:
     void count(std::string_view event) const;
     void trace_wait() const;
     bool may_repeat_step() const;
+    /// Returns true while the post of the present step is in the outbox.
+    bool has_pending_call() const;
+    void on_repeated_join(GrainId const& parent, String const& step_id);
 
     GrainActivation& grain_;
     WorkflowField& field_;

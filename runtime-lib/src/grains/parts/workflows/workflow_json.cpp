@@ -26,7 +26,8 @@ schema::json::object present_step_json(StoredWorkflow const& workflow)
                                                 step.entered_at, 0, step.attempts, error.view()});
     described["id"] = workflow.step_id().view();
     described["max_attempts"] = step.max_attempts;
-    if ((workflow.is_paused() || step.phase == StepPhase::waiting) && workflow.due_time() != 0) {
+    bool const has_deadline = step.phase == StepPhase::waiting && step.kind != StepKind::join;
+    if ((workflow.is_paused() || has_deadline) && workflow.due_time() != 0) {
         described["due_at_ms"] = workflow.due_time();
     }
     return described;

@@ -118,7 +118,7 @@ void WorkflowPart::before_commit(Moment)
         for (WorkflowCommand& command : std::exchange(commands_, {})) {
             command.reply.send(workflow.handle_command(command.action));
         }
-        workflow.recover_reply();
+        workflow.recover_call();
         if (stored().is_paused() && workflow.is_due()) {
             workflow.resume();
         }
@@ -232,6 +232,9 @@ void WorkflowPart::collect_outcome()
     WorkflowInstance& workflow = active_->instance;
     if (stored().is_at(StepKind::sleep, StepPhase::waiting) && workflow.is_due()) {
         workflow.end_step({});
+    }
+    if (stored().is_at(StepKind::join, StepPhase::waiting) && workflow.is_due()) {
+        workflow.repeat_join();
     }
     if (!stored().is_at(StepKind::run, StepPhase::in_flight)) {
         return;
