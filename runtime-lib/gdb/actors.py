@@ -1,6 +1,6 @@
 """Implements `info actors`, which lists the actors in a process or a core file. It finds them
-through janus::detail::shown_runtimes (message/debugger.cpp). This file is appended to printers.py
-to form one script."""
+through janus::detail::shown_runtimes (message/observation/debugger.cpp). This file is appended to
+printers.py to form one script."""
 
 import re
 

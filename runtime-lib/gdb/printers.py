@@ -1,6 +1,6 @@
 """Pretty-printers for the values of a Janus program. The library embeds this file (see
-message/debugger.cpp), so gdb finds it wherever the program is. The printers only read memory and
-never call functions, so they also work on core files."""
+message/observation/debugger.cpp), so gdb finds it wherever the program is. The printers only read
+memory and never call functions, so they also work on core files."""
 
 import itertools
 import re

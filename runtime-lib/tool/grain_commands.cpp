@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <janus/values/text.hpp>
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "client/client_frames.hpp"
-#include "peer/link.hpp"
+#include "peer/link/link.hpp"
 #include "seams/real_world.hpp"
 
 namespace janus::tool {

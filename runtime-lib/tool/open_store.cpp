@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "commit/stored_state.hpp"

@@ -9,7 +9,7 @@
 
 #include <janus/detail/codec/old_state.hpp>
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "store/retired_row.hpp"
 
 namespace janus::tool {

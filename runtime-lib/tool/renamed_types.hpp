@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "activation/renames.hpp"
+#include "activation/types/renames.hpp"
 #include "open_store.hpp"
 
 namespace janus::tool {

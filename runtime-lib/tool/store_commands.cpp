@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "renamed_types.hpp"
 #include "schema/state_json.hpp"

@@ -1,8 +1,8 @@
 #include "api/describe.hpp"
 
 #include "documentation/excerpts.hpp"
-#include "semantics/program/schema.hpp"
 #include "semantics/program/substitute.hpp"
+#include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 

@@ -9,7 +9,7 @@
 #include "driver/graft/graft_outputs.hpp"
 #include "driver/packages/package_graph.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/program/dump.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "syntax/dump/dump.hpp"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
 #include "platform/platform.hpp"
-#include "semantics/program/schema.hpp"
+#include "semantics/program/text/schema.hpp"
 
 #include <cstdlib>
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "ownership/shared_copies.hpp"
 #include "ownership/storage.hpp"
-#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,7 +1,7 @@
 #include "ownership/in_place.hpp"
 
-#include "semantics/analyse/accesses.hpp"
-#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
 

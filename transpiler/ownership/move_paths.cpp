@@ -1,6 +1,6 @@
 #include "ownership/move_paths.hpp"
 
-#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 

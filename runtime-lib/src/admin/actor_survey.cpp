@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 
 namespace janus::detail {
 

@@ -10,7 +10,7 @@
 
 #include "admin/dashboard.hpp"
 #include "admin/metrics_scrape.hpp"
-#include "message/debugger.hpp"
+#include "message/observation/debugger.hpp"
 #include "node/node.hpp"
 #include "node/private_node.hpp"
 #include "roles/cluster_client.hpp"

@@ -10,7 +10,7 @@
 #include "admin/pending_posts.hpp"
 #include "admin/stored_rows.hpp"
 #include "delivery/post_state.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "parts/workflows/stored_workflow.hpp"
 #include "parts/workflows/workflow_json.hpp"

@@ -1,7 +1,7 @@
 #include "admin/grain_json.hpp"
 
-#include "activation/schemas.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/schemas.hpp"
+#include "activation/types/type_names.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/returned_posts.hpp"
 #include "schema/state_json.hpp"

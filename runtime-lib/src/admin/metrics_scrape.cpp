@@ -9,7 +9,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "commit/grain_metrics.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/runtime.hpp"
 #include "observe/exposition.hpp"
 #include "observe/process_output.hpp"

@@ -4,7 +4,7 @@
 
 #include <janus/version.hpp>
 
-#include "message/debugger.hpp"
+#include "message/observation/debugger.hpp"
 #include "node/private_node.hpp"
 #include "roles/cluster_member.hpp"
 #include "values/utf8.hpp"

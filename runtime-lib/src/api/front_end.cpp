@@ -3,7 +3,7 @@
 #include <janus/spawn.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "api/part/exposed_message.hpp"
 #include "http/handler_failure.hpp"
 #include "message/node_directory.hpp"

@@ -21,16 +21,16 @@ janus_separate_unit(values values platform seams observe codec spans)
 # The files on the path of every message form a small unit, so that the compiler spends its budget
 # for inlining on the calls between them.
 janus_separate_unit(message_path actor/cancellation.cpp actor/interleaved.cpp actor/turn.cpp
-  memory/memory_pool.cpp message/reply_slot.cpp message/backpressure.cpp message/call_chain.cpp
-  message/delivery.cpp message/receiving.cpp message/sending.cpp message/task.cpp message/timer.cpp
-  scheduler/current.cpp scheduler/idle_worker.cpp scheduler/worker.cpp task/channel_queue.cpp
-  task/selection.cpp)
+  memory/memory_pool.cpp message/reply_slot.cpp message/mailbox/backpressure.cpp
+  message/call_chain.cpp message/delivery.cpp message/mailbox/receiving.cpp message/sending.cpp
+  message/task.cpp message/timer.cpp scheduler/current.cpp scheduler/idle_worker.cpp
+  scheduler/worker.cpp task/channel_queue.cpp task/selection.cpp)
 
 # The gdb scripts are embedded in the library, together with debug information for the types that
 # they read.
 set(gdb_scripts "${PROJECT_SOURCE_DIR}/runtime-lib/gdb")
 file(GLOB embedded_scripts "${gdb_scripts}/*.py")
-set_source_files_properties(message/debugger.cpp PROPERTIES
+set_source_files_properties(message/observation/debugger.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
   COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"

@@ -2,12 +2,12 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "activation/due_pacing.hpp"
-#include "activation/due_scan.hpp"
+#include "activation/due/due_pacing.hpp"
+#include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/layout_inference.hpp"
+#include "activation/rows/layout_inference.hpp"
 #include "activation/shutdown.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
 #include "node/component.hpp"

@@ -1,5 +1,5 @@
 #include "node/component.hpp"
-#include "postgresql/connection_url.hpp"
+#include "postgresql/connection/connection_url.hpp"
 #include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/postgresql_store.hpp"
 #include "postgresql/row_export.hpp"

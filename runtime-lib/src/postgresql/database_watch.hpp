@@ -8,7 +8,7 @@
 #include <string>
 #include <variant>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 #include "postgresql/tables.hpp"
 #include "store/known_writes.hpp"
 

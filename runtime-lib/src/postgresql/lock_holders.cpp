@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "postgresql/primary_finder.hpp"
+#include "postgresql/connection/primary_finder.hpp"
 
 namespace janus::detail {
 

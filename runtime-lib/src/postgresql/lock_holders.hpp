@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 
 namespace janus::detail {
 

@@ -6,7 +6,7 @@
 
 #include <map>
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "store/member_table.hpp"
 
 namespace janus::detail {

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 #include "store/member_table.hpp"
 
 namespace janus::detail {

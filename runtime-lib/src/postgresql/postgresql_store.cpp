@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/shard_router.hpp"
-#include "postgresql/connection_url.hpp"
-#include "postgresql/lane_pool.hpp"
+#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/lanes/lane_pool.hpp"
 #include "postgresql/postgresql_members.hpp"
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"

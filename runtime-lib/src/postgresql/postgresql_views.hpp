@@ -4,7 +4,7 @@
 #include <atomic>
 #include <memory>
 
-#include "postgresql/shared_session.hpp"
+#include "postgresql/connection/shared_session.hpp"
 #include "store/view/view_threads.hpp"
 
 namespace janus::detail {

@@ -5,7 +5,7 @@
 
 #include <atomic>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 #include "store/batching_store.hpp"
 
 namespace janus::detail {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "postgresql/connection_url.hpp"
+#include "postgresql/connection/connection_url.hpp"
 #include "store/boot_time.hpp"
 
 namespace janus::detail {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::detail {

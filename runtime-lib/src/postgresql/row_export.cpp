@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/coordinator.hpp"
-#include "postgresql/connection_url.hpp"
+#include "postgresql/connection/connection_url.hpp"
+#include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
-#include "postgresql/session.hpp"
 #include "postgresql/stored_keys.hpp"
 
 namespace janus::detail {

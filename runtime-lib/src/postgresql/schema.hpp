@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
 
 namespace janus::detail {

@@ -3,7 +3,7 @@
 // that has its bucket and involve no other server. A small change can break that, so run
 // `./dev test citus` after any change.
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
 
 namespace janus::detail {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
 #include "store/batching_store.hpp"
 

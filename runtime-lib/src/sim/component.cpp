@@ -5,7 +5,7 @@
 #include "node/component.hpp"
 #include "program/duration_option.hpp"
 #include "sim/checks/state_check.hpp"
-#include "sim/fault_plan.hpp"
+#include "sim/faults/fault_plan.hpp"
 #include "sim/simulate.hpp"
 
 namespace janus::detail {

@@ -8,7 +8,7 @@
 #include <janus/values/text.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 

@@ -8,7 +8,7 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/turn_sampler.hpp"
-#include "message/observer.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/purge/purge_scan.hpp"
 #include "sim/lockstep_thread.hpp"

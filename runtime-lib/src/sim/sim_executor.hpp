@@ -13,10 +13,10 @@
 #include <janus/seams.hpp>
 
 #include "actor/turn.hpp"
+#include "sim/faults/sim_faults.hpp"
 #include "sim/manual_clock.hpp"
 #include "sim/ready_order.hpp"
 #include "sim/sim_events.hpp"
-#include "sim/sim_faults.hpp"
 #include "sim/timeline.hpp"
 
 namespace janus::detail {

@@ -14,7 +14,7 @@
 
 #include <janus/detail/seams/net.hpp>
 
-#include "sim/expiring_set.hpp"
+#include "sim/faults/expiring_set.hpp"
 #include "sim/seeded_random.hpp"
 #include "sim/timeline.hpp"
 

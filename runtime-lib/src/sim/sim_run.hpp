@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/fault_plan.hpp"
+#include "sim/faults/fault_plan.hpp"
 #include "sim/simulate.hpp"
 
 namespace janus::detail {

@@ -5,8 +5,8 @@
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_module.hpp"
+#include "sim/database/model_session.hpp"
 #include "sim/lockstep_thread.hpp"
-#include "sim/model_session.hpp"
 #include "task/task_failures.hpp"
 
 namespace janus::detail {

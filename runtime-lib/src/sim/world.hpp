@@ -16,8 +16,8 @@
 #include <janus/system.hpp>
 
 #include "sim/checks/cluster_check.hpp"
-#include "sim/fault_schedule.hpp"
-#include "sim/model_store.hpp"
+#include "sim/database/model_store.hpp"
+#include "sim/faults/fault_schedule.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
 

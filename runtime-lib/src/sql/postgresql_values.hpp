@@ -8,7 +8,7 @@
 
 #include <janus/sql.hpp>
 
-#include "postgresql/pipeline.hpp"
+#include "postgresql/connection/pipeline.hpp"
 
 namespace janus::detail {
 

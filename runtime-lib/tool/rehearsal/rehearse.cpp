@@ -9,7 +9,7 @@
 
 #include "../schema_diff.hpp"
 #include "../workflow_census.hpp"
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "handover.hpp"

@@ -1,4 +1,4 @@
-#include "semantics/analyse/captures.hpp"
+#include "semantics/analyse/effects/captures.hpp"
 
 #include "program_builder.hpp"
 

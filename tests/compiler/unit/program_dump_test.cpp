@@ -1,4 +1,4 @@
-#include "semantics/program/dump.hpp"
+#include "semantics/program/text/dump.hpp"
 
 #include "program_builder.hpp"
 

@@ -1,4 +1,4 @@
-#include "semantics/analyse/suspension.hpp"
+#include "semantics/analyse/effects/suspension.hpp"
 
 #include "program_builder.hpp"
 

@@ -1,7 +1,7 @@
 # Checks the order of the folders that together are the layer `grain`, and that no part includes
 # another.
 function folder_of(path) {
-    sub(/\/[^\/]*$/, "", path)
+    sub(path ~ /^parts\// ? "/[^/]*$" : "/.*", "", path)
     return path
 }
 function rank(folder) {

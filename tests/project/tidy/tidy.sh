@@ -14,6 +14,7 @@ columns_max=100
 methods_per_class_max=40
 fields_per_class_max=16
 source_files_per_class_max=2
+files_per_folder_max=60
 
 # Prints the project's files below the given folders that have one of the given endings.
 own_files() { # FOLDER... -- ENDING...
@@ -120,6 +121,14 @@ check_class_sizes() {
                     print FILENAME ":" FNR ": " class " has methods in " files[class] " files"
             }'
     done
+}
+
+# The folders of public headers are exempt, because programs rely on their paths.
+check_folder_sizes() {
+    own_files transpiler runtime-lib/src runtime-lib/tool -- .cpp .hpp |
+        awk -v files_max=$files_per_folder_max '
+        { folder = $0; sub(/\/[^\/]*$/, "", folder) }
+        ++files[folder] == files_max + 1 { print $0 ":1: more than " files_max " files here" }'
 }
 
 check_names() {
@@ -473,8 +482,8 @@ check_references() {
         { last = $0 }'
 }
 
-checks=(lengths function_lengths class_sizes names layers architecture libraries seams platform
-    shared_tools alignment pipelines leftovers references)
+checks=(lengths function_lengths class_sizes folder_sizes names layers architecture libraries seams
+    platform shared_tools alignment pipelines leftovers references)
 (($# == 0)) || checks=("$@")
 
 complaints=""

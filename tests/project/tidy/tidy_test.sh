@@ -36,6 +36,8 @@ put transpiler/source/many_methods.hpp "class A {\n$(printf '    void f%d();\\n'
 put transpiler/source/many_fields.hpp "class A {\n$(printf '    int f%d_ = 0;\\n' {1..17})};"
 put transpiler/source/many_overloads.hpp "class A {\n$(printf '    void f(T%d);\\n' {1..41})};"
 for number in 1 2 3; do put transpiler/source/spread_$number.cpp 'void Spread::f()'; done
+mkdir "$tree/transpiler/source/large"
+touch "$tree"/transpiler/source/large/{10..70}.cpp
 put transpiler/source/util.cpp ''
 put transpiler/source/CamelCase.cpp ''
 put transpiler/source/upwards.cpp '#include "syntax/ast.hpp"'
@@ -133,6 +135,7 @@ transpiler/odd/layer.cpp:1
 transpiler/semantics/program/upwards.cpp:1
 transpiler/source/blank.cpp:1
 transpiler/source/CamelCase.cpp:1
+transpiler/source/large/70.cpp:1
 transpiler/source/linux_path.cpp:1
 transpiler/source/long_function.cpp:2
 transpiler/source/many_fields.hpp:1

@@ -11,8 +11,8 @@
 #include "group_members.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
-#include "sim/fault_plan.hpp"
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 
 janus::WireMessage const janus::type_info<group_test::NewsMsg>::wire =

@@ -2,7 +2,7 @@
 
 #include <catch2.hpp>
 
-#include "activation/due_pacing.hpp"
+#include "activation/due/due_pacing.hpp"
 #include "sample_grains.hpp"
 
 namespace idle_reminders_test {

@@ -10,7 +10,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
-#include "sim/model_session.hpp"
+#include "sim/database/model_session.hpp"
 
 namespace world_test {
 

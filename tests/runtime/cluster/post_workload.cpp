@@ -13,8 +13,8 @@
 #include "message/program_types.hpp"
 #include "parts/posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
-#include "sim/fault_plan.hpp"
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 #include "wallet.hpp"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "roles/cluster_member.hpp"
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace remote_test {

@@ -9,8 +9,8 @@
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
-#include "sim/fault_plan.hpp"
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace world_test {

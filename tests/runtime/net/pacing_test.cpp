@@ -7,7 +7,7 @@
 #include <janus/system.hpp>
 
 #include "actor/service.hpp"
-#include "peer/pacing.hpp"
+#include "peer/link/pacing.hpp"
 
 namespace pacing_test {
 

@@ -2,7 +2,7 @@
 
 #include <catch2.hpp>
 
-#include "sim/fault_plan.hpp"
+#include "sim/faults/fault_plan.hpp"
 
 namespace fault_plan_test {
 

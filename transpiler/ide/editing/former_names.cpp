@@ -4,7 +4,7 @@
 #include "ide/navigation/outline.hpp"
 #include "ide/targets.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/program/schema.hpp"
+#include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
 #include "semantics/workflow/step_users.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
-#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/program/places.hpp"
 
 #include <algorithm>

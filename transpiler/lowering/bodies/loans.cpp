@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
-#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/program/places.hpp"
 

@@ -5,8 +5,8 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "ownership/storage.hpp"
-#include "semantics/analyse/overlap.hpp"
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
+#include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/places.hpp"
 
 #include <algorithm>

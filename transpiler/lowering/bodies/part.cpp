@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/spelling/value_names.hpp"
-#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
 
 namespace janus::lowering {
 

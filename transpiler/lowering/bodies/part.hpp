@@ -4,7 +4,7 @@
 
 #include "lowering/bodies/state.hpp"
 #include "lowering/values/effects.hpp"
-#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
 
 #include <span>
 #include <string_view>

@@ -5,7 +5,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "semantics/analyse/overlap.hpp"
+#include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/program/places.hpp"
 
 namespace janus::lowering {

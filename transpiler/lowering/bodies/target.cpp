@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

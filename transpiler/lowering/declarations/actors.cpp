@@ -9,7 +9,7 @@
 #include "lowering/values/effects.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/containment.hpp"
-#include "semantics/program/schema.hpp"
+#include "semantics/program/text/schema.hpp"
 #include "semantics/program/view.hpp"
 
 #include <algorithm>

@@ -6,8 +6,8 @@
 #include "lowering/declarations/trait_objects.hpp"
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
-#include "semantics/program/schema.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/text/schema.hpp"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
-#include "semantics/analyse/read_only_code.hpp"
+#include "semantics/analyse/grains/read_only_code.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
 #include "lowering/values/local_usage.hpp"
-#include "semantics/analyse/accesses.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/substitute.hpp"
 

@@ -1,8 +1,8 @@
 #include "lowering/values/computation.hpp"
 
 #include "lowering/module_context.hpp"
-#include "semantics/analyse/accesses.hpp"
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,6 +1,6 @@
 #include "lowering/values/effects.hpp"
 
-#include "semantics/analyse/node_effects.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 

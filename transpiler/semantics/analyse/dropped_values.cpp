@@ -1,7 +1,7 @@
 #include "semantics/analyse/dropped_values.hpp"
 
-#include "semantics/analyse/accesses.hpp"
-#include "semantics/analyse/reached_code.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/environment/lost_errors.hpp"
 #include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"

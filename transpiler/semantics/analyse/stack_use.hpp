@@ -4,7 +4,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/analyse/recursion.hpp"
+#include "semantics/analyse/effects/recursion.hpp"
 
 namespace janus::semantics {
 

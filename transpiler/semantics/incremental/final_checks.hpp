@@ -6,7 +6,7 @@
 //! program; they work on short lists that the first level has collected.
 #pragma once
 
-#include "semantics/analyse/atomic_turns.hpp"
+#include "semantics/analyse/grains/atomic_turns.hpp"
 #include "semantics/analyse/metric_calls.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/generics/instances.hpp"

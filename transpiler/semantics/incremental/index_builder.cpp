@@ -1,6 +1,6 @@
 #include "semantics/incremental/index_builder.hpp"
 
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/effects/waits.hpp"
 
 namespace janus::semantics {
 

@@ -1,8 +1,8 @@
 #include "semantics/incremental/inference.hpp"
 
-#include "semantics/analyse/captures.hpp"
-#include "semantics/analyse/function_accesses.hpp"
-#include "semantics/analyse/suspension.hpp"
+#include "semantics/analyse/effects/captures.hpp"
+#include "semantics/analyse/effects/function_accesses.hpp"
+#include "semantics/analyse/effects/suspension.hpp"
 #include "semantics/incremental/bodies.hpp"
 
 namespace janus::semantics {
@@ -77,7 +77,8 @@ Summary EffectInference::summary_of(Function const& function) const
     for (Local const* const parameter : function.parameters) {
         made.kept_parameters.push_back(parameter->is_kept);
     }
-    // A write through a returned view is traced to the `return`; see analyse/lost_writes.cpp.
+    // A write through a returned view is traced to the `return`; see
+    // analyse/aliasing/lost_writes.cpp.
     made.exposes_code = function.result && (function.result->kind == TypeKind::slice ||
                                             function.result->kind == TypeKind::dyn);
     if (auto const found = changes_.find(&function); found != changes_.end()) {

@@ -3,7 +3,7 @@
 //! once after each check. Their results for all other bodies stay valid.
 #pragma once
 
-#include "semantics/analyse/shared_changes.hpp"
+#include "semantics/analyse/aliasing/shared_changes.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/generics/changing_calls.hpp"
 

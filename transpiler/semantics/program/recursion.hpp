@@ -8,7 +8,7 @@
 
 namespace janus::semantics {
 
-/// What can recurse, and so must check the stack; see analyse/recursion.hpp.
+/// What can recurse, and so must check the stack; see analyse/effects/recursion.hpp.
 struct Recursion {
     /// The bodies of functions and the defaults of fields, with the place that a panic names.
     std::unordered_map<Expr const*, Span> bodies;

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "semantics/analyse/node_effects.hpp"
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/places.hpp"
 
 namespace janus::semantics::workflow {

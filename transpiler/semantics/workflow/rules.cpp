@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "semantics/analyse/accesses.hpp"
-#include "semantics/analyse/node_effects.hpp"
-#include "semantics/analyse/reached_code.hpp"
-#include "semantics/analyse/repeatable_values.hpp"
-#include "semantics/analyse/waits.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/grains/repeatable_values.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"

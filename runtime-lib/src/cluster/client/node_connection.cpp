@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "message/node_directory.hpp"
-#include "peer/link.hpp"
+#include "peer/link/link.hpp"
 
 namespace janus::detail {
 

@@ -13,8 +13,8 @@
 #include "group/group_service.hpp"
 #include "group/groups.hpp"
 #include "message/after_commit.hpp"
-#include "message/backpressure.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "message/node_directory.hpp"
 #include "message/recent_receivers.hpp"
 

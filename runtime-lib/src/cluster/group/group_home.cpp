@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {

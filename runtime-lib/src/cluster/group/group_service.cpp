@@ -6,8 +6,8 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
-#include "message/backpressure.hpp"
-#include "peer/pacing.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "peer/link/pacing.hpp"
 
 namespace janus::detail {
 

@@ -5,10 +5,10 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
-#include "message/backpressure.hpp"
 #include "message/delivery.hpp"
-#include "message/inbox_level.hpp"
-#include "message/simulation_observer.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/observation/simulation_observer.hpp"
 
 namespace janus::detail {
 

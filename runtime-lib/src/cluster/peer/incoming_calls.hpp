@@ -12,7 +12,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "message/shared_request.hpp"
-#include "peer/bulk_lane.hpp"
+#include "peer/link/bulk_lane.hpp"
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 
 #include <janus/detail/message/envelope.hpp>
 
-#include "peer/mailbox_reports.hpp"
+#include "peer/flow_control/mailbox_reports.hpp"
 
 namespace janus::detail {
 

@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
-#include "message/request_trace.hpp"
-#include "message/simulation_observer.hpp"
-#include "message/turn_sample.hpp"
+#include "message/mailbox/admitted_mark.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
+#include "message/observation/turn_sample.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"

@@ -6,9 +6,9 @@
 
 #include <janus/detail/message/envelope.hpp>
 
-#include "peer/held_asks.hpp"
-#include "peer/link.hpp"
-#include "peer/link_load.hpp"
+#include "peer/flow_control/held_asks.hpp"
+#include "peer/link/link.hpp"
+#include "peer/link/link_load.hpp"
 #include "peer/remote_calls.hpp"
 #include "wire/message_codec.hpp"
 

@@ -8,8 +8,8 @@
 
 #include "actor/turn.hpp"
 #include "message/dead_letter.hpp"
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/peers.hpp"
 

@@ -9,16 +9,16 @@
 #include <string>
 
 #include "actor/signal_body.hpp"
-#include "peer/backpressure.hpp"
+#include "peer/actors/hosted_actors.hpp"
+#include "peer/actors/remote_liveness.hpp"
+#include "peer/actors/remote_monitors.hpp"
+#include "peer/actors/remote_starts.hpp"
+#include "peer/flow_control/backpressure.hpp"
 #include "peer/frame_table.hpp"
-#include "peer/hosted_actors.hpp"
-#include "peer/link.hpp"
+#include "peer/link/link.hpp"
+#include "peer/link/pacing.hpp"
 #include "peer/message_receiver.hpp"
 #include "peer/message_sender.hpp"
-#include "peer/pacing.hpp"
-#include "peer/remote_liveness.hpp"
-#include "peer/remote_monitors.hpp"
-#include "peer/remote_starts.hpp"
 
 namespace janus::detail {
 

@@ -10,9 +10,9 @@
 
 #include "peer/frame_calls.hpp"
 #include "peer/incoming_calls.hpp"
+#include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
-#include "peer/send_queue.hpp"
 #include "wire/remote_call.hpp"
 
 namespace janus::detail {

@@ -4,8 +4,8 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
-#include "message/inbox_level.hpp"
-#include "message/turn_sample.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/observation/turn_sample.hpp"
 #include "store/recovering_store.hpp"
 #include "task/task_group.hpp"
 

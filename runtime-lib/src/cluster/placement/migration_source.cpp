@@ -2,8 +2,8 @@
 
 #include <janus/mailbox.hpp>
 
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "observe/recent_events.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"

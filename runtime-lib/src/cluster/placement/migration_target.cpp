@@ -1,7 +1,7 @@
 #include "placement/migration_target.hpp"
 
 #include "activation/admission.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {

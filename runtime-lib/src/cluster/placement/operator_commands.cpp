@@ -1,6 +1,6 @@
 #include "placement/operator_commands.hpp"
 
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 
 namespace janus::detail {
 

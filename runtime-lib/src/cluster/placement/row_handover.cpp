@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "commit/store_retry.hpp"
 #include "task/completion.hpp"
 

@@ -4,9 +4,9 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/backpressure.hpp"
 #include "message/delivery.hpp"
-#include "message/turn_sample.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/observation/turn_sample.hpp"
 #include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "activation/due_scan.hpp"
+#include "activation/due/due_scan.hpp"
 #include "activation/shutdown.hpp"
 #include "group/groups.hpp"
 #include "node/node.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "commit/grain_metrics.hpp"
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 
 namespace janus::detail {
 

@@ -1,6 +1,6 @@
 #include "session/session_row.hpp"
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
 #include "session/session_service.hpp"

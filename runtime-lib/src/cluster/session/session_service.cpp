@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "peer/cluster_metrics.hpp"
-#include "peer/pacing.hpp"
+#include "peer/link/pacing.hpp"
 
 namespace janus::detail {
 

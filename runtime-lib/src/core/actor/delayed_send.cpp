@@ -14,7 +14,7 @@
 #include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
-#include "message/history_event.hpp"
+#include "message/observation/history_event.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "values/assertion.hpp"

@@ -11,11 +11,11 @@
 #include "actor/cold_state.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 

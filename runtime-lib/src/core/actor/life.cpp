@@ -5,7 +5,7 @@
 #include "actor/stop_grace.hpp"
 #include "actor/stuck_handlers.hpp"
 #include "actor/turn.hpp"
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 
 namespace janus::detail {
 

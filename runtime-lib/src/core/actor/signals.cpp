@@ -16,10 +16,10 @@
 #include "actor/stop_grace.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
-#include "message/end_marker.hpp"
-#include "message/in_place.hpp"
-#include "message/overflow.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/end_marker.hpp"
+#include "message/mailbox/in_place.hpp"
+#include "message/mailbox/overflow.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

@@ -12,7 +12,7 @@
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
-#include "message/actor_name.hpp"
+#include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 #include "values/place_text.hpp"

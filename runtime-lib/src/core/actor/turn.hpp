@@ -1,7 +1,7 @@
 #pragma once
 // In a turn, an actor handles messages until it must wait or has used up its budget. turn.cpp
-// drives the receiving of messages (message/receiving.cpp), the handling of signals (signals.cpp)
-// and the steps of the actor's life (lifecycle.cpp).
+// drives the receiving of messages (message/mailbox/receiving.cpp), the handling of signals
+// (signals.cpp) and the steps of the actor's life (lifecycle.cpp).
 
 #include <cstdint>
 

@@ -7,7 +7,7 @@
 
 #include "actor/turn.hpp"
 #include "actor/turn_timer.hpp"
-#include "message/turn_sample.hpp"
+#include "message/observation/turn_sample.hpp"
 
 namespace janus::detail {
 

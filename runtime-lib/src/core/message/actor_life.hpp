@@ -5,7 +5,7 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
 
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 
 namespace janus::detail {
 

@@ -10,8 +10,8 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
-#include "message/delay_predictor.hpp"
-#include "message/request_trace.hpp"
+#include "message/mailbox/delay_predictor.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/signal.hpp"
 
 namespace janus::detail {

@@ -11,8 +11,8 @@
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
-#include "message/actor_name.hpp"
-#include "message/observer.hpp"
+#include "message/observation/actor_name.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "observe/recent_events.hpp"
 

@@ -9,16 +9,16 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
-#include "message/admitted_mark.hpp"
-#include "message/backpressure.hpp"
 #include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/admitted_mark.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/overflow.hpp"
 #include "message/node_directory.hpp"
-#include "message/overflow.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/remote_actors.hpp"
-#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "platform/prefetch.hpp"

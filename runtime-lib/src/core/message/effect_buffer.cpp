@@ -7,10 +7,10 @@
 
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/observation/turn_sample.hpp"
 #include "message/recent_receivers.hpp"
 #include "message/task_effects.hpp"
-#include "message/turn_sample.hpp"
 
 namespace janus::detail {
 

@@ -11,12 +11,12 @@
 #include <janus/values/panic.hpp>
 
 #include "message/actor_life.hpp"
-#include "message/actor_name.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
+#include "message/observation/actor_name.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/remote_actors.hpp"
-#include "message/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
 #include "scheduler/this_thread.hpp"

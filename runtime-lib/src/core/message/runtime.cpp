@@ -9,8 +9,8 @@
 
 #include "message/actor_life.hpp"
 #include "message/cell_depot.hpp"
-#include "message/debugger.hpp"
-#include "message/observer.hpp"
+#include "message/observation/debugger.hpp"
+#include "message/observation/observer.hpp"
 #include "observe/process_output.hpp"
 #include "scheduler/this_thread.hpp"
 #include "spans/span_recorder.hpp"

@@ -19,11 +19,11 @@
 #include <janus/setting_values.hpp>
 #include <janus/string.hpp>
 
-#include "message/handler_ages.hpp"
-#include "message/mailbox_admission.hpp"
-#include "message/metric_handles.hpp"
+#include "message/mailbox/mailbox_admission.hpp"
+#include "message/mailbox/overload_report.hpp"
 #include "message/node_variables.hpp"
-#include "message/overload_report.hpp"
+#include "message/observation/handler_ages.hpp"
+#include "message/observation/metric_handles.hpp"
 #include "message/slots.hpp"
 #include "observe/log_line.hpp"
 #include "observe/metrics.hpp"

@@ -2,8 +2,8 @@
 
 #include <janus/detail/scheduler/current.hpp>
 
-#include "message/backpressure.hpp"
 #include "message/effect_buffer.hpp"
+#include "message/mailbox/backpressure.hpp"
 
 namespace janus {
 

@@ -8,9 +8,9 @@
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
 #include "message/effect_buffer.hpp"
-#include "message/end_marker.hpp"
+#include "message/mailbox/end_marker.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "message/node_directory.hpp"
-#include "message/receiving.hpp"
 
 namespace janus::detail {
 

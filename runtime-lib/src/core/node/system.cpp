@@ -6,7 +6,7 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/observer.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
 

@@ -43,7 +43,7 @@ struct SpanContext {
 void append_id(std::string& out, std::uint64_t id);
 
 /// Returns the span in which the actor or task on this thread is running, sampled or not. Returns
-/// nothing if there is none or tracing is off. message/request_trace.cpp implements it.
+/// nothing if there is none or tracing is off. message/observation/request_trace.cpp implements it.
 std::optional<SpanContext> current_span();
 
 } // namespace janus::detail

@@ -8,9 +8,9 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 
-#include "message/actor_name.hpp"
-#include "message/inbox_level.hpp"
-#include "message/observer.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/observation/actor_name.hpp"
+#include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"
 #include "supervision/supervision_table.hpp"

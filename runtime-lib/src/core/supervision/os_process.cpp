@@ -11,8 +11,8 @@
 #include <janus/spawn.hpp>
 #include <janus/task.hpp>
 
-#include "message/backpressure.hpp"
 #include "message/delivery.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 #include "seams/child_process.hpp"
 

@@ -1,5 +1,5 @@
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 #include "supervision/supervisor_body.hpp"
 #include "supervision/supervisor_rules.hpp"
 

@@ -11,8 +11,8 @@
 #include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/lazy_backtraces.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 #include "seams/thread_stack.hpp"
 
 namespace janus::detail {

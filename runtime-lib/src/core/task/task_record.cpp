@@ -15,7 +15,7 @@
 #include "message/after_commit.hpp"
 #include "message/call_chain.hpp"
 #include "message/countdown.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
 #include "task/task_failures.hpp"

@@ -6,7 +6,7 @@
 #include <janus/detail/message/mailbox_level.hpp>
 
 #include "message/dead_letter.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "scheduler/this_thread.hpp"
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"

@@ -10,11 +10,11 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
-#include "message/admitted_mark.hpp"
 #include "message/dead_letter.hpp"
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
-#include "message/request_trace.hpp"
+#include "message/mailbox/admitted_mark.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

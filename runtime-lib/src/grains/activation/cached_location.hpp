@@ -3,7 +3,7 @@
 // the place of the grain's cell and route, and holds the subscription, so that the next message
 // needs no lookup.
 
-#include "activation/resume_timer.hpp"
+#include "activation/due/resume_timer.hpp"
 
 namespace janus::detail {
 

@@ -7,8 +7,8 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 
-#include "activation/activation_alarm.hpp"
 #include "activation/admission.hpp"
+#include "activation/due/activation_alarm.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
@@ -16,9 +16,9 @@
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/call_chain.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 

@@ -9,10 +9,10 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_metrics.hpp"
-#include "message/history_event.hpp"
+#include "message/observation/history_event.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

@@ -16,10 +16,10 @@
 #include <janus/seams.hpp>
 #include <janus/store.hpp>
 
-#include "activation/foreign_types.hpp"
 #include "activation/grain_route.hpp"
 #include "activation/name_table.hpp"
-#include "activation/renames.hpp"
+#include "activation/types/foreign_types.hpp"
+#include "activation/types/renames.hpp"
 #include "commit/completion_queue.hpp"
 #include "commit/store_gate.hpp"
 #include "message/grain_directory.hpp"

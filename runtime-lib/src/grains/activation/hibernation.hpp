@@ -5,8 +5,8 @@
 
 #include <memory>
 
+#include "activation/due/resume_timer.hpp"
 #include "activation/grain_route.hpp"
-#include "activation/resume_timer.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_state.hpp"
 #include <boost/static_string/static_string.hpp>

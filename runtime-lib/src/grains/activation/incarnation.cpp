@@ -5,18 +5,18 @@
 #include <janus/error.hpp>
 #include <janus/mailbox.hpp>
 
-#include "activation/activation_alarm.hpp"
 #include "activation/admission.hpp"
+#include "activation/due/activation_alarm.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/state_restoring.hpp"
+#include "activation/rows/state_restoring.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/state_observer.hpp"
-#include "message/admitted_mark.hpp"
+#include "message/mailbox/admitted_mark.hpp"
 #include "message/node_directory.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

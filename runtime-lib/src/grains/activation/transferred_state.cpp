@@ -10,7 +10,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
-#include "activation/state_restoring.hpp"
+#include "activation/rows/state_restoring.hpp"
 
 namespace janus::detail {
 

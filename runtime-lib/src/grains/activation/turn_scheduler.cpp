@@ -5,9 +5,9 @@
 #include "activation/hibernation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
+#include "message/observation/turn_sample.hpp"
 #include "message/runtime.hpp"
-#include "message/turn_sample.hpp"
 
 namespace janus::detail {
 

@@ -9,10 +9,10 @@
 #include "actor/failure.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/state_observer.hpp"
-#include "message/actor_name.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/actor_name.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 #include "message/task_effects.hpp"
 #include "spans/span_recorder.hpp"
 

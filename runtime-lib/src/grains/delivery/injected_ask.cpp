@@ -5,11 +5,11 @@
 
 #include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/inbox_level.hpp"
-#include "message/receiving.hpp"
-#include "message/request_trace.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/receiving.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 
 namespace janus::detail {
 

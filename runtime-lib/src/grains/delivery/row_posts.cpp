@@ -3,7 +3,7 @@
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "store/checksum.hpp"

@@ -6,7 +6,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due_scan.hpp"
+#include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"

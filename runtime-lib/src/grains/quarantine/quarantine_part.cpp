@@ -6,7 +6,7 @@
 
 #include "activation/grain_host.hpp"
 #include "actor/failure.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/receiving.hpp"
 #include "quarantine/quarantine.hpp"
 #include "task/until.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Schema describes the names and types in the state and the messages of one grain type. It reads
-// the JSON that `janusc` writes, which transpiler/semantics/program/schema.hpp specifies. Methods
-// throw if that JSON is malformed.
+// the JSON that `janusc` writes, which transpiler/semantics/program/text/schema.hpp specifies.
+// Methods throw if that JSON is malformed.
 
 #include <functional>
 #include <optional>

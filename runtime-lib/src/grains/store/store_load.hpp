@@ -12,7 +12,7 @@
 
 #include <janus/store.hpp>
 
-#include "message/delay_predictor.hpp"
+#include "message/mailbox/delay_predictor.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {

@@ -7,7 +7,7 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "spans/span.hpp"
 
 namespace janus::detail {

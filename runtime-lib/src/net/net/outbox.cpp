@@ -1,6 +1,6 @@
 #include "net/outbox.hpp"
 
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "net/net_metrics.hpp"
 
 namespace janus::detail {

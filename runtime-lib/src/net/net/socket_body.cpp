@@ -4,8 +4,8 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/signal_body.hpp"
-#include "message/backpressure.hpp"
 #include "message/delivery.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "net/net_metrics.hpp"
 #include "net/network.hpp"
 

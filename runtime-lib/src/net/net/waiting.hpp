@@ -3,7 +3,7 @@
 
 #include <janus/net.hpp>
 
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 #include "task/until.hpp"
 #include "values/error_text.hpp"

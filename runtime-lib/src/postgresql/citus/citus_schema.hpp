@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 
 namespace janus::detail {
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 
 namespace janus::detail {
 

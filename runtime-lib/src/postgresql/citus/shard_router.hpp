@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "postgresql/citus/coordinator.hpp"
-#include "postgresql/lane.hpp"
+#include "postgresql/lanes/lane.hpp"
 
 namespace janus::detail {
 

@@ -4,7 +4,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
-#include "sim/model_store.hpp"
+#include "sim/database/model_store.hpp"
 
 namespace janus::detail {
 

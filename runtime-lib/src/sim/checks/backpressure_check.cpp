@@ -5,7 +5,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 
 namespace janus::detail {
 

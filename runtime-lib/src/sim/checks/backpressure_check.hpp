@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {

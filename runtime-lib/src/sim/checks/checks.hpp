@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sim/checks/activation_check.hpp"
 #include "sim/checks/backpressure_check.hpp"
 #include "sim/checks/commit_check.hpp"

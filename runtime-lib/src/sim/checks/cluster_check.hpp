@@ -2,7 +2,7 @@
 // ClusterCheck owns all checks of a simulated world, and runs those that compare the nodes with
 // each other and with the store.
 
-#include "message/observer.hpp"
+#include "message/observation/observer.hpp"
 #include "sim/checks/checks.hpp"
 
 namespace janus::detail {

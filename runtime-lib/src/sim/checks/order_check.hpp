@@ -10,7 +10,7 @@
 #include <tuple>
 #include <unordered_map>
 
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "sim/checks/verdict.hpp"
 
 namespace janus::detail {

@@ -4,7 +4,7 @@
 
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {

@@ -10,7 +10,7 @@
 
 #include "membership/membership_view.hpp"
 #include "sim/checks/verdict.hpp"
-#include "sim/model_shards.hpp"
+#include "sim/database/model_shards.hpp"
 
 namespace janus::detail {
 

@@ -1,6 +1,6 @@
 #include "sim/checks/store_check.hpp"
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "quarantine/attempt_ledger.hpp"
 
 namespace janus::detail {

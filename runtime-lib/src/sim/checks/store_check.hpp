@@ -5,7 +5,7 @@
 #include <functional>
 #include <map>
 
-#include "sim/model_server.hpp"
+#include "sim/database/model_server.hpp"
 
 namespace janus::detail {
 

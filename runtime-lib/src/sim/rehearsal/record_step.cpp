@@ -6,7 +6,7 @@
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/key_observer.hpp"

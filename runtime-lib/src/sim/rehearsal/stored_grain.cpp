@@ -8,7 +8,7 @@
 #include <janus/detail/codec/old_state.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"

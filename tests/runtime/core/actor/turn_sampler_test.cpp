@@ -6,8 +6,8 @@
 
 #include <janus/system.hpp>
 
+#include "message/observation/turn_sample.hpp"
 #include "message/runtime.hpp"
-#include "message/turn_sample.hpp"
 
 namespace {
 

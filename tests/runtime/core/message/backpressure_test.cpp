@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "../../sim/sample_cluster.hpp"
-#include "message/backpressure.hpp"
+#include "message/mailbox/backpressure.hpp"
 #include "message/runtime.hpp"
 
 namespace backpressure_test {

@@ -7,7 +7,7 @@
 #include <catch2.hpp>
 
 #include "memory/block_checks.hpp"
-#include "message/inbox_level.hpp"
+#include "message/mailbox/inbox_level.hpp"
 
 namespace {
 

@@ -8,8 +8,8 @@
 #include "../../sim/sample_cluster.hpp"
 #include "player.hpp"
 #include "roles/cluster_member.hpp"
-#include "sim/fault_plan.hpp"
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
 
 namespace world_test {

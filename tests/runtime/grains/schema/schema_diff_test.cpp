@@ -5,7 +5,7 @@
 #include <catch2.hpp>
 
 #include "../../../../runtime-lib/tool/state_diff.hpp"
-#include "activation/row_decoder.hpp"
+#include "activation/rows/row_decoder.hpp"
 #include "codec/change_log.hpp"
 #include "runtime_record.hpp"
 

@@ -4,7 +4,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "postgresql/session.hpp"
+#include "postgresql/connection/session.hpp"
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"
 

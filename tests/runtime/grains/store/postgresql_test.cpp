@@ -2,8 +2,8 @@
 
 #include <fstream>
 
+#include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
-#include "postgresql/session.hpp"
 #include "postgresql/statements.hpp"
 #include "postgresql_server.hpp"
 #include "store/member_table.hpp"

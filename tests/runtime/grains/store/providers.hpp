@@ -7,7 +7,7 @@
 
 #include "failing_disk.hpp"
 #include "postgresql_buckets.hpp"
-#include "sim/model_store.hpp"
+#include "sim/database/model_store.hpp"
 #include "store/faulty_store.hpp"
 #include "temporary_folder.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/fault_table.hpp"
+#include "sim/faults/fault_table.hpp"
 
 namespace grain_workload {
 

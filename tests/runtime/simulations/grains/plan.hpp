@@ -8,7 +8,7 @@
 
 #include <janus/grain.hpp>
 
-#include "sim/sim_faults.hpp"
+#include "sim/faults/sim_faults.hpp"
 
 namespace grain_workload {
 

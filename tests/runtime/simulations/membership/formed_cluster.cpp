@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "membership/membership.hpp"
-#include "sim/model_session.hpp"
+#include "sim/database/model_session.hpp"
 
 namespace membership_simulation {
 

@@ -9,7 +9,7 @@
 
 #include <janus/system.hpp>
 
-#include "sim/model_store.hpp"
+#include "sim/database/model_store.hpp"
 #include "sim/sim_executor.hpp"
 #include "sim/sim_network.hpp"
 

@@ -4,8 +4,8 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/state_parts.hpp"
 #include "semantics/declare/stored_names.hpp"
-#include "semantics/program/schema.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/text/schema.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

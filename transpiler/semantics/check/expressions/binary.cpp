@@ -4,7 +4,7 @@
 #include "semantics/advice/operand_help.hpp"
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/program/operation_names.hpp"
+#include "semantics/program/text/operation_names.hpp"
 
 #include <fmt/format.h>
 #include <utility>

@@ -29,7 +29,7 @@ protected:
     ~ReplyListener() = default;
 };
 
-// See message/request_trace.hpp.
+// See message/observation/request_trace.hpp.
 struct RequestTrace;
 struct ReleaseTrace {
     void operator()(RequestTrace* trace) const noexcept;

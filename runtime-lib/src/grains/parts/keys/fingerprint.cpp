@@ -12,7 +12,7 @@
 #include <janus/grain_ref.hpp>
 #include <janus/json.hpp>
 
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 #include "message/owned_envelope.hpp"
 #include "store/checksum.hpp"
 #include "wire/message_codec.hpp"

@@ -14,7 +14,7 @@
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
-#include "message/history_event.hpp"
+#include "message/observation/history_event.hpp"
 #include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_call.hpp"
 #include "quarantine/quarantine_part.hpp"

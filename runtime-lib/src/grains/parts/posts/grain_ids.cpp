@@ -6,7 +6,7 @@
 #include <janus/values/panic.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/type_names.hpp"
+#include "activation/types/type_names.hpp"
 
 namespace janus::detail {
 

@@ -6,8 +6,8 @@
 #include "activation/grain_host.hpp"
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
-#include "message/inbox_level.hpp"
-#include "message/mailbox_admission.hpp"
+#include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/mailbox_admission.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {

@@ -3,9 +3,9 @@
 // only the kinds of messages whose handlers have been seen to post.
 //
 // The receivers that could empty the outbox may themselves be waiting for this grain. The rule of
-// message/backpressure.hpp therefore applies here too. When deliveries stall while senders wait for
-// the mailbox, the grain works off half of it, and its receivers do not begin to pause until the
-// outbox has capacity again. Only the grain's turns use this class.
+// message/mailbox/backpressure.hpp therefore applies here too. When deliveries stall while senders
+// wait for the mailbox, the grain works off half of it, and its receivers do not begin to pause
+// until the outbox has capacity again. Only the grain's turns use this class.
 
 #include <bitset>
 #include <optional>

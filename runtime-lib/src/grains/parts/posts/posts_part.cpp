@@ -12,7 +12,7 @@
 #include "commit/grain_bugs.hpp"
 #include "delivery/injected_ask.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "parts/posts/crashed_posts.hpp"
 #include "parts/posts/dead_letter_command.hpp"
 #include "parts/posts/early_effects.hpp"

@@ -5,7 +5,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due_scan.hpp"
+#include "activation/due/due_scan.hpp"
 #include "parts/purge/row_purge.hpp"
 #include "seams/backoff.hpp"
 #include "store/store_call.hpp"

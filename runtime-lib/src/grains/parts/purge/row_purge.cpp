@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "activation/incarnation.hpp"
-#include "activation/layout_inference.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/schemas.hpp"
-#include "activation/type_names.hpp"
+#include "activation/rows/layout_inference.hpp"
+#include "activation/types/schemas.hpp"
+#include "activation/types/type_names.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/signal.hpp"

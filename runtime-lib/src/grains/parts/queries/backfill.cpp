@@ -4,7 +4,7 @@
 
 #include <janus/spawn.hpp>
 
-#include "activation/due_scan.hpp"
+#include "activation/due/due_scan.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
 #include "store/key_hash.hpp"

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "activation/row_visibility.hpp"
+#include "activation/rows/row_visibility.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "activation/layout_inference.hpp"
-#include "activation/state_restoring.hpp"
+#include "activation/rows/layout_inference.hpp"
+#include "activation/rows/state_restoring.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
 #include "store/store_call.hpp"

@@ -13,9 +13,9 @@
 #include "activation/incarnation.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
-#include "message/history_event.hpp"
+#include "message/observation/history_event.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
-#include "message/simulation_observer.hpp"
 #include "parts/reminders/reminder_timer.hpp"
 #include "quarantine/quarantine_part.hpp"
 

@@ -9,7 +9,7 @@
 #include "activation/incarnation.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/kept_fields.hpp"
-#include "message/simulation_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "parts/session/two_phase_replica.hpp"
 #include "task/completion.hpp"
 

@@ -1,6 +1,6 @@
 #include "parts/session/session_layout.hpp"
 
-#include "activation/schemas.hpp"
+#include "activation/types/schemas.hpp"
 #include "schema/state_types.hpp"
 
 namespace janus::detail {

@@ -6,8 +6,8 @@
 #include <janus/spawn.hpp>
 #include <janus/workflow.hpp>
 
-#include "activation/due_pacing.hpp"
-#include "activation/due_scan.hpp"
+#include "activation/due/due_pacing.hpp"
+#include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/workflows.hpp"

@@ -3,7 +3,7 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/incarnation.hpp"
-#include "message/receiving.hpp"
+#include "message/mailbox/receiving.hpp"
 
 namespace janus::detail {
 

@@ -5,9 +5,9 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/actor_name.hpp"
 #include "message/after_commit.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/actor_name.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "spans/span_recorder.hpp"
 

@@ -3,7 +3,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "actor/stop_grace.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/effect_attempt.hpp"
 #include "parts/workflows/workflows.hpp"

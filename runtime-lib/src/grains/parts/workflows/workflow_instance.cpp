@@ -6,7 +6,7 @@
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/history_event.hpp"
+#include "message/observation/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
 #include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/segment.hpp"

@@ -7,7 +7,7 @@
 #include "activation/incarnation.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
-#include "message/request_trace.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/condition_scan.hpp"
 #include "parts/workflows/workflow_part.hpp"

@@ -1,0 +1,178 @@
+#include "peer/actors/remote_monitors.hpp"
+
+#include "peer/cluster_bugs.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+// -- to the other node
+
+void RemoteMonitors::send(Signal& signal)
+{
+    using Kind = Signal::Kind;
+    using What = SignalFrame::What;
+    switch (signal.kind) {
+    case Kind::monitor:
+        watching_.emplace(signal.monitor, Monitor{signal.from, signal.to});
+        return send_frame(What::monitor, signal, signal.monitor);
+    case Kind::demonitor:
+        watching_.erase(signal.monitor);
+        return send_frame(What::demonitor, signal, signal.monitor);
+    case Kind::down:
+        return send_down(signal);
+    case Kind::link:
+        links_.emplace(key_of(signal.from, signal.to), ActorLink{signal.from, signal.to});
+        return send_frame(What::link, signal);
+    case Kind::unlink:
+        links_.erase(key_of(signal.from, signal.to));
+        return send_frame(What::unlink, signal);
+    case Kind::exit:
+        links_.erase(key_of(signal.from, signal.to));
+        return send_frame(What::exit, signal);
+    case Kind::stop:
+        return send_frame(What::stop, signal);
+    case Kind::kill:
+        return send_frame(What::kill, signal);
+    case Kind::call:
+        return signal.work->refuse();
+    default:
+        return; // the other signals never leave their node
+    }
+}
+
+void RemoteMonitors::send_frame(SignalFrame::What what, Signal const& signal, std::uint64_t monitor)
+{
+    SignalFrame frame;
+    frame.what = static_cast<std::uint8_t>(what);
+    frame.to = context_.references.name_of(signal.to);
+    if (signal.from.cell != nullptr) {
+        frame.from = context_.references.name_of(signal.from);
+    }
+    frame.monitor = monitor;
+    frame.reason = signal.reason;
+    // The notification of an actor's end must not overtake its last reply.
+    queue_.send_after_replies(signal.to, to_frame(frame));
+}
+
+void RemoteMonitors::send_down(Signal const& signal)
+{
+    if (auto const found = watched_.extract(signal.monitor)) {
+        local_numbers_.erase(found.mapped().remote_number);
+        send_frame(SignalFrame::What::down, signal, found.mapped().remote_number);
+    }
+}
+
+// Notifies a remote watcher or linked actor that the local actor no longer exists.
+void RemoteMonitors::send_noproc(SignalFrame::What what, SignalFrame const& request)
+{
+    queue_.send(SignalFrame{.what = static_cast<std::uint8_t>(what),
+                            .to = request.from,
+                            .from = request.to,
+                            .monitor = request.monitor,
+                            .reason = ExitReason{ExitReason::noproc{}}});
+}
+
+// -- from the other node
+
+void RemoteMonitors::on_signal(SignalFrame const& frame)
+{
+    using What = SignalFrame::What;
+    Address const to = context_.references.import_actor(frame.to, {});
+    Address const from = context_.import_remote(frame.from);
+    switch (static_cast<What>(frame.what)) {
+    case What::monitor:
+        return on_monitor(frame, to, from);
+    case What::demonitor:
+        return on_demonitor(frame.monitor);
+    case What::down:
+        return on_down(frame);
+    case What::link:
+        if (to.cell == nullptr) {
+            return send_noproc(What::exit, frame);
+        }
+        context_.references.report_end_of(to);
+        links_.emplace(key_of(to, from), ActorLink{to, from});
+        return post_signal_about(to, Signal::Kind::link, from);
+    case What::unlink:
+        links_.erase(key_of(to, from));
+        return post_signal_about(to, Signal::Kind::unlink, from);
+    case What::exit:
+        links_.erase(key_of(to, from));
+        return post_signal_about(to, Signal::Kind::exit, from, 0, frame.reason);
+    case What::stop:
+        if (to.cell != nullptr) {
+            request_stop(to, frame.reason);
+        }
+        return;
+    case What::kill:
+        if (to.cell != nullptr) {
+            request_kill(to);
+        }
+        return;
+    }
+}
+
+void RemoteMonitors::on_monitor(SignalFrame const& frame, Address target, Address watcher)
+{
+    if (target.cell == nullptr) {
+        return send_noproc(SignalFrame::What::down, frame);
+    }
+    context_.references.report_end_of(target);
+    std::uint64_t const number = context_.runtime.new_monitor();
+    watched_.emplace(number, Monitor{watcher, target, frame.monitor});
+    local_numbers_[frame.monitor] = number;
+    post_signal_about(target, Signal::Kind::monitor, watcher, number);
+}
+
+void RemoteMonitors::on_demonitor(std::uint64_t remote_number)
+{
+    if (auto const number = local_numbers_.extract(remote_number)) {
+        auto const found = watched_.extract(number.mapped());
+        JANUS_ASSERT(!found.empty());
+        post_signal_about(found.mapped().target, Signal::Kind::demonitor, found.mapped().watcher,
+                          found.key());
+    }
+}
+
+void RemoteMonitors::on_down(SignalFrame const& frame)
+{
+    if (auto const found = watching_.extract(frame.monitor)) {
+        post_signal_about(found.mapped().watcher, Signal::Kind::down, found.mapped().target,
+                          frame.monitor, frame.reason);
+    }
+}
+
+// -- without the other node
+
+void RemoteMonitors::refuse(Signal& signal)
+{
+    if (signal.to.is_grain()) {
+        return; // the activation has ended together with its node
+    }
+    if (signal.kind == Signal::Kind::monitor) {
+        post_signal_about(signal.from, Signal::Kind::down, signal.to, signal.monitor, node_lost());
+    } else if (signal.kind == Signal::Kind::link) {
+        post_signal_about(signal.from, Signal::Kind::exit, signal.to, 0, node_lost());
+    } else {
+        refuse_signal(signal);
+    }
+}
+
+void RemoteMonitors::on_node_lost()
+{
+    for (auto const& [number, monitor] : std::exchange(watching_, {})) {
+        if (!context_.runtime.should_inject(bugs::forgets_monitor)) {
+            post_signal_about(monitor.watcher, Signal::Kind::down, monitor.target, number,
+                              node_lost());
+        }
+    }
+    local_numbers_.clear();
+    for (auto const& [number, monitor] : std::exchange(watched_, {})) {
+        post_signal_about(monitor.target, Signal::Kind::demonitor, monitor.watcher, number);
+    }
+    for (auto const& [key, link] : std::exchange(links_, {})) {
+        post_signal_about(link.here, Signal::Kind::exit, link.there, 0, node_lost());
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,99 @@
+#include "peer/flow_control/backpressure.hpp"
+
+#include <utility>
+
+#include "message/mailbox/backpressure.hpp"
+#include "peer/peers.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Senders pause above this many unacknowledged bytes, which is enough to keep a fast link busy.
+constexpr std::size_t send_window = std::size_t{4} << 20;
+// Senders that cannot pause are refused above the default size of a mailbox.
+constexpr std::size_t max_queued_bytes = MailboxOptions{}.bytes;
+
+} // namespace
+
+bool Backpressure::has_capacity(Address receiver) const noexcept
+{
+    return queued_bytes() < send_window &&
+           !MailboxLimits().are_exceeded_by(context_.cell.backlog.load()) &&
+           (overfilled_count_.load() == 0 || state_of(receiver) != MailboxFrame::overfilled);
+}
+
+bool Backpressure::is_queue_full() const noexcept
+{
+    return unacked_bytes() >= max_queued_bytes;
+}
+
+bool Backpressure::is_mailbox_full(Address receiver) const noexcept
+{
+    return full_count_.load() != 0 && state_of(receiver) != MailboxFrame::not_full;
+}
+
+MailboxFrame::State Backpressure::state_of(Address receiver) const noexcept
+{
+    LockGuard const guard(lock_);
+    auto const found = full_.find(receiver_key(receiver));
+    return found == full_.end() ? MailboxFrame::not_full : found->second.state;
+}
+
+void Backpressure::on_report(MailboxFrame const& frame)
+{
+    Address const receiver = context_.import_remote(frame.actor);
+    if (receiver.cell != nullptr && frame.state <= MailboxFrame::full) {
+        set_state(receiver, static_cast<MailboxFrame::State>(frame.state));
+    }
+}
+
+void Backpressure::set_state(Address receiver, MailboxFrame::State state)
+{
+    FullGrains& full_grains = context_.peers.totals().full_grains;
+    LockGuard const guard(lock_);
+    auto const former = full_.extract(receiver_key(receiver));
+    // The new state is counted before the former state is removed, so that a sender never sees a
+    // mailbox that stays full as having capacity.
+    if (state != MailboxFrame::not_full) {
+        full_.emplace(receiver_key(receiver), FullMailbox{receiver, state});
+        overfilled_count_ += state == MailboxFrame::overfilled ? 1 : 0;
+        full_grains.add(receiver);
+    }
+    if (!former.empty()) {
+        full_grains.remove(receiver);
+        if (former.mapped().state == MailboxFrame::overfilled) {
+            --overfilled_count_;
+            may_release_ = true;
+        }
+    }
+    full_count_.store(full_.size());
+}
+
+void Backpressure::on_node_lost()
+{
+    while (!full_.empty()) {
+        set_state(full_.begin()->second.receiver, MailboxFrame::not_full);
+    }
+    may_release_ = true;
+}
+
+// This node does not count as idle until the other node has acknowledged everything.
+void Backpressure::publish(std::size_t unacked)
+{
+    std::size_t const before = unacked_bytes_.exchange(unacked);
+    if (before == 0 && unacked != 0) {
+        context_.runtime.begin_pending();
+    }
+    // This is a single step, so that a sender never counts a frame twice or not at all.
+    std::size_t const queued_before =
+        queued_bytes_.fetch_add(unacked - before - std::exchange(arrived_bytes_, 0));
+    if (std::exchange(may_release_, false) || queued_before >= send_window) {
+        release_waiting(context_.cell);
+    }
+    if (before != 0 && unacked == 0) {
+        context_.runtime.end_pending();
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,54 @@
+#include "peer/link/send_queue.hpp"
+
+namespace janus::detail {
+
+void SendQueue::send_to(Address receiver, std::string frame)
+{
+    if (bulk_.takes(receiver, frame.size())) {
+        bulk_.add(receiver, std::move(frame));
+    } else {
+        reliable_.send_framed(frame);
+    }
+}
+
+void SendQueue::send_reply(std::string frame)
+{
+    if (frame.size() > BulkLane::piece) {
+        bulk_.add(BulkLane::caller, std::move(frame));
+    } else {
+        reliable_.send_framed(frame);
+    }
+}
+
+void SendQueue::send_after_replies(Address receiver, std::string frame)
+{
+    if (bulk_.holds(BulkLane::caller)) {
+        bulk_.add(receiver, std::move(frame));
+    } else {
+        send_to(receiver, std::move(frame));
+    }
+}
+
+bool SendQueue::feed()
+{
+    bool const has_pieces = can_feed();
+    while (can_feed()) {
+        bulk_.feed(reliable_);
+    }
+    return has_pieces;
+}
+
+void SendQueue::keep_until_acked(std::shared_ptr<void const> token)
+{
+    tokens_.push_back({end(), std::move(token)});
+    release_acked_tokens();
+}
+
+void SendQueue::release_acked_tokens()
+{
+    while (!tokens_.empty() && is_acked(tokens_.front().end)) {
+        tokens_.pop_front();
+    }
+}
+
+} // namespace janus::detail

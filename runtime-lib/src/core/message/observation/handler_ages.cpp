@@ -1,0 +1,53 @@
+#include "message/observation/handler_ages.hpp"
+
+#include <janus/reply.hpp>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t min_handlers_to_prune = 64;
+
+bool is_handler_watched(Cell const& cell)
+{
+    return (cell.handled.load(std::memory_order_relaxed) & watched_handler_bit) != 0;
+}
+
+} // namespace
+
+int HandlerAges::watch(Cell& cell, Duration now)
+{
+    LockGuard const guard(lock_);
+    if (auto const found = handlers_.find(&cell);
+        found != handlers_.end() && is_handler_watched(cell)) {
+        Watched& handler = found->second;
+        return now - handler.since >= handler.max_age ? ++handler.times_overdue : 0;
+    }
+    if (handlers_.size() >= 2 * size_after_pruning_ + min_handlers_to_prune) {
+        std::erase_if(handlers_,
+                      [](auto const& entry) { return !is_handler_watched(*entry.first); });
+        size_after_pruning_ = handlers_.size();
+    }
+    cell.handled.fetch_or(watched_handler_bit, std::memory_order_relaxed);
+    // From this age on, the asks that wait behind the handler fail.
+    handlers_[&cell] = {.since = now, .max_age = default_ask_timeout};
+    return 0;
+}
+
+std::optional<Duration> HandlerAges::take_overdue(Cell const& cell, Duration now)
+{
+    if (!is_handler_watched(cell)) {
+        return std::nullopt;
+    }
+    LockGuard const guard(lock_);
+    auto const found = handlers_.find(&cell);
+    if (found == handlers_.end() || now - found->second.since < found->second.max_age) {
+        return std::nullopt;
+    }
+    Duration const age = now - found->second.since;
+    found->second.max_age = age * stuck_report_backoff;
+    found->second.times_overdue = 0;
+    return age;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,362 @@
+#include "activation/due/due_scan.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <janus/spawn.hpp>
+
+#include "activation/due/dormant_rows.hpp"
+#include "activation/due/due_pacing.hpp"
+#include "activation/due/scan_cursor.hpp"
+#include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
+#include "actor/lifecycle.hpp"
+#include "commit/grain_bugs.hpp"
+#include "message/runtime.hpp"
+#include "seams/backoff.hpp"
+#include "store/key_hash.hpp"
+#include "store/retired_row.hpp"
+#include "store/store_call.hpp"
+#include <fmt/format.h>
+#include <map>
+
+namespace janus::detail {
+
+namespace {
+
+constexpr Duration scan_interval = seconds(1);
+// A process that has a reminder in memory has usually fired and stored it within this time.
+constexpr Duration scan_margin = milliseconds(200);
+// The next page is read when half of a page has been handled, which bounds the grains in progress.
+constexpr std::size_t scan_page_size = 4'096;
+// The shards divide that number among them, but the pacing needs two batches in a page.
+constexpr std::size_t min_page_size_of_shard = 2 * due_batch_size;
+// While the store is congested, the pages are small, so that reminders are slowed down like sends.
+constexpr std::size_t congested_page_size = 32;
+// Fewer dormant rows cost too little to be set aside.
+constexpr std::size_t min_dormant_rows = 32;
+constexpr Duration max_backlog_interval = minutes(1);
+// A row can stay overdue for this time only because the death of its owner is not yet known.
+constexpr Duration min_backlog_age = seconds(30);
+
+using GrainTypes = std::vector<GrainType const*>;
+using ScanShare = GrainRoutes::ScanShare;
+using ScanShares = std::map<GrainType const*, ScanShare>;
+
+ScanNeed scan_need_of(GrainType const* type)
+{
+    ScanNeed need = ScanNeed::none;
+    for (PartKind const* const kind : part_kinds()) {
+        need = std::max(need, kind->scan_need(*type));
+    }
+    return type->persist == Persist::never ? ScanNeed::none : need;
+}
+
+// Each shard of the store has its own scan, so that a slow or dead server delays no other shard.
+class DueScan final : public Body {
+public:
+    DueScan(GrainHost& host, std::size_t shard) : host_(host), shard_(shard) {}
+
+    std::string_view name() const noexcept override { return "reminder scan"; }
+    Behaviour run() override
+    {
+        while (!host_.is_stopping()) {
+            if (Store* const store = try_to_open_store()) {
+                if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
+                    co_return; // Every reminder in such a store was set by this process.
+                }
+                start_scan_of_next_shard(*store);
+                std::int64_t const until = wall_milliseconds(current_cell()) - scan_margin.millis();
+                Task<> scanned = scan_recent(*store, until);
+                co_await scanned;
+                if (backlog_ && !host_.is_stopping() && now() >= backlog_->next_page_at) {
+                    Task<> revisited = scan_backlog(*store);
+                    co_await revisited;
+                }
+                if (recent_.reported.has_samples()) {
+                    Task<> waiting = recent_.reported.wait_for_progress(host_, until);
+                    co_await waiting;
+                    continue;
+                }
+            }
+            auto sleeping = sleep(scan_interval);
+            co_await sleeping;
+        }
+    }
+
+private:
+    // One walk through a range of due times.
+    struct Pass {
+        ScanCursor cursor;
+        ReportedRows reported;
+        std::size_t reported_rows = 0;
+        std::size_t dormant_rows = 0;
+        bool has_live_rows = false;
+    };
+    // The due times up to `until` have many dormant rows, and so they are visited less often.
+    struct Backlog {
+        std::int64_t until = 0;
+        Duration next_page_at = {};
+        Pass pass = {};
+        RetryBackoff backoff{scan_interval, max_backlog_interval};
+    };
+
+    Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
+
+    Store* try_to_open_store()
+    {
+        try {
+            return &host_.store();
+        } catch (StoreError const& error) {
+            // A program that cannot open its store usually ends at once, with its own message.
+            if (std::exchange(has_failed_to_open_, true)) {
+                host_.outage().report_permanent("the scan for reminders", {error.what()});
+            }
+            return nullptr;
+        }
+    }
+
+    void start_scan_of_next_shard(Store const& store)
+    {
+        if (!std::exchange(has_started_next_, true) && shard_ + 1 < store.shard_count()) {
+            start_background_scan(host_, std::make_unique<DueScan>(host_, shard_ + 1));
+        }
+    }
+
+    Task<> scan_recent(Store& store, std::int64_t until)
+    {
+        Task<> scanning = scan_page(store, recent_, backlog_ ? backlog_->until + 1 : 0, until);
+        co_await scanning;
+        if (!recent_.cursor.is_at_start()) {
+            co_return;
+        }
+        if (Pass const pass = std::exchange(recent_, {}); pass.dormant_rows >= min_dormant_rows) {
+            if (!backlog_) {
+                backlog_ = Backlog{};
+                pause_backlog_after(pass);
+            }
+            backlog_->until = std::max(backlog_->until,
+                                       until - (pass.has_live_rows ? min_backlog_age.millis() : 0));
+        }
+    }
+
+    Task<> scan_backlog(Store& store)
+    {
+        Task<> scanning = scan_page(store, backlog_->pass, 0, backlog_->until);
+        co_await scanning;
+        if (!backlog_->pass.cursor.is_at_start()) {
+            co_return;
+        }
+        if (backlog_->pass.dormant_rows < min_dormant_rows) {
+            backlog_.reset();
+        } else {
+            pause_backlog_after(std::exchange(backlog_->pass, {}));
+        }
+    }
+
+    void pause_backlog_after(Pass const& pass)
+    {
+        backlog_->next_page_at =
+            now() +
+            (pass.has_live_rows ? backlog_->backoff.next_without_jitter() : max_backlog_interval);
+    }
+
+    // Returns the types that this node scans, each with its share of the rows in this shard. The
+    // nodes divide the shards if there are any, and otherwise the rows of each page.
+    ScanShares own_shares(Store const& store) const
+    {
+        ScanShares shares;
+        for (GrainType const* const type : host_.types()) {
+            if (!store.is_shared() && scan_need_of(type) == ScanNeed::none) {
+                continue;
+            }
+            constexpr ScanShare all_rows{0, 1};
+            ScanShare const share =
+                host_.routes != nullptr ? host_.routes->share_of_scan(*type) : all_rows;
+            if (share.count != 0 && store.shard_count() == 1) {
+                shares[type] = share;
+            } else if (share.count != 0 && shard_ % share.count == share.index) {
+                shares[type] = all_rows;
+            }
+        }
+        return shares;
+    }
+
+    std::size_t choose_page_size(Store const& store, ScanShares const& shares) const
+    {
+        std::size_t scanners = SIZE_MAX; // of each page
+        for (auto const& [type, share] : shares) {
+            scanners = std::min(scanners, share.count);
+        }
+        return host_.store_gates()[shard_].is_congested()
+                   ? congested_page_size
+                   : std::max(scanners * scan_page_size / store.shard_count(),
+                              min_page_size_of_shard);
+    }
+
+    Task<> scan_page(Store& store, Pass& pass, std::int64_t from, std::int64_t until)
+    {
+        pass.reported.begin_page();
+        ScanShares const shares = own_shares(store);
+        if (shares.empty() || host_.runtime().should_inject(bugs::forgets_reminder)) {
+            co_return;
+        }
+        std::size_t const page_size = choose_page_size(store, shares);
+        ScanCursor::Query const query = pass.cursor.next_query(until, page_size);
+        auto listing = call_store<ListResult>([&](auto done) {
+            store.due_in_shard(shard_, std::max(from, query.from), query.until, query.limit, done);
+        });
+        ListResult const page = co_await listing;
+        if (!page.keys.empty() && !host_.is_stopping() && !host_.renames().is_fresh(store)) {
+            auto refreshing =
+                call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
+            co_await refreshing;
+        }
+        Task<> reporting = report_page(store, pass, shares, pass.cursor.advance(page, page_size));
+        co_await reporting;
+    }
+
+    Task<> report_page(Store& store, Pass& pass, ScanShares const& shares,
+                       std::vector<StoreKey> page)
+    {
+        std::map<std::string, std::vector<StoreKey>> rows_by_name;
+        for (StoreKey const& row : page) {
+            rows_by_name[row.type].push_back(row);
+        }
+        for (auto const& group : rows_by_name) {
+            GrainTypes const readers = readers_of(group.first);
+            pass.dormant_rows += readers.empty() ? group.second.size() : 0;
+            for (GrainType const* const type : readers) {
+                if (!shares.contains(type)) {
+                    pass.has_live_rows = true; // this node may have to take over from their scanner
+                    continue;
+                }
+                std::vector<StoreKey> own = group.second;
+                ScanShare const share = shares.at(type);
+                std::erase_if(own, [&](StoreKey const& row) {
+                    return shard_of(row.key, share.count) != share.index;
+                });
+                pass.has_live_rows |= own.size() != group.second.size();
+                if (own.empty()) {
+                    continue;
+                }
+                auto choosing = live_rows_among(store, *type, own);
+                std::vector<StoreKey> const live = co_await choosing;
+                pass.dormant_rows += own.size() - live.size();
+                pass.has_live_rows |= !live.empty();
+                Task<> reporting = report(pass, *type, live);
+                co_await reporting;
+            }
+        }
+    }
+
+    Task<> report(Pass& pass, GrainType const& type, std::vector<StoreKey> const& rows)
+    {
+        for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
+            Address const grain = host_.find(type.name, row->key, {});
+            host_.note_overdue_row(grain);
+            if (grain.cell != nullptr && ++pass.reported_rows % due_batch_size == 0) {
+                pass.reported.add_sample(*row);
+                Task<> waiting = wait_for_due_batch(host_, grain);
+                co_await waiting;
+            }
+        }
+    }
+
+    GrainTypes readers_of(std::string_view name) const
+    {
+        GrainTypes types = host_.types();
+        std::erase_if(types, [&](GrainType const* type) {
+            return type->name != name &&
+                   std::ranges::count(host_.renames().other_names(*type), name) == 0;
+        });
+        return types;
+    }
+
+    // The rows have one name, and the earliest comes first. Dormant rows stay overdue, so if there
+    // are any, the first row is soon one of them.
+    Task<std::vector<StoreKey>> live_rows_among(Store& store, GrainType const& type,
+                                                std::vector<StoreKey> rows)
+    {
+        if (type.persist == Persist::never) {
+            host_.report_once(
+                LogLevel::warning,
+                fmt::format(
+                    "grains of the type {} have overdue work in the store, but this "
+                    "version does not store them; write `@persist(.turn)` before that grain",
+                    type.name));
+            co_return std::vector<StoreKey>();
+        }
+        if (rows[0].type != type.name && copies_former_rows(type, host_.types())) {
+            auto filtering = without_copied_rows(store, type, std::move(rows));
+            rows = co_await filtering;
+        }
+        if (rows.empty() || host_.is_stopping() || !store.is_shared()) {
+            co_return rows;
+        }
+        if (scan_need_of(&type) != ScanNeed::none) {
+            auto sampling = without_dormant_rows(host_, type, std::span(rows).first(1));
+            std::vector<StoreKey> const sample = co_await sampling;
+            if (!sample.empty()) {
+                co_return rows;
+            }
+        }
+        auto checking = without_dormant_rows(host_, type, rows);
+        std::vector<StoreKey> live = co_await checking;
+        co_return live;
+    }
+
+    // The row of another type counts until the grain is stored under its own name.
+    Task<std::vector<StoreKey>> without_copied_rows(Store& store, GrainType const& type,
+                                                    std::vector<StoreKey> rows)
+    {
+        std::vector<StoreKey> uncopied;
+        for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
+            auto locating = call_store<LoadResult>(
+                [&](auto done) { store.locate({std::string(type.name), row->key}, done); });
+            LoadResult const own = co_await locating;
+            if (own.status == StoreStatus::done && !is_in_effect(own.row)) {
+                uncopied.push_back(*row);
+            }
+        }
+        co_return uncopied;
+    }
+
+    GrainHost& host_;
+    std::size_t const shard_;
+    Pass recent_; // covers the due times after those of the backlog
+    std::optional<Backlog> backlog_;
+    bool has_failed_to_open_ = false;
+    bool has_started_next_ = false;
+};
+
+} // namespace
+
+bool always_needs_scan(GrainHost const& host)
+{
+    return std::ranges::count(host.types(), ScanNeed::always, &scan_need_of) != 0;
+}
+
+bool needs_scan(GrainHost const& host)
+{
+    return std::ranges::any_of(
+        host.types(), [](GrainType const* type) { return scan_need_of(type) != ScanNeed::none; });
+}
+
+void start_due_scan(GrainHost& host)
+{
+    start_background_scan(host, std::make_unique<DueScan>(host, 0));
+}
+
+void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan)
+{
+    // It has no number, so that the numbers of the actors of the program do not depend on it.
+    Cell& cell = open_cell(host.runtime().allocate_unused_cell(0));
+    cell.body = scan.release();
+    cell.idleness.store(in_background, std::memory_order_relaxed);
+    // Like the other services of the runtime, it is not listed or stopped with the actors.
+    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
+    host.runtime().ready(cell);
+}
+
+} // namespace janus::detail

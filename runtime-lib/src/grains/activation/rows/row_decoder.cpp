@@ -1,0 +1,176 @@
+#include "activation/rows/row_decoder.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include <janus/error.hpp>
+
+#include "codec/encoded_fields.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+std::string without_brackets(std::string place)
+{
+    std::erase_if(place, [](char letter) { return letter == '[' || letter == ']'; });
+    return place;
+}
+
+} // namespace
+
+void throw_if_unreadable(GrainType const& type, std::string const& problem)
+{
+    if (!problem.empty()) {
+        std::string const message =
+            fmt::format("the stored state of {} cannot be read: {}", type.name, problem);
+        throw EscapedError(Error("StorageFailed", String(message)));
+    }
+}
+
+RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow const& row)
+    : type_(type), types_(types), row_(row)
+{
+    if (types == nullptr || (!changes_layout() && row.revision >= type.revision)) {
+        return;
+    }
+    std::optional<Layout> stored = Layout::decode(row.layout);
+    throw_if_unreadable(type, stored ? "" : "this version of Janus does not know its layout");
+    stored_ = *std::move(stored);
+    FieldCursor fields(row.bytes);
+    while (auto const field = fields.next()) {
+        old_types_.emplace(field->tag, LayoutType(stored_).member(field->tag));
+    }
+    throw_if_unreadable(type, fields.rest().empty() ? "" : "it is damaged");
+    // A layout that was inferred from several schemas may have more fields than the row.
+    if (stored_.root >= Layout::first_node) {
+        std::erase_if(stored_.members_of(stored_.root),
+                      [&](Layout::Member const& field) { return !old_types_.contains(field.tag); });
+    }
+}
+
+// A field that no step mentions must be readable, because it would otherwise be reset unnoticed.
+RowDecoder::KeptFields RowDecoder::find_kept_fields() const
+{
+    if (types_ == nullptr) {
+        return {{}, row_.bytes};
+    }
+    KeptFields kept;
+    auto const steps = types_->steps_from(row_.revision);
+    auto const own = LayoutType(types_->fields).members();
+    for (FieldCursor from(row_.bytes); auto const stored = from.next();) {
+        std::uint32_t const tag = stored->tag;
+        auto const field = std::ranges::find(own, tag, &Layout::Member::tag);
+        if (field == own.end()) {
+            continue;
+        }
+        bool is_read = false;
+        bool is_written = false;
+        for (StateTypes::Step const* const step : steps) {
+            is_read = is_read || (!is_written && LayoutType(step->reads).has_member(tag));
+            is_written = is_written || std::ranges::count(step->writes, tag) != 0;
+        }
+        auto const conflict = find_conflict(old_types_.at(tag), {types_->fields, field->type},
+                                            LayoutRule::readable, field->name);
+        if (!conflict) {
+            (is_read ? kept.optional : kept.required) += stored->bytes;
+        } else if (!is_read && !is_written) {
+            throw_if_unreadable(type_, conflict->text() + ", and no `migrate` step converts it");
+        }
+    }
+    return kept;
+}
+
+StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
+{
+    if (types_ == nullptr) {
+        return nullptr;
+    }
+    auto const found = std::ranges::find(types_->steps, revision, &StateTypes::Step::from);
+    return found == types_->steps.end() ? nullptr : &*found;
+}
+
+void RowDecoder::check_reads_of_step(std::uint32_t revision) const
+{
+    StateTypes::Step const* const step = step_from(revision);
+    if (step == nullptr) {
+        return;
+    }
+    for (Layout::Member const& read : LayoutType(step->reads).members()) {
+        auto const stored = old_types_.find(read.tag);
+        if (stored == old_types_.end()) {
+            continue; // `OldState::get` fails, unless the step tests for the field first
+        }
+        if (auto const conflict = find_conflict(stored->second, {step->reads, read.type},
+                                                LayoutRule::readable, read.name)) {
+            throw_if_unreadable(type_, conflict->text(fmt::format("`migrate from {}`", revision)));
+        }
+    }
+}
+
+// A stored field that the step has left alone keeps its old type, for a later step to convert.
+std::string RowDecoder::take_results_of_step(std::uint32_t revision, std::string_view fields)
+{
+    StateTypes::Step const* const step = step_from(revision);
+    if (step == nullptr) {
+        return std::string(fields);
+    }
+    std::string results;
+    for (FieldCursor from(fields); auto const stored = from.next();) {
+        std::uint32_t const tag = stored->tag;
+        if (!old_types_.contains(tag) || std::ranges::count(step->writes, tag) != 0) {
+            results += stored->bytes;
+            old_types_.insert_or_assign(tag, LayoutType(types_->fields).member(tag));
+        }
+    }
+    return results;
+}
+
+// A row keeps a newer revision, so its writer will not migrate what this program stores in it.
+std::optional<LayoutConflict> RowDecoder::find_conflict_with_program() const
+{
+    if (!changes_layout()) {
+        return std::nullopt;
+    }
+    return find_conflict(stored_, types_->fields,
+                         row_.revision > type_.revision ? LayoutRule::writable
+                                                        : LayoutRule::readable);
+}
+
+// A field that a newer revision lacks must not get its default, because a schema migration has
+// moved its value elsewhere.
+std::string RowDecoder::describe_problem(StateReader const& reader,
+                                         std::optional<LayoutConflict> const& conflict) const
+{
+    if (reader.failed()) {
+        return reader.reason();
+    }
+    if (row_.revision <= type_.revision) {
+        return conflict ? conflict->text() + ". Raise @revision and write a `migrate`" : "";
+    }
+    std::string difference;
+    if (conflict && conflict->stored) {
+        difference = ", in which " + conflict->text();
+    } else if (conflict || !reader.absent_field().empty()) {
+        difference = fmt::format(", which has no `{}`", conflict ? without_brackets(conflict->place)
+                                                                 : reader.absent_field());
+    } else if (type_.unknown != Unknown::refuse) {
+        return {};
+    }
+    return fmt::format("it is of revision {}{}. Run the version that wrote it, or restore a backup "
+                       "from before that version",
+                       row_.revision, difference);
+}
+
+std::string RowDecoder::layout_to_keep() const
+{
+    if (!changes_layout()) {
+        return {};
+    }
+    return row_.revision > type_.revision
+               ? row_.layout
+               : merge_layouts(types_->fields, stored_).encoded(types_->enum_cases);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,133 @@
+#include "activation/rows/state_restoring.hpp"
+
+#include <fmt/format.h>
+
+#include <janus/codec.hpp>
+#include <janus/detail/codec/old_state.hpp>
+#include <janus/error.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/part_kind.hpp"
+#include "activation/rows/row_decoder.hpp"
+#include "activation/types/schemas.hpp"
+#include "actor/failure.hpp"
+#include "memory/prefault.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
+{
+    std::string line = fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        grain.type().name);
+    if (reader.likely_rename().is_none()) {
+        grain.host().report_once(LogLevel::info, std::move(line));
+        return;
+    }
+    auto const& [place, name] = *reader.likely_rename();
+    line += fmt::format(". Nothing is stored for `{}{}{}`: if it had another name, write "
+                        "@was(\"that name\") before it",
+                        place, place.empty() ? "" : ".", name);
+    grain.host().report_once(LogLevel::warning, std::move(line));
+}
+
+bool migrate_schema(RowDecoder& decoder, StoreRow const& row, GrainState& state)
+{
+    StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    read_hidden_fields(reader, state);
+    return decoder.migrate(*state.object);
+}
+
+} // namespace
+
+void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state)
+{
+    if (result.status == StoreStatus::elsewhere) {
+        throw ActivationRefused(AskError{AskError::ActiveElsewhere{result.owner_process}});
+    }
+    if (result.status == StoreStatus::done) {
+        if (state.row.contents.load(result.row)) {
+            state.row.etag = result.row.etag;
+            state.row.epoch = result.row.epoch;
+            return;
+        }
+        result.failure = {"a stored state is damaged: it differs from what was written. Restore "
+                          "the store from a backup.",
+                          true};
+    }
+    AskError const error{AskError::StorageFailed{false}};
+    if (result.failure.text.empty()) {
+        throw EscapedError(error);
+    }
+    // The log explains the failure once, so the crash report for each message is suppressed.
+    grain.host().outage().report_permanent(grain.text(), result.failure);
+    throw ReportedError(error);
+}
+
+bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+{
+    GrainType const& type = grain.type();
+    StoreRow const& row = loaded.result.row;
+    if (!row.has_state) {
+        return type.initial_state_varies;
+    }
+    if (!row.has_fields()) {
+        StateReader reader(std::string_view(row.bytes), Unknown::skip);
+        read_hidden_fields(reader, state);
+        throw_if_unreadable(type, reader.reason());
+        return type.initial_state_varies;
+    }
+    state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
+    RowDecoder decoder(type, state.types, row);
+    if (decoder.changes_layout()) {
+        state.row.contents.require_snapshot();
+    }
+    if (row.revision < type.revision && migrate_schema(decoder, row, state)) {
+        return type.upgraded_state_varies;
+    }
+    PrefaultedHeap const heap(row.bytes.size());
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    read_hidden_fields(reader, state);
+    decoder.decode(*state.object, reader);
+    state.kept_layout = decoder.layout_to_keep();
+    state.newer_revision = row.revision > type.revision ? row.revision : 0;
+    if (reader.saw_unknown()) {
+        report_unknown_fields(grain, reader);
+    }
+    state.keep_unknown_fields(reader);
+    return type.upgraded_state_varies && !reader.absent_field().empty();
+}
+
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
+                            bool has_tasks)
+{
+    loaded.is_restored = true;
+    if (loaded.is_transferred || grain.type().persist == Persist::never) {
+        return; // `restore_transferred_state` has begun before it applied the unsaved changes
+    }
+    StoreRow& row = loaded.result.row;
+    if (row.bytes.size() >= StoredState::huge && row.revision == grain.type().revision &&
+        state.unstored_values == UnstoredValues::none && !has_tasks) {
+        state.row.contents.adopt(state, std::move(row.bytes));
+    } else {
+        state.begin(row.bytes);
+    }
+}
+
+void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
+{
+    throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
+    StateReader reader(std::string_view(row.bytes), type.unknown);
+    // The hidden fields are read only so that they do not count as unknown.
+    GrainState ignored;
+    read_hidden_fields(reader, ignored);
+    RowDecoder decoder(type, state_types_of(type), row);
+    if (!decoder.migrate(object)) {
+        decoder.decode(object, reader);
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,108 @@
+#include "activation/types/schemas.hpp"
+
+#include <map>
+
+#include <janus/grain.hpp>
+
+#include "activation/grain_host.hpp"
+#include "schema/schema.hpp"
+#include "schema/state_types.hpp"
+#include "store/checksum.hpp"
+
+namespace janus {
+
+namespace {
+
+std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
+{
+    static std::vector<std::pair<std::string_view, std::string_view>> all; // written before `main`
+    return all;
+}
+
+// The schema of a generic grain or of one without rows serves only to compute layouts.
+bool is_published(std::string_view json)
+{
+    return json.find(R"("unpublished": true)") == json.npos;
+}
+
+// `arguments` is the end of a name such as `shop.Cell[i64, String]`, from the opening bracket on.
+void bind_type_arguments(schema::Schema& generic, std::string_view arguments)
+{
+    for (auto const& parameter : generic.type_arguments()) {
+        arguments.remove_prefix(arguments.starts_with('[') ? 1 : 2);
+        schema::json::object const& known = parameter.value().as_object();
+        auto const found = std::ranges::find_if(known, [&](auto const& one) {
+            std::string const name(one.key());
+            return arguments.starts_with(name + ", ") || arguments == name + ']';
+        });
+        if (found == known.end()) {
+            return; // C++ code or a separately compiled module has made this instance
+        }
+        generic.bind(parameter.key(), found->key());
+        arguments.remove_prefix(found->key().size());
+    }
+}
+
+std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
+{
+    std::map<detail::GrainType const*, detail::StateTypes> all;
+    for (detail::GrainType const* const type : detail::program_grain_types()) {
+        for (auto const& [name, json] : program_schemas()) {
+            if (name == type->name || name == type->name.substr(0, type->name.find('['))) {
+                schema::Schema described{schema::parse(json)};
+                if (name != type->name) {
+                    bind_type_arguments(described, type->name.substr(name.size()));
+                }
+                all.try_emplace(type, described);
+            }
+        }
+    }
+    return all;
+}
+
+} // namespace
+
+detail::StateTypes const* detail::state_types_of(GrainType const& type)
+{
+    static auto const* const all = new auto(compute_state_types()); // `exit` leaves workers running
+    auto const found = all->find(&type);
+    return found == all->end() ? nullptr : &found->second;
+}
+
+GrainSchema::GrainSchema(std::string_view type, std::string_view json)
+{
+    program_schemas().emplace_back(type, json);
+}
+
+std::string_view detail::schema_of(std::string_view type)
+{
+    for (auto const& [known, json] : program_schemas()) {
+        if (known == type && is_published(json)) {
+            return json;
+        }
+    }
+    return {};
+}
+
+void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
+{
+    for (auto const& [type, json] : program_schemas()) {
+        if (!is_published(json)) {
+            continue;
+        }
+        StoreWrite write;
+        write.bytes = json;
+        write.checksum = checksum_of(json);
+        write.key = {std::string(schema_type),
+                     std::string(type) + ' ' + std::to_string(write.checksum)};
+        write.stored_at = now_milliseconds;
+        store.load(write.key, [&store, write](LoadResult found) mutable {
+            if (found.status == StoreStatus::done && found.row.etag == 0) {
+                write.epoch = found.row.epoch;
+                store.commit(std::move(write), [](CommitResult) {});
+            }
+        });
+    }
+}
+
+} // namespace janus

@@ -1,0 +1,319 @@
+#include "postgresql/connection/pipeline.hpp"
+
+#include <cstdlib>
+#include <utility>
+
+#include "postgresql/connection/libpq.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr int binary = 1;
+
+struct Parameters {
+    explicit Parameters(std::initializer_list<Pipeline::Value> given)
+        : count(static_cast<int>(given.size())), formats(given.size(), binary)
+    {
+        for (Pipeline::Value const& value : given) {
+            values.push_back(value.bytes().data());
+            lengths.push_back(static_cast<int>(value.bytes().size()));
+        }
+    }
+
+    int count;
+    std::vector<int> formats;
+    std::vector<char const*> values;
+    std::vector<int> lengths;
+};
+
+void append_big_endian(std::string& bytes, std::uint64_t number, int bits)
+{
+    for (int shift = bits - 8; shift >= 0; shift -= 8) {
+        bytes += static_cast<char>(number >> shift);
+    }
+}
+
+} // namespace
+
+Pipeline::Value::Value(std::uint64_t number)
+{
+    append_big_endian(encoded_, number, 64);
+}
+
+// The header of a binary array holds the number of dimensions, a flag for NULL elements, the
+// element type, the length and the first index.
+Pipeline::Value::Value(Array const& array)
+{
+    for (std::uint32_t const word : {1U, 1U, std::uint32_t{array.element_}, array.count_, 1U}) {
+        append_big_endian(encoded_, word, 32);
+    }
+    encoded_ += array.elements_;
+}
+
+void Pipeline::Array::add(Value const& value)
+{
+    std::string_view const bytes = value.bytes();
+    append_big_endian(elements_, bytes.data() == nullptr ? UINT32_MAX : bytes.size(), 32);
+    elements_ += bytes;
+    ++count_;
+}
+
+Pipeline::Rows::Rows(pg_result* result) : result_(result, pq().clear) {}
+
+int Pipeline::Rows::count() const
+{
+    return pq().ntuples(result_.get());
+}
+
+std::int64_t Pipeline::Rows::changed_count() const
+{
+    return std::atoll(pq().cmdTuples(result_.get()));
+}
+
+int Pipeline::Rows::column_count() const
+{
+    return pq().nfields(result_.get());
+}
+
+std::string_view Pipeline::Rows::column_name(int column) const
+{
+    return pq().fname(result_.get(), column);
+}
+
+std::uint32_t Pipeline::Rows::column_type(int column) const
+{
+    return pq().ftype(result_.get(), column);
+}
+
+bool Pipeline::Rows::is_null(int column, int row) const
+{
+    return pq().getisnull(result_.get(), row, column) != 0;
+}
+
+std::string_view Pipeline::Rows::bytes(int column, int row) const
+{
+    return {pq().getvalue(result_.get(), row, column),
+            static_cast<std::size_t>(pq().getlength(result_.get(), row, column))};
+}
+
+std::uint64_t Pipeline::Rows::number(int column, int row) const
+{
+    std::uint64_t value = 0;
+    for (char const byte : bytes(column, row)) {
+        value = value << 8 | static_cast<unsigned char>(byte);
+    }
+    return value;
+}
+
+Pipeline::Pipeline(std::string const& url, Endpoint const& endpoint, Limits limits)
+    : limits_(std::move(limits)), connection_(start_connecting(url, endpoint), pq().finish)
+{
+    check(pq().status(connection_.get()) != CONNECTION_BAD);
+    pq().setNoticeReceiver(connection_.get(), &on_notice, this);
+}
+
+void Pipeline::on_notice(void* pipeline, pg_result const* notice)
+{
+    char const* const severity = pq().resultErrorField(notice, PG_DIAG_SEVERITY_NONLOCALIZED);
+    char const* const text = pq().resultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
+    if (severity != nullptr && std::string_view(severity) == "WARNING") {
+        static_cast<Pipeline*>(pipeline)->warning_ = text != nullptr ? text : "";
+    }
+}
+
+void Pipeline::check(bool succeeded) const
+{
+    if (!succeeded) {
+        throw PostgresError(pq().errorMessage(connection_.get()),
+                            PostgresError::Kind::disconnected);
+    }
+}
+
+void Pipeline::connect()
+{
+    do {
+        wait();
+    } while (!continue_connecting());
+}
+
+bool Pipeline::continue_connecting()
+{
+    PGconn* const connection = connection_.get();
+    PostgresPollingStatusType const status = pq().connectPoll(connection);
+    check(status != PGRES_POLLING_FAILED);
+    awaited_ = status == PGRES_POLLING_WRITING ? POLLOUT : POLLIN;
+    if (status != PGRES_POLLING_OK) {
+        return false;
+    }
+    check(pq().setnonblocking(connection, 1) == 0 && pq().enterPipelineMode(connection) == 1);
+    return true;
+}
+
+std::string_view Pipeline::announced(char const* parameter) const
+{
+    char const* const value = pq().parameterStatus(connection_.get(), parameter);
+    return value != nullptr ? value : "";
+}
+
+std::uint64_t Pipeline::announced_backend() const
+{
+    return static_cast<std::uint32_t>(pq().backendPID(connection_.get()));
+}
+
+void Pipeline::prepare(char const* name, char const* sql)
+{
+    check(pq().sendPrepare(connection_.get(), name, sql, 0, nullptr) == 1);
+}
+
+void Pipeline::queue(char const* sql, std::initializer_list<Value> values)
+{
+    Parameters const all(values);
+    check(pq().sendQueryParams(connection_.get(), sql, all.count, nullptr, all.values.data(),
+                               all.lengths.data(), all.formats.data(), binary) == 1);
+}
+
+void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> values)
+{
+    Parameters const all(values);
+    check(pq().sendQueryPrepared(connection_.get(), name, all.count, all.values.data(),
+                                 all.lengths.data(), all.formats.data(), binary) == 1);
+}
+
+void Pipeline::queue_prepared_as_text(char const* name,
+                                      std::vector<std::optional<std::string>> const& values)
+{
+    std::vector<char const*> texts;
+    texts.reserve(values.size());
+    for (std::optional<std::string> const& value : values) {
+        texts.push_back(value ? value->c_str() : nullptr);
+    }
+    check(pq().sendQueryPrepared(connection_.get(), name, static_cast<int>(texts.size()),
+                                 texts.data(), nullptr, nullptr, 0) == 1);
+}
+
+void Pipeline::send()
+{
+    check(pq().pipelineSync(connection_.get()) == 1);
+    ++transactions_in_flight_;
+    awaited_ = POLLIN | POLLOUT;
+}
+
+std::vector<Pipeline::Rows> Pipeline::run()
+{
+    send();
+    std::optional<std::vector<Rows>> results = take_results();
+    while (!results) {
+        wait();
+        results = continue_receiving();
+    }
+    return *std::move(results);
+}
+
+std::vector<Pipeline::Rows> Pipeline::commit()
+{
+    warning_.reset();
+    std::vector<Rows> results = run();
+    if (warning_) {
+        throw PostgresError(fmt::format("the server warned during a commit: {}", *warning_),
+                            PostgresError::Kind::warned);
+    }
+    return results;
+}
+
+pollfd Pipeline::awaited_event() const
+{
+    return {pq().socket(connection_.get()), awaited_, 0};
+}
+
+void Pipeline::wait() const
+{
+    constexpr Duration slice = milliseconds(250); // how soon an obsolete wait ends
+    pollfd event = awaited_event();
+    for (Duration silence; silence < limits_.max_silence;) {
+        int const ready = ::poll(&event, 1, static_cast<int>(slice.millis()));
+        if (ready > 0) {
+            return;
+        }
+        if (limits_.is_obsolete && limits_.is_obsolete()) {
+            throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
+        }
+        silence += ready == 0 ? slice : Duration(); // a signal may have cut the slice short
+    }
+    throw PostgresError(
+        fmt::format("the server has not responded for {} seconds", limits_.max_silence.seconds()),
+        PostgresError::Kind::timed_out);
+}
+
+std::optional<std::vector<Pipeline::Rows>> Pipeline::continue_receiving()
+{
+    check(pq().consumeInput(connection_.get()) == 1);
+    return take_results();
+}
+
+void Pipeline::read_while_idle()
+{
+    check(pq().consumeInput(connection_.get()) == 1);
+}
+
+bool Pipeline::is_in_transaction() const
+{
+    return pq().transactionStatus(connection_.get()) != PQTRANS_IDLE;
+}
+
+// Sends and receives at the same time, because a server stops reading while its results are not
+// read.
+std::optional<std::vector<Pipeline::Rows>> Pipeline::take_results()
+{
+    JANUS_ASSERT(transactions_in_flight_ > 0);
+    PGconn* const connection = connection_.get();
+    for (int nulls = 0; transactions_in_flight_ > 0;) {
+        int const unsent = pq().flush(connection);
+        // On a broken connection, libpq would report the end of a statement's results forever.
+        check(unsent >= 0 && pq().status(connection) == CONNECTION_OK);
+        if (pq().isBusy(connection) != 0) {
+            awaited_ = unsent != 0 ? POLLIN | POLLOUT : POLLIN;
+            return std::nullopt;
+        }
+        // One null ends the results of a statement. After two in a row, the end of the transaction
+        // will never arrive.
+        if (PGresult* const result = pq().getResult(connection)) {
+            nulls = 0;
+            add_result(result);
+        } else if (++nulls == 2) {
+            throw PostgresError(first_error_ ? first_error_->what()
+                                             : "the connection is out of sync",
+                                PostgresError::Kind::disconnected);
+        }
+    }
+    if (first_error_) {
+        results_.clear();
+        throw *std::exchange(first_error_, std::nullopt);
+    }
+    return std::exchange(results_, {});
+}
+
+void Pipeline::add_result(pg_result* result)
+{
+    Rows rows(result);
+    ExecStatusType const status = pq().resultStatus(result);
+    if (status == PGRES_PIPELINE_SYNC) {
+        --transactions_in_flight_;
+        return;
+    }
+    if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) {
+        // libpq would return this result forever.
+        throw PostgresError("COPY from or to the client is not supported",
+                            PostgresError::Kind::disconnected);
+    }
+    if (status == PGRES_FATAL_ERROR && !first_error_) {
+        char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+        char const* const sqlstate = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
+        check(text != nullptr && sqlstate != nullptr);
+        first_error_.emplace(text, sqlstate);
+    }
+    results_.push_back(std::move(rows));
+}
+
+} // namespace janus::detail

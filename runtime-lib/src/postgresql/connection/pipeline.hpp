@@ -1,0 +1,140 @@
+#pragma once
+// Pipeline is a connection to PostgreSQL in libpq's pipeline mode. Statements are queued, and then
+// run as one transaction in one round trip. Values are sent in binary form. Not thread-safe.
+
+#include <cstdint>
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <poll.h>
+
+#include <janus/values/time_values.hpp>
+
+#include "postgresql/connection/endpoint.hpp"
+#include "postgresql/connection/postgres_error.hpp"
+
+struct pg_result;
+
+namespace janus::detail {
+
+class Pipeline {
+public:
+    class Array;
+
+    // A parameter of type bigint, text or bytea, or an array of those, or NULL.
+    class Value {
+    public:
+        Value(std::uint64_t number);
+        Value(std::string const& bytes) : bytes_(bytes) {}
+        Value(std::string_view bytes) : bytes_(bytes) {}
+        Value(std::nullptr_t) {}
+        Value(Array const& array);
+        std::string_view bytes() const { return encoded_.empty() ? bytes_ : encoded_; }
+
+    private:
+        std::string encoded_;
+        std::string_view bytes_;
+    };
+
+    class Array {
+    public:
+        enum Element : std::uint32_t { bytea = 17, bigint = 20, text = 25 }; // as in pg_type
+        explicit Array(Element element = bigint) : element_(element) {}
+        void add(Value const& value);
+
+    private:
+        friend Value;
+        Element element_;
+        std::uint32_t count_ = 0;
+        std::string elements_;
+    };
+
+    class Rows {
+    public:
+        explicit Rows(pg_result* result);
+        int count() const;
+        /// Returns the number of rows that the statement has changed or selected.
+        std::int64_t changed_count() const;
+        int column_count() const;
+        std::string_view column_name(int column) const;
+        /// Returns the number of the column's type in pg_type.
+        std::uint32_t column_type(int column) const;
+        bool is_null(int column, int row = 0) const;
+        std::string_view bytes(int column, int row = 0) const;
+        std::uint64_t number(int column, int row = 0) const;
+
+    private:
+        std::shared_ptr<pg_result> result_;
+    };
+
+    /// Limits every wait for the server. No setting of the server can do that, because none ends a
+    /// commit that waits for a standby.
+    struct Limits {
+        Duration max_silence;
+        /// Ends a wait early if it returns true. It is called a few times a second during silence.
+        std::function<bool()> is_obsolete = {};
+    };
+
+    /// Begins to connect. Call `connect` or `continue_connecting` next. This constructor and the
+    /// methods throw PostgresError.
+    Pipeline(std::string const& url, Endpoint const& endpoint, Limits limits);
+    Pipeline(Pipeline const&) = delete;
+    Pipeline& operator=(Pipeline const&) = delete;
+
+    void set_limits(Limits limits) { limits_ = std::move(limits); }
+    /// Blocks until the login has succeeded.
+    void connect();
+    /// Returns the backend's process id as it was announced at login.
+    std::uint64_t announced_backend() const;
+    /// Returns a parameter that was announced at login, or an empty string.
+    std::string_view announced(char const* parameter) const;
+
+    void prepare(char const* name, char const* sql);
+    void queue(char const* sql, std::initializer_list<Value> values = {});
+    void queue_prepared(char const* name, std::initializer_list<Value> values);
+    /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
+    void queue_prepared_as_text(char const* name,
+                                std::vector<std::optional<std::string>> const& values);
+    /// Sends the queued statements as one transaction, and does not wait for their results.
+    void send();
+    /// Sends the queued statements, and returns one result for each statement since the last run.
+    std::vector<Rows> run();
+    /// Does what `run` does, for statements whose writes must be durable. It also throws if the
+    /// server warns, because that is the only sign of a cancelled wait for the standby.
+    std::vector<Rows> commit();
+
+    /// Returns the event to wait for before the next call of one of the methods below. They
+    /// never block, so that one thread can serve several connections.
+    pollfd awaited_event() const;
+    /// Returns true once the login has succeeded.
+    bool continue_connecting();
+    /// Returns the results of what was sent, once all of them have arrived.
+    std::optional<std::vector<Rows>> continue_receiving();
+    /// Does the same without reading from the socket first.
+    std::optional<std::vector<Rows>> take_results();
+    /// Reads what the server has sent unasked, and throws if the server has closed the connection.
+    void read_while_idle();
+    /// Returns whether the last results have left a transaction open.
+    bool is_in_transaction() const;
+
+private:
+    static void on_notice(void* pipeline, pg_result const* notice);
+    void check(bool succeeded) const;
+    void wait() const;
+    void add_result(pg_result* result);
+
+    Limits limits_;
+    short awaited_ = POLLOUT;
+    int transactions_in_flight_ = 0;
+    std::vector<Rows> results_;
+    std::optional<PostgresError> first_error_;
+    std::optional<std::string> warning_;
+    std::unique_ptr<pg_conn, void (*)(pg_conn*)> connection_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,306 @@
+#include "postgresql/lanes/batch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "postgresql/connection/session.hpp"
+#include "postgresql/schema.hpp"
+#include "store/view/columns.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+using Array = Pipeline::Array;
+
+// For a larger write, the copies into and out of an array outweigh a statement of its own.
+constexpr std::size_t max_grouped_bytes = 16'384;
+
+StoreRow row_in(Pipeline::Rows const& found, int row)
+{
+    return {.has_state = !found.is_null(7, row),
+            .bytes = std::string(found.bytes(7, row)),
+            .etag = found.number(1, row),
+            .epoch = found.number(2, row),
+            .write_id = found.number(3, row),
+            .stored_at = static_cast<std::int64_t>(found.number(5, row)),
+            .revision = static_cast<std::uint32_t>(found.number(4, row)),
+            .checksum = found.number(6, row),
+            .next_reminder = static_cast<std::int64_t>(found.number(8, row)),
+            .owner = found.number(0, row),
+            .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
+}
+
+Pipeline::Value json_or_null(std::string const& json)
+{
+    return json.empty() ? Pipeline::Value(nullptr) : json;
+}
+
+ListResult keys_in(Pipeline::Rows const& rows)
+{
+    ListResult found{StoreStatus::done};
+    for (int i = 0; i < rows.count(); ++i) {
+        found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
+        found.revisions.push_back(static_cast<std::uint32_t>(rows.number(2, i)));
+        found.times.push_back({static_cast<std::int64_t>(rows.number(3, i)),
+                               static_cast<std::int64_t>(rows.number(4, i))});
+        found.last_due = found.times.back().next_reminder;
+    }
+    return found;
+}
+
+CommitResult result_of(StoreWrite const& write, bool is_written)
+{
+    return {is_written ? StoreStatus::done : StoreStatus::conflict,
+            write.expect_etag + (is_written ? 1 : 0)};
+}
+
+} // namespace
+
+void Batch::expect_locks()
+{
+    queue_minimal_lock_timeout(server_);
+    result_handlers_.emplace_back();
+}
+
+void Batch::add(Tables tables, BatchingStore::Requests requests)
+{
+    tables_ = tables;
+    added_.push_back(requests);
+    for (Request& request : requests) {
+        if (keys_.queue_whole_key(server_, tables_, request)) {
+            result_handlers_.emplace_back();
+        }
+        if (request.listed || gathered_.contains(keys_.of(request))) {
+            queue_gathered();
+        }
+        if (request.listed) {
+            queue_alone(request);
+        } else {
+            gathered_[keys_.of(request)] = &request;
+        }
+    }
+    queue_gathered();
+}
+
+void Batch::run()
+{
+    std::vector<Rows> const results = server_.commit();
+    for (std::size_t i = 0; i < result_handlers_.size(); ++i) {
+        if (result_handlers_[i]) {
+            result_handlers_[i](results[i]);
+        }
+    }
+    for (BatchingStore::Requests const requests : added_) {
+        for (Request& request : requests) {
+            refuse_if_elsewhere(request);
+        }
+    }
+}
+
+void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> values,
+                  std::function<void(Rows const&)> take)
+{
+    server_.queue_prepared(tables_.name_of(statement).c_str(), values);
+    result_handlers_.push_back(std::move(take));
+}
+
+void Batch::queue_gathered()
+{
+    Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
+    for (auto const& [key, request] : std::exchange(gathered_, {})) {
+        StoreWrite const& write = request->write;
+        if (request->loaded) {
+            request->load_result = {StoreStatus::done, {}};
+            reads.push_back(request);
+        }
+        if (write.purge_at != 0) {
+            scheduling.push_back(request);
+        }
+        if (request->call == Call::edit) {
+            edits.push_back(request);
+        } else if (request->call == Call::claim) {
+            request->load_result.status = StoreStatus::conflict;
+            (request->from == 0 && write.epoch == 0 ? new_rows : claims).push_back(request);
+        } else if (request->call == Call::load) {
+            loads.push_back(request);
+            if (tables_.has_buckets()) {
+                new_rows.push_back(request);
+            }
+        } else if (request->committed && !write.restores &&
+                   write.bytes.size() <= max_grouped_bytes) {
+            (write.appends ? changes : snapshots).push_back(request);
+        } else if (!request->loaded) {
+            queue_alone(*request);
+        }
+    }
+    queue_new_rows(new_rows);
+    queue_claims(claims);
+    queue_loads(loads);
+    queue_reads(reads);
+    queue_commits(snapshots);
+    queue_commits(changes);
+    queue_purge_times(scheduling);
+    queue_edits(std::move(edits));
+}
+
+Batch::Request& Batch::request_for(Group const& group, Rows const& rows, int row) const
+{
+    auto const key_of = [this](Request const* one) { return keys_.of(*one); };
+    StoredKey const key{rows.bytes(0, row), rows.bytes(1, row)};
+    return **std::ranges::lower_bound(group, key, {}, key_of);
+}
+
+// Only one of this process's sessions holds its lock, and the others would find the lock taken.
+bool Batch::must_test_lock(bool only_if_dead, std::uint64_t owner) const
+{
+    return only_if_dead && owner != owner_ && !dead_owners_.contains(owner);
+}
+
+void Batch::queue_new_rows(Group const& requests)
+{
+    if (requests.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, requests);
+    Array owners;
+    for (Request const* const one : requests) {
+        owners.add(one->call == Call::claim ? one->to : owner_);
+    }
+    queue("claim_new", {rows.types, rows.keys, owners}, [this, requests](Rows const& made) {
+        for (int row = 0; row < made.count(); ++row) {
+            request_for(requests, made, row).load_result.status = StoreStatus::done;
+        }
+    });
+}
+
+void Batch::queue_claims(Group const& claims)
+{
+    if (claims.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, claims);
+    Array new_owners, owners, epochs, spares;
+    for (Request const* const one : claims) {
+        new_owners.add(one->to);
+        owners.add(one->from);
+        epochs.add(one->write.epoch);
+        spares.add(std::uint64_t{must_test_lock(one->only_if_owner_dead, one->from)});
+    }
+    queue("claim", {rows.types, rows.keys, new_owners, owners, epochs, spares},
+          [this, claims](Rows const& taken) {
+              for (int row = 0; row < taken.count(); ++row) {
+                  request_for(claims, taken, row).load_result.status = StoreStatus::done;
+              }
+          });
+}
+
+void Batch::queue_loads(Group const& loads)
+{
+    if (!loads.empty()) {
+        KeyArrays const rows(keys_, loads);
+        Array dead;
+        for (std::uint64_t const owner : dead_owners_) {
+            dead.add(owner);
+        }
+        queue("adopt", {rows.types, rows.keys, owner_, dead});
+    }
+}
+
+void Batch::queue_reads(Group const& reads)
+{
+    if (reads.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, reads);
+    Array readers;
+    for (Request const* const one : reads) {
+        readers.add(one->call == Call::read ? 0 : owner_);
+    }
+    queue("read", {rows.types, rows.keys, readers}, [reads](Rows const& found) {
+        for (int row = 0; row < found.count(); ++row) {
+            reads[found.number(9, row) - 1]->load_result.row = row_in(found, row);
+        }
+    });
+}
+
+void Batch::queue_commits(Group const& commits)
+{
+    // Citus plans every statement again, which costs far more than the arrays do.
+    std::size_t const min_grouped = tables_.has_buckets() ? 2 : 8;
+    if (commits.size() < min_grouped) {
+        std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
+        return;
+    }
+    KeyArrays const rows(keys_, commits);
+    Array etags, epochs, ids, revisions, times, checksums, bytes(Array::bytea), reminders;
+    Array indexed(Array::text), plain(Array::text);
+    for (Request* const one : commits) {
+        StoreWrite const& write = one->write;
+        etags.add(write.expect_etag);
+        epochs.add(write.epoch);
+        ids.add(write.write_id);
+        revisions.add(write.revision);
+        times.add(static_cast<std::uint64_t>(write.stored_at));
+        checksums.add(write.checksum);
+        bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
+        reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        indexed.add(json_or_null(columns_after(write).indexed));
+        plain.add(json_or_null(columns_after(write).plain));
+        one->commit_result = result_of(write, false);
+    }
+    bool const appends = commits[0]->write.appends;
+    queue(appends ? "append_all" : "replace_all",
+          {rows.types, rows.keys, owner_, etags, epochs, ids, revisions, times, checksums, bytes,
+           reminders, indexed, plain},
+          [this, commits, appends](Rows const& written) {
+              for (int row = 0; row < written.count(); ++row) {
+                  Request& one = appends ? request_for(commits, written, row)
+                                         : *commits[written.number(0, row) - 1];
+                  one.commit_result = result_of(one.write, true);
+              }
+          });
+}
+
+void Batch::queue_alone(Request& request)
+{
+    StoreWrite const& write = request.write;
+    auto const [type, key] = keys_.of(request);
+    auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+    auto const take_keys = [&request](Rows const& found) { request.list_result = keys_in(found); };
+    if (request.call == Call::commit) {
+        queue(write.restores  ? "restore"
+              : write.appends ? "append"
+                              : "replace",
+              {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
+               static_cast<std::uint64_t>(write.stored_at), write.checksum,
+               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
+               json_or_null(columns_after(write).indexed),
+               json_or_null(columns_after(write).plain)},
+              [&request](Rows const& written) {
+                  request.commit_result = result_of(request.write, written.count() == 1);
+              });
+    } else if (request.call == Call::release) {
+        queue("release", {type, key, owner_});
+    } else if (request.call == Call::candidates) {
+        queue_candidates(request);
+    } else if (request.call == Call::list) {
+        queue("list", {type, key, request.limit}, take_keys);
+    } else if (request.call == Call::due) {
+        queue("due", {request.from, reminder, request.limit}, take_keys);
+    } else if (request.call == Call::ping) {
+        request.list_result = {StoreStatus::done};
+    }
+}
+
+void Batch::refuse_if_elsewhere(Request& request) const
+{
+    std::uint64_t const owner = request.load_result.row.owner;
+    if (request.call == Call::load
+            ? owner != owner_
+            : request.only_if_owner_dead && owner != 0 && owner == request.from) {
+        request.load_result = {StoreStatus::elsewhere, {}, process_of(owner)};
+    }
+}
+
+} // namespace janus::detail

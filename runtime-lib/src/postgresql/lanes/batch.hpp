@@ -1,0 +1,79 @@
+#pragma once
+// Batch turns requests into the statements of one transaction. Requests of one kind share a
+// statement where their order does not matter, which costs the server far less than one statement
+// each.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "postgresql/connection/pipeline.hpp"
+#include "postgresql/purge_schema.hpp"
+#include "postgresql/stored_keys.hpp"
+#include "store/batching_store.hpp"
+
+namespace janus::detail {
+
+class Batch {
+public:
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys,
+          PurgeSchema::Level purge_schema = PurgeSchema::Level::nothing)
+        : server_(server), owner_(owner), keys_(keys), purge_schema_(purge_schema)
+    {}
+
+    // Makes the transaction fail almost at once if it meets a lock. Call it before `add`.
+    void expect_locks();
+    // Ignores the result of one statement that the caller has just queued.
+    void skip_result() { result_handlers_.emplace_back(); }
+    // Names the dead processes, which statements with buckets cannot find out themselves.
+    void set_dead_owners(std::set<std::uint64_t> owners) { dead_owners_ = std::move(owners); }
+    // Queues the statements for requests whose rows are all in `tables`.
+    void add(Tables tables, BatchingStore::Requests requests);
+    // Fills in the result of each request that was added. Call it only once. Throws PostgresError.
+    void run();
+
+private:
+    using Call = BatchingStore::Call;
+    using Request = BatchingStore::Request;
+    // Requests for distinct rows, sorted by key, because nodes that lock rows in the same order
+    // seldom deadlock.
+    using Group = std::vector<Request*>;
+    using Rows = Pipeline::Rows;
+
+    void queue(char const* statement, std::initializer_list<Pipeline::Value> values,
+               std::function<void(Rows const&)> take = {});
+    void queue_gathered();
+    // Returns the request of `group` whose type and key are in one row of a result.
+    Request& request_for(Group const& group, Rows const& rows, int row) const;
+    // Returns false if the owner's advisory lock need not be tested any more.
+    bool must_test_lock(bool only_if_dead, std::uint64_t owner) const;
+    void queue_new_rows(Group const& requests);
+    void queue_claims(Group const& claims);
+    void queue_loads(Group const& loads);
+    void queue_reads(Group const& reads);
+    void queue_commits(Group const& commits);
+    void queue_alone(Request& request);
+    void refuse_if_elsewhere(Request& request) const;
+
+    // -- These are in batch_purging.cpp.
+    void queue_unprepared(std::string_view sql, std::initializer_list<Pipeline::Value> values,
+                          std::function<void(Rows const&)> take = {});
+    void queue_candidates(Request& request);
+    void queue_edits(Group edits);
+    void queue_edits_with(std::string_view sql, Group const& edits);
+    void queue_whole_key_removal(std::string_view stored_key);
+    void queue_purge_times(Group const& commits);
+
+    Pipeline& server_;
+    std::uint64_t const owner_;
+    StoredKeys const& keys_;
+    PurgeSchema::Level const purge_schema_;
+    std::set<std::uint64_t> dead_owners_;
+    Tables tables_ = Tables::plain(); // of the requests that are being added
+    std::vector<BatchingStore::Requests> added_;
+    std::map<StoredKey, Request*> gathered_;
+    std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement
+};
+
+} // namespace janus::detail

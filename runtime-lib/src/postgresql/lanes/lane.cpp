@@ -1,0 +1,391 @@
+#include "postgresql/lanes/lane.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "postgresql/schema.hpp"
+#include "postgresql/statements.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A process without a session counts as dead and sends no heartbeats, so even an idle store must
+// notice a lost session, and replace it quickly.
+constexpr Duration session_check_interval = seconds(1);
+constexpr Duration reopen_interval = milliseconds(250);
+// A refusal is much faster than this, and `connect_timeout` cannot be shorter.
+constexpr Duration slow_attempt = seconds(1);
+
+} // namespace
+
+void RowServer::add_session_in_doubt(std::uint64_t number)
+{
+    LockGuard const guard(lock_);
+    in_doubt_.insert(number);
+}
+
+void RowServer::remove_sessions_in_doubt(std::set<std::uint64_t> const& numbers)
+{
+    LockGuard const guard(lock_);
+    std::erase_if(in_doubt_, [&](std::uint64_t number) { return numbers.contains(number); });
+}
+
+std::set<std::uint64_t> RowServer::sessions_in_doubt()
+{
+    LockGuard const guard(lock_);
+    return in_doubt_;
+}
+
+Lane::Lane(LaneContext& context, std::shared_ptr<RowServer> server, BatchQueue::Order order)
+    : context_(context), server_(std::move(server)), session_(server_->group, rows_timeout),
+      queue_([this](Requests requests) { run(requests); }, order)
+{}
+
+void Lane::ping(Store::Listed done)
+{
+    add({.call = BatchingStore::Call::ping, .write = {}, .listed = std::move(done)});
+}
+
+void Lane::stop()
+{
+    alarm_.stop();
+    queue_.stop();
+}
+
+bool Lane::drain()
+{
+    return queue_.run_queued() || fail_waiting("it was closed while the row was locked");
+}
+
+void Lane::run(Requests requests)
+{
+    if (context_.wants_snapshot) {
+        read_snapshot(requests);
+        return report(requests);
+    }
+    maintain_session();
+    if (auto const due = locked_.next_retry(); due && time_since_boot() >= *due) {
+        retry_waiting();
+    }
+    execute(requests, Locks::unexpected);
+    if (auto const due = locked_.next_retry()) {
+        wake_at(*due);
+    }
+    if (session_.is_usable()) {
+        wake_at(next_check_);
+    } else if (wants_session()) {
+        wake_at(time_since_boot() + reopen_interval);
+    }
+    report(requests);
+}
+
+// The snapshot is a transaction that stays open until the store is closed. Any error ends it, so
+// the session is then not opened again.
+void Lane::read_snapshot(Requests requests)
+{
+    if (!session_.is_open()) {
+        return BatchingStore::fail(requests, session_failure(), false);
+    }
+    try {
+        if (!std::exchange(has_begun_snapshot_, true)) {
+            session_.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+            session_.server().queue("SELECT 1"); // the first query takes the snapshot
+            session_.server().run();
+        }
+        run_in_snapshot(requests, look_up_keys(requests));
+    } catch (PostgresError const& error) {
+        close_session(error);
+        BatchingStore::fail(requests, session_failure(), false);
+    }
+}
+
+void Lane::run_in_snapshot(Requests requests, StoredKeys const& keys)
+{
+    Batch batch(session_.server(), owner_, keys);
+    for_each_group(requests, [&](Tables tables, Requests group) { batch.add(tables, group); });
+    batch.run();
+}
+
+void Lane::maintain_session()
+try {
+    if (!wants_session()) {
+        return session_.close();
+    }
+    if (!session_.is_usable() || owner_ != context_.owner) {
+        return reopen_session();
+    }
+    if (Duration const now = time_since_boot(); now >= next_check_) {
+        next_check_ = now + session_check_interval;
+        session_.server().read_while_idle();
+        check_server();
+    }
+    if (context_.watch_log != nullptr && server_->watch.is_check_due()) {
+        check_watch();
+    }
+} catch (PostgresError const& error) {
+    if (error.kind() != PostgresError::Kind::locked) {
+        close_session(error);
+    }
+}
+
+// The waiting requests fail, because they were meant for the former server or owner number. After
+// an attempt that has timed out, the queued batches fail together instead of each making its own.
+void Lane::reopen_session()
+{
+    Duration const start = time_since_boot();
+    if (start < next_attempt_) {
+        return;
+    }
+    fail_waiting("the session ended while the row was locked");
+    if (std::exchange(may_have_written_, false)) {
+        server_->add_session_in_doubt(session_number_);
+    }
+    try {
+        session_.open();
+        begin_session();
+        if (context_.watch_log != nullptr) {
+            check_watch();
+        }
+        settle_doubts();
+    } catch (PostgresError const& error) {
+        close_session(error);
+        if (Duration const now = time_since_boot(); now - start >= slow_attempt) {
+            next_attempt_ = now + reopen_interval;
+        }
+    }
+    on_reopened();
+}
+
+void Lane::begin_session()
+{
+    owner_ = context_.owner;
+    prepared_.clear();
+    session_number_ = new_owner(session_.server());
+    session_.server().queue("SELECT pg_advisory_lock($1)", {session_number_});
+    session_.server().run();
+    next_check_ = time_since_boot() + session_check_interval;
+    on_opened();
+}
+
+void Lane::prepare(Tables tables)
+{
+    if (!prepared_.insert(tables).second) {
+        return;
+    }
+    prepare_statements(session_.server(), tables);
+    DatabaseWatch::prepare(session_.server(), tables);
+    session_.server().run();
+}
+
+void Lane::close_session(PostgresError const& error)
+{
+    if (std::exchange(may_have_written_, false)) {
+        server_->add_session_in_doubt(session_number_);
+    }
+    session_failure_ =
+        log_line_for(server_->group->finder.url(), explain(session_.close_after(error)));
+    on_closed();
+}
+
+void Lane::check_watch()
+{
+    bool const writes_back = context_.wanted_timeline != 0 && !server_->group->has_buckets;
+    server_->watch.check(session_, *context_.watch_log, owner_, writes_back);
+}
+
+// A commit whose session has ended while it waited for the standbys is visible, although a failover
+// would lose it. Its grain may ask about it on any lane.
+void Lane::settle_doubts()
+{
+    std::set<std::uint64_t> const numbers = server_->sessions_in_doubt();
+    if (numbers.empty()) {
+        return;
+    }
+    for (std::uint64_t const number : numbers) {
+        session_.queue_eviction(number);
+    }
+    session_.server().run();
+    wait_for_standbys();
+    server_->remove_sessions_in_doubt(numbers);
+}
+
+void Lane::wait_for_standbys()
+{
+    queue_empty_write(tables_of({BatchingStore::Call::ping, {}}));
+    session_.server().commit();
+}
+
+void Lane::queue_empty_write(Tables tables)
+{
+    for (char const* const statement :
+         {"INSERT INTO janus_grains (type, key, owner/*+, bucket*/) VALUES ('', int8send($1), "
+          "$1/*+, ?*/)",
+          "DELETE FROM janus_grains WHERE type = '' AND key = int8send($1) /*+AND bucket = ?*/"}) {
+        session_.server().queue(tables.sql(statement).c_str(), {session_number_});
+    }
+}
+
+Lane::Requests Lane::admit(Requests requests)
+{
+    if (std::uint64_t const wanted = context_.wanted_timeline;
+        wanted != 0 && session_.is_open() && wanted != session_.timeline()) {
+        BatchingStore::fail(
+            requests, {fmt::format("store '{}': a standby has taken over.", context_.store.name())},
+            false);
+        return {};
+    }
+    return requests;
+}
+
+void Lane::execute(Requests requests, Locks locks)
+{
+    requests = admit(locked_.hold_followers(requests));
+    if (requests.empty()) {
+        return;
+    }
+    try {
+        if (session_.is_open()) {
+            settle_doubts();
+        }
+    } catch (PostgresError const& error) {
+        close_session(error);
+    }
+    if (!session_.is_open()) {
+        return BatchingStore::fail(requests, session_failure(), false);
+    }
+    bool is_in_doubt = false;
+    try {
+        StoredKeys keys;
+        try {
+            keys = look_up_keys(requests);
+            may_have_written_ |= !std::ranges::all_of(requests, &Request::only_reads);
+            run_transaction(requests, keys, locks);
+            server_->watch.note(session_, requests);
+        } catch (PostgresError const& error) {
+            if (error.ends_session()) {
+                is_in_doubt = error.may_have_committed();
+                throw;
+            }
+            recover(requests, keys, error, locks);
+        }
+    } catch (PostgresError const& error) {
+        server_->watch.note_in_doubt(requests);
+        close_session(error);
+        BatchingStore::fail(requests, session_failure(), is_in_doubt);
+    }
+}
+
+void Lane::for_each_group(Requests requests, std::function<void(Tables, Requests)> const& visit)
+{
+    while (!requests.empty()) {
+        Tables const tables = tables_of(requests[0]);
+        std::size_t count = tables.has_buckets() ? 1 : requests.size();
+        while (count < requests.size() && requests[count].route == requests[0].route) {
+            ++count;
+        }
+        visit(tables, requests.first(count));
+        requests = requests.subspan(count);
+    }
+}
+
+StoredKeys Lane::look_up_keys(Requests requests)
+{
+    StoredKeys keys;
+    for_each_group(requests, [&](Tables tables, Requests group) {
+        keys.look_up(session_.server(), tables, group);
+    });
+    return keys;
+}
+
+Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
+{
+    Batch batch(session_.server(), owner_, keys, context_.purge_schema.level());
+    if (first != nullptr) {
+        session_.server().queue(first);
+        batch.skip_result();
+    }
+    if (locks == Locks::expected) {
+        batch.expect_locks();
+    }
+    if (needs_guard() && server_->watch.queue_guard(session_.server())) {
+        batch.skip_result();
+    }
+    return batch;
+}
+
+void Lane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
+{
+    Batch batch = begin_batch(keys, locks);
+    batch.add(tables_of(requests[0]), requests);
+    batch.run();
+}
+
+void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError const& error,
+                   Locks locks)
+{
+    if (error.kind() == PostgresError::Kind::locked) {
+        Requests const others =
+            locked_.hold_locked(session_.server(), tables_of(requests[0]), keys, requests);
+        return others.size() < requests.size() ? execute(others, locks)
+                                               : execute_halves(requests, Locks::expected);
+    }
+    if (needs_guard() && DatabaseWatch::may_be_from_guard(error)) {
+        check_server();
+        check_watch();
+        // Without the guard, any further error is the requests' own.
+        has_just_checked_ = true;
+        execute(requests, locks);
+        has_just_checked_ = false;
+        return;
+    }
+    if (requests.size() > 1) {
+        return execute_halves(requests, locks);
+    }
+    bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
+    BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
+                        false);
+}
+
+// Narrows an error down to the requests that cause it.
+void Lane::execute_halves(Requests requests, Locks locks)
+{
+    execute(requests.first(requests.size() / 2), locks);
+    execute(requests.subspan(requests.size() / 2), locks);
+}
+
+void Lane::retry_waiting()
+{
+    std::vector<Request> waiting = locked_.take_all();
+    for (Requests left = waiting; !left.empty();) {
+        Requests const batch = left.first(std::min(left.size(), BatchingStore::max_batch));
+        left = left.subspan(batch.size());
+        execute(batch, Locks::expected);
+        report(batch);
+    }
+    try {
+        if (locked_.next_retry() && session_.is_usable() && !session_.end_stalled_sessions()) {
+            locked_.back_off();
+        }
+    } catch (PostgresError const& error) {
+        close_session(error);
+    }
+}
+
+bool Lane::fail_waiting(std::string_view cause)
+{
+    std::vector<Request> waiting = locked_.take_all();
+    BatchingStore::fail(waiting, {fmt::format("store '{}': {}.", context_.store.name(), cause)},
+                        false);
+    report(waiting);
+    return !waiting.empty();
+}
+
+void Lane::report(Requests requests)
+{
+    context_.router->finish(requests);
+    context_.store.report(requests);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,172 @@
+#pragma once
+// A lane is one connection for rows, with its own queue and thread. It runs each batch as one
+// transaction, and opens a new session when its session is lost. Subclasses add what depends on the
+// lane's role. See docs/internals/postgresql.md.
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "postgresql/connection/session.hpp"
+#include "postgresql/database_watch.hpp"
+#include "postgresql/lanes/batch.hpp"
+#include "postgresql/lanes/locked_rows.hpp"
+#include "seams/threads.hpp"
+#include "store/batch_queue.hpp"
+
+namespace janus::detail {
+
+class Lane;
+
+/// A large batch may keep a slow disk busy for several seconds.
+inline constexpr Duration rows_timeout = seconds(10);
+
+/// Chooses the lane for each request. Any thread may use it.
+class LaneRouter {
+public:
+    virtual ~LaneRouter() = default;
+    virtual void submit(BatchingStore::Request&& request) = 0;
+    /// Is called when requests have their results, and before their callbacks run.
+    virtual void finish(BatchingStore::Requests requests) = 0;
+    /// Returns all lanes, which live as long as the router.
+    virtual std::vector<Lane*> lanes() = 0;
+};
+
+/// Holds what all lanes of a store share. Any thread may use it.
+struct LaneContext {
+    BatchingStore const& store;
+    PurgeSchema& purge_schema;
+    LaneRouter* router = nullptr; ///< Is set before the first request.
+    std::atomic<std::uint64_t> owner{0};
+    std::atomic<std::uint64_t> wanted_timeline{0};
+    std::atomic<bool> wants_snapshot{false};
+    std::atomic<Log*> watch_log{nullptr}; ///< Switches the DatabaseWatch on.
+};
+
+/// Holds what the lanes to one server share. Any thread may use it.
+class RowServer {
+public:
+    RowServer(std::shared_ptr<SessionGroup> sessions, std::string store,
+              std::variant<Tables, DatabaseWatch::TablesOfKey> tables)
+        : group(std::move(sessions)), watch(std::move(store), std::move(tables))
+    {}
+
+    /// A session is in doubt from its loss until it has certainly ended, and the standbys have all
+    /// that it has committed. Each session holds an advisory lock on its number.
+    void add_session_in_doubt(std::uint64_t number);
+    void remove_sessions_in_doubt(std::set<std::uint64_t> const& numbers);
+    std::set<std::uint64_t> sessions_in_doubt();
+
+    std::shared_ptr<SessionGroup> const group;
+    DatabaseWatch watch;
+
+private:
+    Lock lock_;
+    std::set<std::uint64_t> in_doubt_;
+};
+
+class Lane {
+public:
+    using Request = BatchingStore::Request;
+    using Requests = BatchingStore::Requests;
+
+    /// Call `stop` first.
+    virtual ~Lane() = default;
+
+    /// Any thread may call these two.
+    void add(Request&& request) { queue_.add(std::move(request)); }
+    /// Adds an empty request, which also makes the lane look after its session.
+    void ping(Store::Listed done = [](ListResult const&) {});
+    /// Ends the lane's threads, after they have run what is queued.
+    void stop();
+    /// Runs the requests that were added after `stop`, and fails those that wait for a lock.
+    /// Returns false if there were none.
+    bool drain();
+
+protected:
+    /// Says whether a transaction is likely to meet a lock, and should therefore not wait for it.
+    enum class Locks : std::uint8_t { unexpected, expected };
+
+    Lane(LaneContext& context, std::shared_ptr<RowServer> server,
+         BatchQueue::Order order = BatchQueue::Order::arrival);
+
+    /// Returns false if the lane needs no session at present.
+    virtual bool wants_session() { return true; }
+    /// Verifies a session that has just been opened. Throws PostgresError.
+    virtual void on_opened() = 0;
+    /// Is called when the session has been opened and can run requests, or has been closed instead.
+    virtual void on_reopened() {}
+    virtual void on_closed() {}
+    /// Adds what the lane knows to an error that has closed its session.
+    virtual PostgresError explain(PostgresError const& error) { return error; }
+    /// Verifies the open session about once a second. Throws PostgresError.
+    virtual void check_server() {}
+    /// Returns the tables with the request's row.
+    virtual Tables tables_of(Request const& request) = 0;
+    /// Returns the requests that this lane is to run now, and gives the others away or fails them.
+    virtual Requests admit(Requests requests);
+    /// Runs the requests as one transaction. Throws PostgresError.
+    virtual void run_transaction(Requests requests, StoredKeys const& keys, Locks locks);
+    /// Runs the requests in the snapshot that the session has open. Throws PostgresError.
+    virtual void run_in_snapshot(Requests requests, StoredKeys const& keys);
+    /// Deals with an error that has rolled the transaction back. Throws PostgresError.
+    virtual void recover(Requests requests, StoredKeys const& keys, PostgresError const& error,
+                         Locks locks);
+    /// Commits a write that changes nothing, because only a transaction that has written waits for
+    /// the standbys. Throws PostgresError.
+    virtual void wait_for_standbys();
+
+    /// Makes the open session ready for requests. Throws PostgresError.
+    void begin_session();
+    void close_session(PostgresError const& error);
+    /// Returns why the session was closed.
+    StoreFailure session_failure() const { return {session_failure_}; }
+    /// Gives each request its result, or leaves it with `locked_`.
+    void execute(Requests requests, Locks locks);
+    /// Prepares the statements for the tables, unless the session has them. Throws PostgresError,
+    /// after which the session must be closed.
+    void prepare(Tables tables);
+    /// Calls `visit` for each sequence of requests whose rows are in the same tables.
+    void for_each_group(Requests requests, std::function<void(Tables, Requests)> const& visit);
+    /// Returns a batch that begins with `first`, if given, the lock timeout and the watch's guard.
+    Batch begin_batch(StoredKeys const& keys, Locks locks, char const* first = nullptr);
+    void queue_empty_write(Tables tables);
+    /// Returns the owner number for which the session was opened.
+    std::uint64_t owner() const { return owner_; }
+
+    LaneContext& context_;
+    std::shared_ptr<RowServer> const server_;
+    Session session_;
+    LockedRows locked_;
+
+private:
+    void run(Requests requests);
+    void read_snapshot(Requests requests);
+    void maintain_session();
+    void reopen_session();
+    void check_watch();
+    bool needs_guard() const { return context_.watch_log != nullptr && !has_just_checked_; }
+    void settle_doubts();
+    StoredKeys look_up_keys(Requests requests);
+    void execute_halves(Requests requests, Locks locks);
+    void retry_waiting();
+    bool fail_waiting(std::string_view cause);
+    void report(Requests requests);
+    void wake_at(Duration instant) { alarm_.set(instant.millis() + 1); }
+
+    std::string session_failure_;
+    std::uint64_t owner_ = 0;
+    std::uint64_t session_number_ = 0;
+    std::set<Tables> prepared_;
+    Duration next_check_;
+    Duration next_attempt_;         // to open a session
+    bool may_have_written_ = false; // in the present session
+    bool has_just_checked_ = false;
+    bool has_begun_snapshot_ = false;
+    BatchQueue queue_;
+    AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { ping(); }};
+};
+
+} // namespace janus::detail

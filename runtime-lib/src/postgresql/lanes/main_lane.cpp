@@ -1,0 +1,125 @@
+#include "postgresql/lanes/main_lane.hpp"
+
+#include <fmt/format.h>
+
+#include "postgresql/citus/citus_schema.hpp"
+#include "postgresql/schema.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Returns whether the store has buckets.
+bool open_tables(Session& session, SchemaChanges changes)
+{
+    Pipeline& server = session.server();
+    bool const is_citus = has_citus(server);
+    if (is_citus) {
+        require_coordinator(server);
+    }
+    if (changes == SchemaChanges::forbidden) {
+        require_tables(server);
+    } else if (is_citus && !has_store(server)) {
+        create_distributed_tables(session);
+    }
+    std::uint64_t const format = create_tables(server);
+    if (format > postgresql_format_with_buckets) {
+        throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
+                            "It was not changed. Build the program with that Janus.");
+    }
+    if (format == postgresql_format_with_buckets && !is_citus) {
+        throw PostgresError("its tables were made for Citus, which this server lacks",
+                            PostgresError::Kind::refused,
+                            "Move a store with `janusc state dump` and `janusc state restore`.");
+    }
+    return format == postgresql_format_with_buckets;
+}
+
+} // namespace
+
+std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
+                                         std::shared_ptr<SessionGroup> const& group)
+{
+    Session first(group, rows_timeout);
+    std::unique_ptr<MainLane> lane;
+    try {
+        first.open();
+        group->has_buckets = open_tables(first, group->schema_changes);
+        if (group->has_buckets) {
+            first.plan_for_buckets();
+        }
+        context.owner = new_owner(first.server());
+        Tables const tables = group->has_buckets ? Tables::catalog() : Tables::plain();
+        auto server = std::make_shared<RowServer>(group, context.store.name(), tables);
+        lane.reset(new MainLane(context, std::move(server), tables));
+        lane->session_.take_over(first);
+        lane->encoding_ = lane->session_.server().announced("server_encoding");
+        lane->access_at_start_ = lane->session_.access();
+        lane->begin_session();
+        return lane;
+    } catch (PostgresError const& error) {
+        PostgresError const explained = (lane ? lane->session_ : first).close_after(error);
+        throw StoreError(fmt::format("cannot use store '{}': {}\n{}", context.store.name(),
+                                     explained.cause(), explained.hint()));
+    }
+}
+
+MainLane::~MainLane()
+{
+    try {
+        if (session_.is_usable()) {
+            session_.server().queue("SELECT pg_advisory_unlock_all()");
+            session_.server().run();
+        }
+    } catch (PostgresError const&) { // the lock has ended with the session
+    }
+}
+
+// A tool has no watch, and a member of a cluster stays on a timeline.
+bool MainLane::needs_proof() const
+{
+    return proof_.is_possible() && context_.watch_log != nullptr && context_.wanted_timeline == 0;
+}
+
+void MainLane::on_opened()
+{
+    Pipeline& server = session_.server();
+    has_citus_ = has_citus(server);
+    check_server();
+    session_.queue_takeover(owner());
+    prepare(tables_);
+    context_.purge_schema.check(server);
+    proof_.check_standbys(session_);
+    is_pooled_ = session_.is_pooled();
+    server_->group->rows_wait_for_standby = session_.waits_for_standby();
+}
+
+void MainLane::on_reopened()
+{
+    server_->group->set_rows_failure(session_.is_open() ? "" : session_failure().text);
+}
+
+void MainLane::check_server()
+{
+    if (server_->group->has_buckets) {
+        verify_citus_server(session_, coordinator_group);
+    } else if (has_citus_) {
+        refuse_distributed_tables(session_.server());
+    }
+    if (context_.watch_log != nullptr && context_.wanted_timeline == 0) {
+        proof_.check_standbys(session_);
+    }
+}
+
+void MainLane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
+{
+    Batch batch = begin_batch(keys, locks);
+    if (needs_proof() && PrimaryProof::is_wanted_by(requests)) {
+        PrimaryProof::queue(session_.server());
+        batch.skip_result();
+    }
+    batch.add(tables_, requests);
+    batch.run();
+}
+
+} // namespace janus::detail

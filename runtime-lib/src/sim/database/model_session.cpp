@@ -1,0 +1,311 @@
+#include "sim/database/model_session.hpp"
+
+#include "store/key_hash.hpp"
+#include "store/view/view_request.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This is the timeout of the PostgreSQL store.
+constexpr Duration model_heartbeat_timeout = seconds(3);
+
+} // namespace
+
+class ModelSession::Table final : public MemberTable {
+public:
+    explicit Table(ModelSession& session) : session_(session) {}
+
+    void exchange(TableRequest request, Done done) override
+    {
+        auto const resume = [this, request, done](bool is_rolled_back) {
+            if (is_rolled_back) {
+                done({model_store_failure});
+            } else {
+                send(request, done);
+            }
+        };
+        if (!session_.try_stall(Connection::members, membership_row(), resume)) {
+            send(std::move(request), std::move(done));
+        }
+    }
+
+private:
+    // Returns the key under which the table's single document is locked.
+    static StoreKey membership_row() { return {"", "members"}; }
+
+    static std::int64_t after_delay(ModelStore& model)
+    {
+        std::uint64_t const max_delay = model.random_.below(64) == 0 ? 200'000'000 : 2'000'000;
+        return model.timeline_.now() + static_cast<std::int64_t>(model.random_.below(max_delay));
+    }
+
+    // The request is executed even if its node freezes or crashes in the meantime.
+    void send(TableRequest request, Done done)
+    {
+        ModelStore& model = session_.model_;
+        auto arrive = [&model, node = session_.node_, request = std::move(request),
+                       done = std::move(done)]() mutable {
+            TableResult result = run(model, node, std::move(request));
+            bool const times_out =
+                model.reach(node) == ModelStore::Reach::ignored || model.missing_standbys_.back();
+            std::int64_t const due =
+                times_out ? model.timeline_.now() + model_heartbeat_timeout.nanoseconds()
+                          : after_delay(model);
+            model.timeline_.at(due, node, [done, result = std::move(result)]() mutable {
+                done(std::move(result));
+            });
+        };
+        model.timeline_.at(after_delay(model), Timeline::no_node, std::move(arrive));
+    }
+
+    static TableResult run(ModelStore& model, std::size_t node, TableRequest request)
+    {
+        if (model.reach(node) != ModelStore::Reach::served) {
+            return {model_store_failure};
+        }
+        if (!request.document.empty() && !model.locks_.try_pass(membership_row())) {
+            request.document.clear();
+        }
+        TableResult result = model.exchange(node, request);
+        bool const is_lost = --model.failing_exchange == 0 || model.missing_standbys_.back();
+        return is_lost ? TableResult{model_store_failure} : result;
+    }
+
+    ModelSession& session_;
+};
+
+ModelSession::ModelSession(ModelStore& model, std::size_t node)
+    : model_(model), node_(node), owner_(node + 1)
+{
+    model.sessions_[node] = this;
+    queues_.try_emplace(ModelShards::coordinator, *this, ModelShards::coordinator);
+    for (std::size_t shard = 0; shard < model.shards_.count(); ++shard) {
+        queues_.try_emplace(shard, *this, shard);
+        queues_.try_emplace(ModelShards::all_shards, *this, ModelShards::all_shards);
+    }
+}
+
+std::size_t ModelSession::queued() const
+{
+    std::size_t sum = 0;
+    for (auto const& [part, queue] : queues_) {
+        sum += queue.size();
+    }
+    return sum;
+}
+
+std::unique_ptr<MemberTable> ModelSession::open_members()
+{
+    return std::make_unique<Table>(*this);
+}
+
+// -- requests
+
+ModelSession::Target ModelSession::write_to(StoreKey const& key) const
+{
+    return {model_.shards_.part_of(key), key, true};
+}
+
+// `work(rows, done)` runs the request on the rows of a server.
+template <class Result, class Work>
+void ModelSession::submit(Target target, std::function<void(Result)> done, Work work)
+{
+    if (is_closed_) {
+        return;
+    }
+    auto execute = [done, work = std::move(work)](Store& rows, bool reports) {
+        work(rows, reports ? done : [](Result const&) {});
+    };
+    auto fail = [done = std::move(done)](StoreStatus status) {
+        Result result;
+        result.status = status;
+        result.failure = {model_store_failure};
+        done(std::move(result));
+    };
+    queues_.at(model_.shards_.count() == 0 ? ModelShards::coordinator : target.part)
+        .submit({std::move(target.key), target.is_write, std::move(execute), std::move(fail)});
+}
+
+void ModelSession::read(StoreKey key, Loaded done)
+{
+    submit({model_.shards_.part_of(key), key}, std::move(done),
+           [key](Store& rows, Loaded const& report) { rows.read(key, report); });
+}
+
+void ModelSession::claim(StoreClaim claim, Loaded done)
+{
+    submit(write_to(claim.key), std::move(done), [this, claim](Store& rows, Loaded const& report) {
+        rows.claim(claim, [&](LoadResult result) {
+            if (result.status == StoreStatus::done) {
+                model_.check_.on_claim(model_.server_of(node_), claim, owner_);
+            }
+            report(std::move(result));
+        });
+    });
+}
+
+void ModelSession::load(StoreKey key, Loaded done)
+{
+    submit(write_to(key), std::move(done),
+           [key](Store& rows, Loaded const& report) { rows.load(key, report); });
+}
+
+void ModelSession::commit(StoreWrite write, Committed done)
+{
+    submit(write_to(write.key), std::move(done),
+           [this, write](Store& rows, Committed const& report) {
+               rows.commit(write, [&](CommitResult result) {
+                   if (result.status == StoreStatus::conflict) {
+                       result.failure = {"another process has written a grain that is active here.",
+                                         true};
+                   } else if (!write.restores) {
+                       model_.written(model_.server_of(node_), write, owner_);
+                   }
+                   if (notify_ && leaves_candidate(write)) {
+                       std::exchange(notify_, nullptr)();
+                   }
+                   report(std::move(result));
+               });
+           });
+}
+
+void ModelSession::release(StoreKey key)
+{
+    submit(write_to(key), Loaded([](LoadResult const&) {}),
+           [key](Store& rows, Loaded const&) { rows.release(key); });
+}
+
+void ModelSession::list(StoreKey from, std::size_t limit, Listed done)
+{
+    submit({ModelShards::all_shards}, std::move(done),
+           [=](Store& rows, Listed const& report) { rows.list(from, limit, report); });
+}
+
+void ModelSession::due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done)
+{
+    submit({ModelShards::all_shards}, std::move(done),
+           [=](Store& rows, Listed const& report) { rows.due(from, until, limit, report); });
+}
+
+void ModelSession::list_type(StoreKey from, std::size_t limit, Listed done)
+{
+    bool const needs_shards = model_.shards_.part_of(from) != ModelShards::coordinator;
+    submit({needs_shards ? ModelShards::all_shards : ModelShards::coordinator}, std::move(done),
+           [=](Store& rows, Listed const& report) { rows.list(from, limit, report); });
+}
+
+void ModelSession::due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until,
+                                std::size_t limit, Listed done)
+{
+    submit({shard}, std::move(done), [=, this](Store& rows, Listed const& report) {
+        rows.due(from, until, SIZE_MAX, [&](ListResult found) {
+            std::erase_if(found.keys, [&](StoreKey const& key) {
+                return shard_of_row(key, shard_count()) != shard;
+            });
+            found.keys.resize(std::min(found.keys.size(), limit));
+            auto const& all = model_.server_of(node_).rows.all();
+            found.last_due = found.keys.empty() ? 0 : all.at(found.keys.back()).next_reminder;
+            report(std::move(found));
+        });
+    });
+}
+
+void ModelSession::probe(std::size_t shard, Listed done)
+{
+    submit({shard}, std::move(done),
+           [](Store&, Listed const& report) { report({StoreStatus::done}); });
+}
+
+void ModelSession::flush(Listed done)
+{
+    auto const left = std::make_shared<std::size_t>(queues_.size());
+    for (auto const& [part, queue] : queues_) {
+        probe(part, [left, done](ListResult result) {
+            if (--*left == 0) {
+                done(std::move(result));
+            }
+        });
+    }
+}
+
+// The real stores give these requests their own connections. Here they share the faults of the
+// session, and FaultyStore lets other requests overtake them.
+void ModelSession::use_view(ViewRequest const& request, ViewUsed done)
+{
+    submit({ModelShards::all_shards}, std::move(done),
+           [request](Store& rows, ViewUsed const& report) {
+               rows.features().views->use_view(request, report);
+           });
+}
+
+void ModelSession::list_candidates(CandidateQuery query, CandidatesListed done)
+{
+    submit({ModelShards::all_shards}, std::move(done),
+           [query](Store& rows, CandidatesListed const& report) {
+               rows.features().purging->list_candidates(query, report);
+           });
+}
+
+void ModelSession::edit(RowEdit change, Committed done)
+{
+    submit(write_to(change.key), std::move(done),
+           [this, change](Store& rows, Committed const& report) {
+               rows.features().purging->edit(change, [&](CommitResult result) {
+                   if (result.status == StoreStatus::done && change.kind == RowEdit::Kind::remove) {
+                       model_.check_.on_removal(change.key, change.row);
+                   }
+                   report(std::move(result));
+               });
+           });
+}
+
+bool ModelSession::try_notify_once(std::function<void()> notify)
+{
+    notify_ = std::move(notify);
+    return true;
+}
+
+void ModelSession::after(Duration time, std::size_t node, std::function<void()> call)
+{
+    model_.timeline_.at((now() + time).nanoseconds(), node, std::move(call));
+}
+
+// -- faults
+
+void ModelSession::stall_at_next_write(Connection connection, std::function<void()> freeze)
+{
+    stall_ = Stall{connection, std::move(freeze)};
+}
+
+// Returns false if no stall is planned. Otherwise `resume` runs when the node has thawed.
+bool ModelSession::try_stall(Connection connection, StoreKey const& key,
+                             std::function<void(bool is_rolled_back)> resume)
+{
+    if (!stall_ || stall_->connection != connection || !model_.is_writable_for(node_) ||
+        !model_.locks_.try_pass(key)) {
+        return false;
+    }
+    model_.locks_.lock(key, node_);
+    // The node cannot freeze at once, because it may be in the middle of a turn.
+    after({}, Timeline::fault_schedule, std::exchange(stall_, {})->freeze);
+    after({}, node_,
+          [this, key, resume = std::move(resume)] { resume(!model_.locks_.unlock(key, node_)); });
+    return true;
+}
+
+void ModelSession::cancel_planned_faults()
+{
+    breaks_ = false;
+    stall_.reset();
+}
+
+void ModelSession::close()
+{
+    is_closed_ = true;
+    for (auto& [part, queue] : queues_) {
+        queue.clear();
+    }
+}
+
+} // namespace janus::detail

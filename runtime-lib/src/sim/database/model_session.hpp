@@ -1,0 +1,98 @@
+#pragma once
+// ModelSession is one node's connection to the ModelStore. It has a queue for the coordinator. With
+// shards, it has another one for each shard, and one for the requests that need all shards. It is
+// not thread-safe.
+
+#include "sim/database/model_queue.hpp"
+#include "store/purging.hpp"
+
+namespace janus::detail {
+
+class ModelSession final : public Store,
+                           public StoreViews,
+                           public StoreTimelines,
+                           public StorePurging {
+public:
+    /// Names one of a node's two connections.
+    enum class Connection : std::uint8_t { rows, members };
+
+    ModelSession(ModelStore& model, std::size_t node);
+    ~ModelSession() override { model_.sessions_.erase(node_); }
+
+    /// Breaks the connection during the next write, which may or may not be executed.
+    void break_at_next_write() { breaks_ = true; }
+    /// Makes the next write on that connection take its lock and then call `freeze`, which must
+    /// suspend the node. The write continues when the node does.
+    void stall_at_next_write(Connection connection, std::function<void()> freeze);
+    void cancel_planned_faults();
+    /// Discards all requests without calling back, because the node has crashed.
+    void close();
+    /// Returns the number of requests that have not completed.
+    std::size_t queued() const;
+
+    void read(StoreKey key, Loaded done) override;
+    void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
+    void claim(StoreClaim claim, Loaded done) override;
+    void load(StoreKey key, Loaded done) override;
+    void commit(StoreWrite write, Committed done) override;
+    void release(StoreKey key) override;
+    void list(StoreKey from, std::size_t limit, Listed done) override;
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
+    void list_type(StoreKey from, std::size_t limit, Listed done) override;
+    void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
+                      Listed done) override;
+    void probe(std::size_t shard, Listed done) override;
+    void flush(Listed done) override;
+    std::size_t shard_count() const override
+    {
+        return std::max<std::size_t>(model_.shards_.count(), 1);
+    }
+    void use_view(ViewRequest const& request, ViewUsed done) override;
+    void list_candidates(CandidateQuery query, CandidatesListed done) override;
+    void edit(RowEdit change, Committed done) override;
+    bool try_notify_once(std::function<void()> notify) override;
+    StoreFeatures features() override
+    {
+        return {.views = this, .timelines = this, .purging = this};
+    }
+    bool is_shared() const override { return false; }
+    std::uint64_t owner() const override { return owner_; }
+    void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
+    void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
+    bool can_lose_commits() const override { return model_.shards_.count() == 0; }
+    std::unique_ptr<MemberTable> open_members() override;
+
+private:
+    friend class ModelQueue;
+    class Table;
+
+    struct Target {
+        ModelShards::Part part;
+        StoreKey key = {}; // empty for a listing
+        bool is_write = false;
+    };
+    struct Stall {
+        Connection connection;
+        std::function<void()> freeze;
+    };
+
+    template <class Result, class Work>
+    void submit(Target target, std::function<void(Result)> done, Work work);
+    Target write_to(StoreKey const& key) const;
+    bool try_stall(Connection connection, StoreKey const& key,
+                   std::function<void(bool is_rolled_back)> resume);
+    Duration now() const { return nanoseconds(model_.timeline_.now()); }
+    void after(Duration time, std::size_t node, std::function<void()> call);
+
+    ModelStore& model_;
+    std::size_t const node_;
+    std::uint64_t owner_;
+    std::uint64_t wanted_timeline_ = 0;
+    std::map<ModelShards::Part, ModelQueue> queues_;
+    bool is_closed_ = false;
+    bool breaks_ = false;
+    std::optional<Stall> stall_;
+    std::function<void()> notify_; // see `try_notify_once`
+};
+
+} // namespace janus::detail

@@ -1,0 +1,263 @@
+#include "sim/database/model_store.hpp"
+
+#include <algorithm>
+
+#include "sim/database/model_session.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+ModelStore::ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
+                       Replication its_replication, bool is_sharded)
+    : replication(its_replication), timeline_(timeline), random_(seed),
+      observers_(std::move(observers)), shards_(timeline, is_sharded)
+{
+    JANUS_ASSERT(!is_sharded || replication != Replication::asynchronous);
+}
+
+std::unique_ptr<Stores> ModelStore::open(std::size_t node)
+{
+    struct OfNode final : Stores {
+        std::unique_ptr<Store> session;
+        std::unique_ptr<Store> open(std::string const&, std::string const&) override
+        {
+            return std::move(session);
+        }
+    };
+    auto stores = std::make_unique<OfNode>();
+    stores->session = std::make_unique<ModelSession>(*this, node);
+    return stores;
+}
+
+void ModelStore::cut(std::size_t node, Duration time, Reach reach)
+{
+    cut_.add({node, reach}, time);
+}
+
+std::function<void()> ModelStore::copy_to_standby()
+{
+    return copy_to_standby({}, {});
+}
+
+std::function<void()> ModelStore::copy_to_standby(std::set<std::size_t> isolated, Duration time)
+{
+    return [=, this, before = failovers_, standby = primary_.snapshot()] {
+        if (failovers_ != before) {
+            return;
+        }
+        isolated_.clear();
+        members_of_old_primary_.all.clear();
+        old_primary_.restore(primary_.snapshot());
+        old_primary_.timeline = primary_.timeline;
+        for (std::size_t const node : isolated) {
+            isolated_.add(node, time);
+        }
+        promote(missing_standbys_.back() ? missing_standbys_.back()->snapshot : standby);
+    };
+}
+
+std::function<void()> ModelStore::copy_timeline()
+{
+    return [this, timeline = primary_.timeline, snapshot = primary_.snapshot()] {
+        promote(snapshot);
+        primary_.timeline = timeline;
+    };
+}
+
+void ModelStore::lose_standby(Duration time, bool takes_over)
+{
+    JANUS_ASSERT(replication == Replication::synchronous);
+    if (missing_standbys_.back()) {
+        return;
+    }
+    missing_standbys_.back() = MissingStandby{primary_.snapshot()};
+    cut_.add({all_nodes, Reach::served}, time); // counts the beginning and the end as changes
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this] {
+        if (missing_standbys_.back() && takes_over) {
+            promote(missing_standbys_.back()->snapshot);
+        } else {
+            catch_up(missing_standbys_.back());
+        }
+    });
+}
+
+void ModelStore::lose_standby_of(std::size_t worker, Duration time, bool takes_over)
+{
+    std::optional<MissingStandby>& standby = missing_standbys_[worker];
+    if (standby) {
+        return;
+    }
+    standby = MissingStandby{primary_.snapshot()};
+    timeline_.at(timeline_.now() + time.nanoseconds(), Timeline::no_node, [=, this, &standby] {
+        if (standby && takes_over) {
+            promote_standby_of(worker);
+        } else {
+            catch_up(standby);
+        }
+    });
+    shards_.cut(all_nodes, worker, time, Reach::served);
+}
+
+void ModelStore::promote_standby_of(std::size_t worker)
+{
+    auto const is_on_worker = [&](auto const& row) {
+        ModelShards::Part const part = shards_.part_of(row.first);
+        return part != ModelShards::coordinator && shards_.worker_of(part) == worker;
+    };
+    std::optional<MissingStandby> const standby = std::exchange(missing_standbys_[worker], {});
+    std::erase_if(rows(), is_on_worker);
+    std::ranges::copy_if(standby->snapshot.rows, std::inserter(rows(), rows().end()), is_on_worker);
+}
+
+std::optional<ModelStore::MissingStandby>& ModelStore::missing_standby_of(ModelShards::Part part)
+{
+    return part < shards_.count() ? missing_standbys_[shards_.worker_of(part)]
+                                  : missing_standbys_.back();
+}
+
+void ModelStore::promote(ModelServer::Snapshot standby)
+{
+    auto const is_on_worker = [this](auto const& row) {
+        return shards_.part_of(row.first) != ModelShards::coordinator;
+    };
+    std::erase_if(standby.rows, is_on_worker);
+    std::ranges::copy_if(rows(), std::inserter(standby.rows, standby.rows.end()), is_on_worker);
+    primary_.restore(std::move(standby));
+    // A timeline may also decrease, because each standby numbers its own.
+    ++failovers_;
+    primary_.timeline = 1 + failovers_ + 100 * random_.below(2);
+    missing_standbys_.back().reset();
+    recovered_.clear();
+    locks_.clear();
+}
+
+void ModelStore::catch_up(std::optional<MissingStandby>& standby)
+{
+    if (std::optional<MissingStandby> const missed = std::exchange(standby, {})) {
+        for (auto const& [write, writer] : missed->unreplicated) {
+            written(primary_, write, writer);
+        }
+    }
+}
+
+void ModelStore::set_membership(MembershipView view)
+{
+    ModelServer::Table& table = primary_.table;
+    table.membership = std::move(view);
+    table.document = table.membership.document();
+    ++table.version;
+}
+
+void ModelStore::delete_the_dead()
+{
+    MembershipView view = membership();
+    std::erase_if(view.members, [](Member const& member) { return !member.is_live(); });
+    std::erase_if(primary_.table.heartbeats,
+                  [&](auto const& one) { return !view.is_live(one.first); });
+    set_membership(std::move(view));
+}
+
+void ModelStore::set_rebalancing_paused(bool is_paused)
+{
+    MembershipView view = membership();
+    view.settings.is_rebalancing_paused = is_paused;
+    ++view.view;
+    set_membership(std::move(view));
+}
+
+void ModelStore::heal()
+{
+    cut_.clear();
+    isolated_.clear();
+    locks_.end_transactions_of_people();
+    shards_.heal();
+    for (std::optional<MissingStandby>& standby : missing_standbys_) {
+        catch_up(standby);
+    }
+    for (auto const& [node, session] : sessions_) {
+        session->cancel_planned_faults();
+    }
+}
+
+ModelStore::Reach ModelStore::reach(std::size_t node) const
+{
+    for (Reach const reach : {Reach::ignored, Reach::refused}) {
+        if (cut_.contains({node, reach}) || cut_.contains({all_nodes, reach})) {
+            return reach;
+        }
+    }
+    return Reach::served;
+}
+
+bool ModelStore::is_writable_for(std::size_t node) const
+{
+    return reach(node) == Reach::served && !isolated_.contains(node) && !missing_standbys_.back();
+}
+
+bool ModelStore::has_faults_beyond_shards() const noexcept
+{
+    return !cut_.empty() || !isolated_.empty() || locks_.has_locks_of_people() ||
+           service_times != ServiceTimes();
+}
+
+std::uint64_t ModelStore::changes() const noexcept
+{
+    return cut_.changes() + isolated_.changes() + failovers_;
+}
+
+bool ModelStore::is_split_off(NodeId member) const
+{
+    return members_of_old_primary_.split.contains(member) && !membership().is_active(member);
+}
+
+void ModelStore::note_isolated_heartbeat(NodeId member)
+{
+    MembershipView const& view = old_primary_.table.membership;
+    members_of_old_primary_.all.insert(member);
+    auto const active = std::ranges::count_if(members_of_old_primary_.all,
+                                              [&](NodeId one) { return view.is_active(one); });
+    if (static_cast<std::size_t>(active) * 2 >= view.count(Member::active)) {
+        members_of_old_primary_.split.insert(member);
+    }
+}
+
+ModelServer& ModelStore::server_of(std::size_t node)
+{
+    return isolated_.contains(node) ? old_primary_ : primary_;
+}
+
+void ModelStore::written(ModelServer const& server, StoreWrite const& write, NodeId writer)
+{
+    if (std::optional<MissingStandby>& standby = missing_standby_of(shards_.part_of(write.key))) {
+        standby->unreplicated.emplace_back(write, writer);
+        return;
+    }
+    // What a removed member writes to the former primary replaces nothing on the current one.
+    if (&server == &primary_ || primary_.table.membership.is_live(writer)) {
+        check_.on_write(server, write, writer, replication);
+    }
+    observers_.stored(write);
+}
+
+TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)
+{
+    ModelServer& server = server_of(node);
+    MembershipView const before =
+        request.document.empty() ? MembershipView() : server.table.membership;
+    TableResult result = server.exchange(request.on_timeline(server.timeline),
+                                         nanoseconds(timeline_.now()) + clock_offset_);
+    result.replication = replication;
+    if (result.was_replaced) {
+        check_.on_view_replaced(before, server.table.membership);
+    }
+    if (isolated_.contains(node)) {
+        note_isolated_heartbeat(request.heartbeat_node);
+    }
+    observers_.exchanged();
+    if (is_behind(node) && NodeReport::read(request.report).timeline == primary_.timeline) {
+        recovered_.insert(node);
+    }
+    return result;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,157 @@
+#pragma once
+// ModelStore simulates the database that the nodes of a world share, as the PostgreSQL store
+// presents it: a primary server with an optional standby, optional workers for shards, one session
+// for each node, and row locks. Its public members inject faults. ModelSession is the other half,
+// through which a node uses it. It is not thread-safe.
+
+#include <array>
+#include <optional>
+#include <set>
+
+#include <janus/seams.hpp>
+
+#include "sim/checks/store_check.hpp"
+#include "sim/database/model_locks.hpp"
+#include "sim/database/model_server.hpp"
+#include "sim/database/model_shards.hpp"
+#include "sim/faults/expiring_set.hpp"
+#include "sim/seeded_random.hpp"
+
+namespace janus::detail {
+
+class ModelQueue;
+class ModelSession;
+
+class ModelStore {
+public:
+    using Reach = StoreReach;
+    struct Observers {
+        std::function<void(std::string)> violated;
+        std::function<void()> exchanged;               ///< after a membership transaction
+        std::function<void(StoreWrite const&)> stored; ///< once it may be acknowledged
+    };
+    /// Says how long one session takes for a batch, which is the sum of these times. A batch holds
+    /// the requests that were waiting when it began, but at most 256.
+    struct ServiceTimes {
+        Duration per_batch{};
+        Duration per_read{};
+        Duration per_write{}; ///< for a claim, a load, a commit or a release
+        friend bool operator==(ServiceTimes, ServiceTimes) = default;
+    };
+    static constexpr std::size_t all_nodes = ModelShards::all_nodes;
+
+    /// A sharded store must not have an asynchronous standby.
+    ModelStore(Timeline& timeline, std::uint64_t seed, Observers observers,
+               Replication replication = Replication::none, bool is_sharded = false);
+
+    /// Returns the store as the given node sees it.
+    std::unique_ptr<Stores> open(std::size_t node);
+    bool has_session(std::size_t node) const { return sessions_.contains(node); }
+    /// Returns the session of a node that has opened the store and has not ended.
+    ModelSession& session(std::size_t node) { return *sessions_.at(node); }
+
+    // -- faults
+
+    /// Cuts one node or `all_nodes` off from the store.
+    void cut(std::size_t node, Duration time = until_healed, Reach reach = Reach::refused);
+    /// Locks a row, as a person's open transaction would.
+    void lock_row(StoreKey const& key, Duration time) { locks_.lock_as_person(key, time); }
+    /// Moves the server's wall clock forwards or backwards.
+    void step_clock(Duration step) { clock_offset_ += step; }
+    /// Takes a snapshot and returns a function that fails over to it. That function does nothing if
+    /// another failover has happened in the meantime.
+    std::function<void()> copy_to_standby();
+    /// Does the same, but the `isolated` nodes keep using the old primary for the given time after
+    /// the failover. The old primary accepts their writes, which are then lost.
+    std::function<void()> copy_to_standby(std::set<std::size_t> isolated, Duration time);
+    /// Takes a snapshot and returns a function that makes it the primary again on its present
+    /// timeline, as when a former primary takes over once more.
+    std::function<void()> copy_timeline();
+    /// Fails over to a standby that has received nothing.
+    void fail_over_to_empty_standby() { promote({}); }
+    /// Takes the synchronous standby away. Commits become visible, but are not acknowledged. After
+    /// `time` the standby catches up, or with `takes_over` it is promoted without those commits.
+    void lose_standby(Duration time, bool takes_over);
+    /// Does the same to a worker, whose failover begins no new timeline on the coordinator.
+    void lose_standby_of(std::size_t worker, Duration time, bool takes_over);
+    /// Replaces the view, as a tool would.
+    void set_membership(MembershipView view);
+    /// Deletes former members from the table, as an operator might.
+    void delete_the_dead();
+    /// Does what `janusc cluster pause-rebalancing` and `resume-rebalancing` do.
+    void set_rebalancing_paused(bool is_paused);
+    void delete_heartbeats() { primary_.table.heartbeats.clear(); }
+    /// Ends all faults that last for some time.
+    void heal();
+
+    // -- state
+
+    Reach reach(std::size_t node) const;
+    /// Returns whether the node can commit on the current primary.
+    bool is_writable_for(std::size_t node) const;
+    /// Returns whether any fault or service time is delaying requests.
+    bool has_faults() const noexcept { return has_faults_beyond_shards() || shards_.has_faults(); }
+    bool has_faults_beyond_shards() const noexcept;
+    /// Returns how often a fault that affects whole nodes has begun or ended.
+    std::uint64_t changes() const noexcept;
+    /// Returns whether the node has yet to recover from a failover, in which case the rows and the
+    /// membership view may lack what the node knows.
+    bool is_behind(std::size_t node) const { return failovers_ != 0 && !recovered_.contains(node); }
+    /// Returns whether the primary has removed a member whose heartbeats a former primary accepted,
+    /// together with those of half of the members or more. Such a member may still be serving.
+    bool is_split_off(NodeId member) const;
+    std::size_t failovers() const noexcept { return failovers_; }
+    std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
+    MembershipView const& membership() const noexcept { return primary_.table.membership; }
+    ModelShards& shards() noexcept { return shards_; }
+    ModelLocks& locks() noexcept { return locks_; }
+
+    Replication replication;
+    ServiceTimes service_times;
+    /// If it is positive, the response to the membership transaction with this number is lost.
+    std::int64_t failing_exchange = 0;
+
+private:
+    friend class ModelQueue;
+    friend class ModelSession;
+
+    // The state while the synchronous standby is away.
+    struct MissingStandby {
+        ModelServer::Snapshot snapshot;
+        std::vector<std::pair<StoreWrite, NodeId>> unreplicated{}; // with the writer of each
+    };
+
+    struct IsolatedMembers {
+        std::set<NodeId> all;   // those that have sent `old_primary_` a heartbeat
+        std::set<NodeId> split; // those that did so as part of half of the members or more
+    };
+
+    ModelServer& server_of(std::size_t node);
+    void written(ModelServer const& server, StoreWrite const& write, NodeId writer);
+    TableResult exchange(std::size_t node, TableRequest const& request);
+    void note_isolated_heartbeat(NodeId member);
+    void promote(ModelServer::Snapshot standby);
+    void catch_up(std::optional<MissingStandby>& standby);
+    void promote_standby_of(std::size_t worker);
+    std::optional<MissingStandby>& missing_standby_of(ModelShards::Part part);
+
+    Timeline& timeline_;
+    SeededRandom random_;
+    Observers const observers_;
+    StoreCheck check_{observers_.violated};
+    ModelServer primary_;
+    ModelServer old_primary_;
+    // One for each worker, and the coordinator's last.
+    std::array<std::optional<MissingStandby>, ModelShards::workers + 1> missing_standbys_;
+    ModelShards shards_;
+    ModelLocks locks_{timeline_};
+    ExpiringSet<std::pair<std::size_t, Reach>> cut_{timeline_};
+    ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`
+    IsolatedMembers members_of_old_primary_;
+    std::map<std::size_t, ModelSession*> sessions_;
+    std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
+    std::size_t failovers_ = 0;
+    Duration clock_offset_;
+};
+
+} // namespace janus::detail

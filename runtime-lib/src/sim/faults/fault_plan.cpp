@@ -1,0 +1,166 @@
+#include "sim/faults/fault_plan.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace janus::detail {
+
+namespace {
+
+// The number of new schedules that are tried before a kind of fault counts as necessary.
+constexpr std::uint64_t replans_per_kind = 12;
+
+// Removes a decimal number and then `suffix` from the front of `text`.
+std::optional<std::uint64_t> take_plan_number(std::string_view& text, std::string_view suffix)
+{
+    std::uint64_t number = 0;
+    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+    if (error != std::errc() || !text.starts_with(suffix)) {
+        return std::nullopt;
+    }
+    text.remove_prefix(suffix.size());
+    return number;
+}
+
+// Parses a text such as `120ms:4711`.
+std::optional<ScheduledFault> parse_scheduled_fault(FaultKind const& kind, std::string_view text)
+{
+    constexpr auto max_time = static_cast<std::uint64_t>(days(36'500).millis());
+    std::optional<std::uint64_t> const time = take_plan_number(text, "ms:");
+    std::optional<std::uint64_t> const seed = take_plan_number(text, "");
+    if (!time || *time > max_time || !seed || !text.empty() || kind.inject == nullptr) {
+        return std::nullopt;
+    }
+    return ScheduledFault{milliseconds(static_cast<std::int64_t>(*time)), &kind, *seed};
+}
+
+FaultPlan without_kind(FaultPlan plan, FaultKind const& kind)
+{
+    plan.kinds.set(kind.name, false);
+    std::erase_if(plan.schedule, [&](ScheduledFault const& fault) { return fault.kind == &kind; });
+    return plan;
+}
+
+void omit_kinds(FaultPlan& plan, ShrinkTrials const& trials)
+{
+    for (FaultKind const& kind : fault_table()) {
+        if (plan.kinds.has(kind.name) && trials.fails(without_kind(plan, kind))) {
+            plan = without_kind(plan, kind);
+        }
+    }
+}
+
+// Omits ever shorter runs of faults, as in delta debugging (Zeller and Hildebrandt, 2002).
+void omit_scheduled_faults(FaultPlan& plan, ShrinkTrials const& trials)
+{
+    for (std::ptrdiff_t length = std::ssize(plan.schedule); length > 0; length /= 2) {
+        // The last faults go first, because they cannot affect the earlier ones.
+        for (std::ptrdiff_t end = std::ssize(plan.schedule); end > 0; end -= length) {
+            FaultPlan smaller = plan;
+            smaller.schedule.erase(smaller.schedule.begin() + (end - std::min(end, length)),
+                                   smaller.schedule.begin() + end);
+            if (trials.fails(smaller)) {
+                plan = std::move(smaller);
+            }
+        }
+    }
+}
+
+FaultPlan omit_all_possible(FaultPlan plan, ShrinkTrials const& trials)
+{
+    for (std::string before; before != plan.to_text();) {
+        before = plan.to_text();
+        omit_kinds(plan, trials);
+        omit_scheduled_faults(plan, trials);
+    }
+    return plan;
+}
+
+// Looks for a smaller plan with other times. A fault often seems necessary only because it delays
+// the program until the moment at which another fault strikes.
+std::optional<FaultPlan> replan_without(FaultPlan const& plan, FaultKind const& kind,
+                                        ShrinkTrials const& trials)
+{
+    FaultPlan const rest = without_kind(plan, kind);
+    if (!plan.kinds.has(kind.name) || rest.schedule.empty()) {
+        return std::nullopt;
+    }
+    for (std::uint64_t number = 1; number <= replans_per_kind; ++number) {
+        if (FaultPlan other = trials.replan(rest.kinds, number); trials.fails(other)) {
+            other = omit_all_possible(std::move(other), trials);
+            if (other.size() < plan.size()) {
+                return other;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+std::optional<FaultPlan> FaultPlan::parse(std::string_view text)
+{
+    FaultPlan plan;
+    if (text == "none") {
+        return plan;
+    }
+    for (std::string_view const word : split_at_commas(text)) {
+        std::size_t const at = word.find('@');
+        FaultKind const* const kind = find_fault_kind(word.substr(0, at));
+        if (kind == nullptr) {
+            return std::nullopt;
+        }
+        plan.kinds.set(kind->name, true);
+        if (at != std::string_view::npos) {
+            auto const fault = parse_scheduled_fault(*kind, word.substr(at + 1));
+            if (!fault) {
+                return std::nullopt;
+            }
+            plan.schedule.push_back(*fault);
+        }
+    }
+    return plan;
+}
+
+std::string FaultPlan::to_text() const
+{
+    std::vector<std::string> words;
+    for (FaultKind const* const kind : unscheduled_kinds()) {
+        words.emplace_back(kind->name);
+    }
+    for (ScheduledFault const& fault : schedule) {
+        words.push_back(
+            fmt::format("{}@{}ms:{}", fault.kind->name, fault.time.millis(), fault.seed));
+    }
+    return words.empty() ? "none" : fmt::format("{}", fmt::join(words, ","));
+}
+
+std::vector<FaultKind const*> FaultPlan::unscheduled_kinds() const
+{
+    std::vector<FaultKind const*> found;
+    for (FaultKind const& kind : fault_table()) {
+        if (kinds.has(kind.name) &&
+            std::ranges::count(schedule, &kind, &ScheduledFault::kind) == 0) {
+            found.push_back(&kind);
+        }
+    }
+    return found;
+}
+
+FaultPlan shrink(FaultPlan plan, ShrinkTrials const& trials)
+{
+    if (plan.size() == 0 || trials.fails({})) {
+        return {};
+    }
+    plan = omit_all_possible(std::move(plan), trials);
+    for (FaultKind const& kind : fault_table()) {
+        plan = replan_without(plan, kind, trials).value_or(plan);
+    }
+    return plan;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,369 @@
+#include "semantics/analyse/aliasing/shared_variables.hpp"
+
+#include "semantics/analyse/aliasing/task_sharing.hpp"
+#include "semantics/analyse/effects/captures.hpp"
+#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/zero_value.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <set>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Returns whether a value of this type may refer to variables of the code that created it. A type
+/// parameter may if any of its arguments may, and always in a library, where they are unknown.
+bool may_alias_variables(Program& program, TypeRef type)
+{
+    auto const rule = [&](ValuePart part) -> PartVerdict {
+        TypeKind const kind = part.type->kind;
+        bool leads =
+            kind == TypeKind::function || kind == TypeKind::slice || kind == TypeKind::reference ||
+            kind == TypeKind::dyn || is_library_type(part.type, {"Iter"}) ||
+            (kind == TypeKind::parameter && !is_any_number(part.type) && !program.is_whole());
+        for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
+             ++found) {
+            leads = leads || may_alias_variables(program, found->second);
+        }
+        if (leads) {
+            return RejectPart{};
+        }
+        return is_library_type(part.type, {"ActorRef", "GrainRef"}) ? PartVerdict{AcceptPart{}}
+                                                                    : InspectPart{};
+    };
+    return find_rejected_part(program.types, type, rule).has_value();
+}
+
+/// Finds out whether the initialiser of a module-level `let` may create views, or closures with
+/// captures.
+class MadeByCode final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        found = found || slot->kind == ExprKind::call || slot->kind == ExprKind::call_value ||
+                slot->type->kind == TypeKind::slice ||
+                (slot->kind == ExprKind::closure && !as<Closure>(*slot).captures.empty());
+        if (slot->kind != ExprKind::closure) {
+            for_each_child(*slot, *this);
+        }
+    }
+
+    bool found = false;
+};
+
+/// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
+/// is the address of a function, an actor or `Program::of_impls`.
+class SharedVariables final : public Visitor {
+public:
+    explicit SharedVariables(Program& program) : program_(program) {}
+
+    void run();
+    /// Reports each `identify` that is confined, because a WebSocket calls it on any thread.
+    void check_identify_functions(diagnostics::Diagnostics& diagnostics) const;
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+    void visit_function(Function& function) override;
+
+private:
+    using Piece = void const*;
+
+    void find_globals();
+    void collect();
+    void spread();
+    void decide();
+    void link(Piece callee) { calls_.emplace_back(callee, here_); }
+    void visit_zero(TypeRef type);
+    void record_call(Call& call);
+    bool is_shared(Closure const& closure) const;
+    bool may_run_anywhere(Expr const& function) const;
+
+    Program& program_;
+    std::unordered_set<Global const*> globals_;
+    std::vector<std::pair<Piece, Piece>> calls_; // callee, caller
+    std::vector<Piece> worklist_;                // users whose callers have not been marked yet
+    // Pieces that use a shared module-level variable, directly or not.
+    std::unordered_set<Piece> users_;
+    std::vector<Closure*> closures_;
+    std::vector<SpawnTask*> tasks_;
+    std::vector<Call*> servers_;
+    std::vector<Expr const*> identify_functions_; // the arguments of `http.api`
+    std::vector<FunctionRef*> references_;        // references to functions that may be stored
+    std::unordered_set<Expr const*> borrowed_;
+    std::unordered_set<Expr const*> stand_ins_; // They run wherever their function is called.
+    // Default values already visited, for each piece.
+    std::set<std::pair<Piece, Expr const*>> defaults_;
+    Piece here_ = nullptr;
+};
+
+void SharedVariables::find_globals()
+{
+    for (Global& global : program_.globals) {
+        MadeByCode made;
+        if (!global.mutable_ && global.initial && global.type &&
+            may_alias_variables(program_, global.type)) {
+            made.visit(global.initial);
+        }
+        if (global.mutable_ || made.found ||
+            (global.type && shares_storage(program_, global.type))) {
+            globals_.insert(&global);
+        }
+    }
+}
+
+void SharedVariables::record_call(Call& call)
+{
+    if (call.function->role == LibraryRole::serves_http) {
+        servers_.push_back(&call);
+    }
+    if (call.function->role == LibraryRole::serves_api) {
+        identify_functions_.push_back(call.arguments[2]);
+    }
+    if (call.function->role == LibraryRole::installs_stand_in) {
+        // The callers of the foreign function use the variables that its stand-in uses.
+        Expr const* value = call.arguments[1];
+        while (value->kind == ExprKind::convert) {
+            value = as<Convert>(*value).operand;
+        }
+        stand_ins_.insert(value);
+        calls_.emplace_back(named_function(*value), named_function(*call.arguments[0]));
+    }
+    for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+        if (is_borrowed(call, at)) {
+            borrowed_.insert(call.arguments[at]);
+        }
+    }
+}
+
+void SharedVariables::visit(Expr*& slot)
+{
+    if (slot->runs_impure_impl) {
+        link(&program_.of_impls);
+    }
+    switch (slot->kind) {
+    case ExprKind::global:
+        if (globals_.contains(as<GlobalRef>(*slot).global)) {
+            worklist_.push_back(here_);
+        }
+        break;
+    case ExprKind::call:
+        link(as<Call>(*slot).function);
+        record_call(as<Call>(*slot));
+        break;
+    case ExprKind::function_reference:
+        link(as<FunctionRef>(*slot).function);
+        if (!borrowed_.contains(slot) && !stand_ins_.contains(slot)) {
+            references_.push_back(&as<FunctionRef>(*slot));
+        }
+        break;
+    case ExprKind::intrinsic:
+        if (Actor const* actor = as<IntrinsicCall>(*slot).actor) {
+            link(&actor->state);
+        }
+        break;
+    case ExprKind::spawn_task:
+        tasks_.push_back(&as<SpawnTask>(*slot));
+        break;
+    case ExprKind::closure:
+        closures_.push_back(&as<Closure>(*slot));
+        break;
+    default:
+        break;
+    }
+    for_each_child(*slot, *this);
+}
+
+/// Visits the defaults of the fields of `T`, which `var x: T` evaluates.
+void SharedVariables::visit_zero(TypeRef type)
+{
+    for (Expr* value : defaults_in_zero(type)) {
+        if (defaults_.emplace(here_, value).second) {
+            visit(value);
+        }
+    }
+}
+
+void SharedVariables::visit(Stmt*& slot)
+{
+    if (slot->kind == StmtKind::let && !as<Let>(*slot).value && as<Let>(*slot).local) {
+        visit_zero(as<Let>(*slot).local->type);
+    }
+    for_each_child(*slot, *this);
+}
+
+void SharedVariables::visit_function(Function& function)
+{
+    if (here_) {
+        link(&function);
+    }
+    Piece const outer = std::exchange(here_, &function);
+    Visitor::visit_function(function);
+    here_ = outer;
+}
+
+void SharedVariables::collect()
+{
+    for (Function& function : program_.functions) {
+        if (function.kind != FunctionKind::closure) {
+            visit_function(function);
+        }
+    }
+    for (Actor& actor : program_.actors) {
+        here_ = &actor.state; // The code that spawns the actor computes the initial state.
+        for (Field& field : actor.state) {
+            if (field.initial) {
+                visit(field.initial);
+            } else {
+                visit_zero(field.type);
+            }
+        }
+        here_ = &actor;
+        for_each_root(actor, *this);
+    }
+    here_ = nullptr;
+    for (Impl const& impl : program_.impls) {
+        for (std::size_t at = 0; impl.trait && at < impl.methods.size(); ++at) {
+            if (impl.methods[at] && at < impl.trait->methods.size()) {
+                calls_.emplace_back(impl.methods[at], impl.trait->methods[at]);
+            }
+            if (impl.methods[at] && is_built_in(*impl.trait)) {
+                calls_.emplace_back(impl.methods[at], &program_.of_impls);
+            }
+        }
+    }
+    for (Trait const& trait : program_.traits) {
+        for (Function const* const method : trait.methods) {
+            if (method->changing_form) {
+                calls_.emplace_back(method, method->changing_form);
+            }
+        }
+    }
+}
+
+void SharedVariables::spread()
+{
+    std::sort(calls_.begin(), calls_.end());
+    while (!worklist_.empty()) {
+        Piece const user = worklist_.back();
+        worklist_.pop_back();
+        if (!users_.insert(user).second) {
+            continue;
+        }
+        auto caller = std::lower_bound(calls_.begin(), calls_.end(), std::pair{user, Piece()});
+        for (; caller != calls_.end() && caller->first == user; ++caller) {
+            worklist_.push_back(caller->second);
+        }
+    }
+}
+
+bool SharedVariables::is_shared(Closure const& closure) const
+{
+    return users_.contains(closure.function) ||
+           std::any_of(closure.captures.begin(), closure.captures.end(),
+                       [this](Local const* local) {
+                           return local->shared_cell || shares_storage(program_, local->type);
+                       }) ||
+           uses_actor(closure);
+}
+
+bool SharedVariables::may_run_anywhere(Expr const& function) const
+{
+    if (function.kind == ExprKind::convert) {
+        return may_run_anywhere(*as<Convert>(function).operand);
+    }
+    if (function.kind == ExprKind::function_reference) {
+        return as<FunctionRef>(function).function->kind == FunctionKind::free &&
+               !users_.contains(as<FunctionRef>(function).function);
+    }
+    if (function.kind == ExprKind::call &&
+        as<Call>(function).function->role == LibraryRole::wraps_handler) {
+        return std::ranges::all_of(as<Call>(function).arguments, [this](Expr const* argument) {
+            return argument->type->kind != TypeKind::function || may_run_anywhere(*argument);
+        });
+    }
+    if (function.kind != ExprKind::closure) {
+        return false;
+    }
+    auto const& closure = as<Closure>(function);
+    return !is_shared(closure) && !closure.borrows_self &&
+           std::none_of(
+               closure.captures.begin(), closure.captures.end(),
+               [this](Local const* local) { return may_alias_variables(program_, local->type); });
+}
+
+void SharedVariables::decide()
+{
+    for (Actor& actor : program_.actors) {
+        actor.shares_variables = users_.contains(&actor);
+    }
+    for (Function& function : program_.functions) {
+        function.uses_variables = users_.contains(&function);
+    }
+    std::unordered_set<Expr const*> tasks;
+    for (SpawnTask* task : tasks_) {
+        tasks.insert(task->closure);
+    }
+    std::unordered_set<Expr const*> sharing;
+    for (Closure* closure : closures_) {
+        if (!tasks.contains(closure)) {
+            closure->confined =
+                closure->kept && !stand_ins_.contains(closure) && is_shared(*closure);
+        } else if (!may_run_anywhere(*closure)) {
+            sharing.insert(closure);
+        }
+    }
+    for (SpawnTask* task : tasks_) {
+        task->shares = sharing.contains(task->closure);
+    }
+    for (Call* server : servers_) {
+        server->in_parallel = may_run_anywhere(*server->arguments[1]);
+    }
+    for (FunctionRef* reference : references_) {
+        reference->confined = users_.contains(reference->function) || reference->function->actor;
+    }
+}
+
+void SharedVariables::run()
+{
+    find_globals();
+    collect();
+    spread();
+    decide();
+}
+
+void SharedVariables::check_identify_functions(diagnostics::Diagnostics& diagnostics) const
+{
+    for (Expr const* value : identify_functions_) {
+        while (value->kind == ExprKind::convert) {
+            value = as<Convert>(*value).operand;
+        }
+        if ((value->kind == ExprKind::closure && as<Closure>(*value).confined) ||
+            (value->kind == ExprKind::function_reference && as<FunctionRef>(*value).confined)) {
+            diagnostics.add(
+                diagnostics::Diagnostic{diagnostics::Code::S3002, value->span,
+                                        "the `identify` of `http.api` shares a variable"}
+                    .note("each WebSocket keeps the function, and calls it on any thread")
+                    .suggest("use only `let` values in it, and keep sessions in a grain"));
+        }
+    }
+}
+
+} // namespace
+
+void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    SharedVariables pass{program};
+    pass.run();
+    pass.check_identify_functions(diagnostics);
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,415 @@
+#include "semantics/analyse/aliasing/task_sharing.hpp"
+
+#include "semantics/analyse/aliasing/sent_values.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+namespace janus::semantics {
+
+using diagnostics::Code;
+using diagnostics::Diagnostic;
+
+namespace {
+
+/// Finds the first use of a local in a body.
+class Mention : public Visitor {
+public:
+    explicit Mention(Local const* local) : local_(local) {}
+
+    void visit(Expr*& slot) override
+    {
+        if (span.empty() && slot->kind == ExprKind::local && as<LocalRef>(*slot).local == local_) {
+            span = slot->span;
+        }
+        for_each_child(*slot, *this);
+    }
+    using Visitor::visit;
+
+    Span span;
+
+private:
+    Local const* local_;
+};
+
+/// Finds out whether code uses the state, the parameters or the functions of its actor.
+class ActorUse final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        Local const* local = slot->kind == ExprKind::local ? as<LocalRef>(*slot).local : nullptr;
+        Function const* called = slot->kind == ExprKind::call ? as<Call>(*slot).function : nullptr;
+        if ((local &&
+             (local->kind == LocalKind::state || local->kind == LocalKind::actor_parameter)) ||
+            (called && called->kind == FunctionKind::actor_method)) {
+            found = true;
+        }
+        for_each_child(*slot, *this);
+    }
+
+    bool found = false;
+};
+
+/// Collects the module-level variables that code changes, directly or through calls.
+class GlobalWrites final : public Visitor {
+public:
+    using Visitor::visit;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::call) {
+            auto const& call = as<Call>(*slot);
+            if (call.function->mutates_self && !call.arguments.empty()) {
+                changes(*call.arguments[0], slot->span);
+            }
+            if (call.function->body && seen_.insert(call.function).second) {
+                visit(call.function->body);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::assign) {
+            changes(*as<Assign>(*slot).target, slot->span);
+        }
+        for_each_child(*slot, *this);
+    }
+
+    std::map<Global const*, Span> found;
+
+private:
+    void changes(Expr const& place, Span span)
+    {
+        Expr const& root = changed_root(place);
+        if (root.kind == ExprKind::global) {
+            found.emplace(as<GlobalRef>(root).global, span);
+        }
+    }
+
+    std::set<Function const*> seen_;
+};
+
+class SharingCheck : public Visitor {
+public:
+    SharingCheck(Program& program, diagnostics::Diagnostics& diagnostics)
+        : program_(program), diagnostics_(diagnostics)
+    {}
+
+    SharingFacts facts;
+
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::spawn_task &&
+            as<SpawnTask>(*slot).closure->kind == ExprKind::closure) {
+            check(as<Closure>(*as<SpawnTask>(*slot).closure));
+        }
+        if (slot->kind == ExprKind::spawn_task) {
+            facts.tasks.push_back(as<SpawnTask>(*slot).closure);
+        }
+        if (slot->kind == ExprKind::intrinsic) {
+            sent(as<IntrinsicCall>(*slot));
+        }
+        if (slot->kind == ExprKind::call) {
+            refuse_part_of_option(as<Call>(*slot));
+            check_function_for_node(as<Call>(*slot));
+        }
+        if (slot->kind == ExprKind::call &&
+            is_runtime_method(*as<Call>(*slot).function, "Reply", "send")) {
+            SentFunctions{*this}.visit(as<Call>(*slot).arguments[1]);
+        }
+        for_each_child(*slot, *this);
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::let) {
+            auto const& let = as<Let>(*slot);
+            if (let.local && let.value && let.value->kind == ExprKind::closure) {
+                closures_[let.local] = &as<Closure>(*let.value);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+    using Visitor::visit;
+
+private:
+    /// Reports a call that borrows both an option and its content, because the callee could set the
+    /// option to null and so destroy the content.
+    void refuse_part_of_option(Call const& call)
+    {
+        auto const is_borrowed = [&call](std::size_t at) {
+            return borrows(*call.function, at) || (at == 0 && call.function->mutates_self);
+        };
+        for (std::size_t part = 0; part < call.arguments.size(); ++part) {
+            if (!is_borrowed(part) || !is_inside_option(*call.arguments[part])) {
+                continue;
+            }
+            Local const* const local = changed_local(*call.arguments[part]);
+            for (std::size_t whole = 0; whole < call.arguments.size(); ++whole) {
+                if (local && is_borrowed(whole) && local == changed_local(*call.arguments[whole]) &&
+                    !is_inside_option(*call.arguments[whole])) {
+                    diagnostics_.add(
+                        Diagnostic{
+                            Code::P0014, call.arguments[part]->span,
+                            fmt::format("this reference becomes invalid if `{}` sets `{}` to null",
+                                        call.function->name, local->name)}
+                            .at(call.arguments[whole]->span, "the whole option is borrowed here"));
+                }
+            }
+        }
+    }
+
+    /// Checks a function that `sim.on` or `stand_in` may run on another node. Its captures are
+    /// copied as they are, so they must not refer to anything on the caller's node.
+    void check_function_for_node(Call& call)
+    {
+        bool const is_stand_in = call.function->role == LibraryRole::installs_stand_in;
+        if (call.function->role != LibraryRole::runs_on_node && !is_stand_in) {
+            return;
+        }
+        Expr* action = call.arguments[1];
+        while (action->kind == ExprKind::convert) {
+            action = as<Convert>(*action).operand;
+        }
+        if (action->kind == ExprKind::closure) {
+            refuse_shared(as<Closure>(*action), action->span);
+            refuse_local_references(as<Closure>(*action));
+        } else if (action->kind != ExprKind::function_reference ||
+                   (is_stand_in && as<FunctionRef>(*action).function->actor)) {
+            diagnostics_.add(
+                Diagnostic{Code::S3002, action->span,
+                           fmt::format("`{}` cannot tell what this function value refers to",
+                                       is_stand_in ? "stand_in" : "sim.on")}
+                    .suggest("write the closure in the call, or pass the name of a function"));
+        }
+    }
+
+    void refuse_local_references(Closure const& closure)
+    {
+        auto const rule = [](ValuePart part) -> PartVerdict {
+            bool const is_local = part.type->kind == TypeKind::function ||
+                                  part.type->kind == TypeKind::dyn || is_handle(part.type);
+            return is_local ? PartVerdict{RejectPart{}} : InspectPart{};
+        };
+        for (Local const* local : closure.captures) {
+            if (find_rejected_part(program_.types, local->type, rule)) {
+                diagnostics_.add(
+                    Diagnostic{Code::S3002, closure.span,
+                               fmt::format("this function runs on another node, where `{}` is "
+                                           "not valid",
+                                           local->name)}
+                        .note("references to actors, functions and handles belong to one node")
+                        .suggest("name the grain inside the function, or return an actor from the "
+                                 "function and send it the reference in a message")
+                        .at(local->span, fmt::format("`{}` declared here", local->name)));
+            }
+        }
+    }
+
+    /// Checks the closures in a message, because their captures travel to another thread with them.
+    void sent(IntrinsicCall& call)
+    {
+        switch (call.intrinsic) {
+        case Intrinsic::send:
+        case Intrinsic::try_send:
+        case Intrinsic::send_after:
+        case Intrinsic::ask:
+        case Intrinsic::spawn_actor:
+            for (Expr*& argument : call.arguments) {
+                if (argument) {
+                    SentFunctions{*this}.visit(argument);
+                }
+            }
+            return;
+        default:
+            return;
+        }
+    }
+
+    /// Checks the closures that are part of a value.
+    class SentFunctions final : public Visitor {
+    public:
+        explicit SentFunctions(SharingCheck& check) : check_(check) {}
+
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            if (slot->kind == ExprKind::closure) {
+                return check_.refuse_shared(as<Closure>(*slot), slot->span);
+            }
+            if (slot->kind == ExprKind::local) {
+                auto const known = check_.closures_.find(as<LocalRef>(*slot).local);
+                if (known != check_.closures_.end()) {
+                    check_.refuse_shared(*known->second, slot->span);
+                }
+            }
+            if (slot->kind != ExprKind::call && slot->kind != ExprKind::call_value) {
+                for_each_child(*slot, *this);
+            }
+        }
+
+    private:
+        SharingCheck& check_;
+    };
+
+    void refuse_shared(Closure const& closure, Span span)
+    {
+        if (uses_actor(closure)) {
+            diagnostics_.add(
+                Diagnostic{Code::S3002, span, "this function uses the state of its actor"}
+                    .note("an actor does not share its variables with other actors")
+                    .suggest("copy the state into a `let`, and use the copy in the function"));
+        }
+        for (Local const* local : closure.captures) {
+            facts.uses_type_arguments = facts.uses_type_arguments || local->type->open;
+            if (!local->shared_cell && shares_storage(program_, local->type)) {
+                diagnostics_.add(
+                    Diagnostic{
+                        Code::S3002, span,
+                        fmt::format("this function uses `{}`, which is not sendable", local->name)}
+                        .note("a view, an iterator or a `&dyn` would be shared with the sender")
+                        .suggest("capture a list or a plain value instead")
+                        .at(local->span, fmt::format("`{}` declared here", local->name)));
+            }
+            if (!local->shared_cell || local->name.empty()) {
+                continue;
+            }
+            diagnostics_.add(Diagnostic{
+                Code::S3002, span,
+                fmt::format("this function would share `var` `{}` with another actor", local->name)}
+                                 .note("an actor does not share its variables with other actors")
+                                 .suggest("capture a copy: declare it with `let` instead of `var`")
+                                 .at(local->span, fmt::format("`{}` declared here", local->name)));
+        }
+    }
+
+    /// Reports a task that waits for a captured `Reply`, because a reply wakes only its creator.
+    class CapturedReplyCheck final : public Visitor {
+    public:
+        CapturedReplyCheck(Closure const& task, diagnostics::Diagnostics& diagnostics)
+            : captures_(task.captures), diagnostics_(diagnostics)
+        {}
+
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            bool const waits = slot->kind == ExprKind::call &&
+                               is_runtime_method(*as<Call>(*slot).function, "Reply", "wait");
+            Local const* const reply =
+                waits ? changed_local(*as<Call>(*slot).arguments[0]) : nullptr;
+            if (reply && std::find(captures_.begin(), captures_.end(), reply) != captures_.end()) {
+                diagnostics_.add(
+                    Diagnostic{Code::S3002, slot->span,
+                               "only the task that created a `Reply` can wait for it"}
+                        .at(reply->span, "created here, outside the task")
+                        .suggest(
+                            "create the `Reply` in the task, or wait for it outside the task"));
+            }
+            for_each_child(*slot, *this);
+        }
+
+    private:
+        NodeList<Local*> captures_;
+        diagnostics::Diagnostics& diagnostics_;
+    };
+
+    void check(Closure& closure)
+    {
+        CapturedReplyCheck{closure, diagnostics_}.visit(closure.function->body);
+        for (Local const* local : closure.captures) {
+            if (!local->shared_cell || local->name.empty() || !warned_.insert(local).second) {
+                continue;
+            }
+            Mention mention{local};
+            Expr* body = closure.function->body;
+            mention.visit(body);
+            diagnostics_.add(
+                Diagnostic{Code::W0009, mention.span.empty() ? closure.span : mention.span,
+                           fmt::format("`var` `{}` is shared with a task", local->name)}
+                    .at(local->span, fmt::format("`{}` declared here", local->name))
+                    .suggest("send the values through a channel, or return them "
+                             "from the task and `await` it"));
+        }
+    }
+
+    Program& program_;
+    diagnostics::Diagnostics& diagnostics_;
+    std::set<Local const*> warned_;
+    std::map<Local const*, Closure const*> closures_; // the closure that each `let` holds
+};
+
+} // namespace
+
+bool shares_storage(Program& program, TypeRef type)
+{
+    auto const rule = [&](ValuePart part) -> PartVerdict {
+        TypeKind const kind = part.type->kind;
+        auto const [first, end] = program.type_arguments.equal_range(part.type);
+        auto const has_view = [&](Impl const& impl) {
+            return impl.trait == part.type->trait && contains_view(impl.type);
+        };
+        if (kind == TypeKind::slice || is_library_type(part.type, {"Iter"}) ||
+            (kind == TypeKind::dyn &&
+             (part.type->trait->changes_objects || std::ranges::any_of(program.impls, has_view))) ||
+            std::any_of(first, end,
+                        [&](auto const& use) { return shares_storage(program, use.second); })) {
+            return RejectPart{};
+        }
+        bool const is_opaque = kind == TypeKind::function || kind == TypeKind::dyn ||
+                               is_library_type(part.type, {"ActorRef", "GrainRef"});
+        return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
+    };
+    return find_rejected_part(program.types, type, rule).has_value();
+}
+
+bool uses_actor(Closure const& closure)
+{
+    ActorUse use;
+    Expr* body = closure.function->body;
+    use.visit(body);
+    return use.found;
+}
+
+SharingFacts warn_of_shared_variables(Program& program, Owner owner,
+                                      diagnostics::Diagnostics& diagnostics)
+{
+    SharingCheck check{program, diagnostics};
+    for_each_root(owner, check);
+    return std::move(check.facts);
+}
+
+void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,
+                            diagnostics::Diagnostics& diagnostics)
+{
+    if (std::ranges::none_of(program.globals,
+                             [](Global const& one) { return one.mutable_ || one.deferred; })) {
+        return;
+    }
+    GlobalWrites writes;
+    for (Actor& actor : program.actors) {
+        for_each_root(actor, writes);
+    }
+    for (Expr* task : tasks) {
+        writes.visit(task);
+    }
+    for (auto const& [global, place] : writes.found) {
+        diagnostics.add(Diagnostic{
+            Code::W0009, place,
+            fmt::format(
+                "`var` `{}` is global, so the actors and tasks that use it cannot run in parallel",
+                global->name)}
+                            .at(global->span, fmt::format("`{}` declared here", global->name))
+                            .suggest("keep the value in an actor, and `ask` that actor for it"));
+    }
+}
+
+} // namespace janus::semantics

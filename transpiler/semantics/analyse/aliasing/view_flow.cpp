@@ -1,0 +1,452 @@
+#include "semantics/analyse/aliasing/view_flow.hpp"
+
+#include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <utility>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Type parameters that stand for types which cannot hold the view.
+using ViewlessTypes = std::set<TypeRef>;
+
+void add_viewless(TypeRef type, ViewlessTypes& viewless)
+{
+    if (type->kind == TypeKind::parameter) {
+        viewless.insert(type);
+    }
+    for (TypeRef const argument : type->arguments) {
+        add_viewless(argument, viewless);
+    }
+}
+
+/// A function that receives the view in one of its parameters.
+struct ViewReceiver {
+    Function const* function = nullptr;
+    Local const* parameter = nullptr;
+    ViewlessTypes viewless;
+
+    friend auto operator<=>(ViewReceiver const&, ViewReceiver const&) = default;
+};
+
+class FunctionsAsValues final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference) {
+            found.push_back(slot);
+        }
+        for_each_child(*slot, *this);
+    }
+
+    std::vector<Expr const*> found;
+};
+
+/// What is known so far about the functions that receive the view.
+class ViewSummaries {
+public:
+    explicit ViewSummaries(Program& program_) : program(program_) {}
+
+    /// Returns the flow in a function. It is empty until `refine` has seen the function.
+    ViewFlow const& of(ViewReceiver const& receiver)
+    {
+        auto const [found, is_new] = positions_.emplace(receiver, flows_.size());
+        if (is_new) {
+            flows_.emplace_back(receiver, ViewFlow{}).second.holders = {receiver.parameter};
+        }
+        return flows_[found->second].second;
+    }
+    /// Goes through every function once more, and returns whether any flow has grown.
+    bool refine();
+
+    /// Returns the functions that a function value may be.
+    std::vector<Function const*> candidates_for(Expr const& value)
+    {
+        if (Function const* const known = named_function(value)) {
+            return {known};
+        }
+        if (!values_) {
+            for_each_root(program, values_.emplace());
+        }
+        std::vector<Function const*> candidates;
+        for (Expr const* const other : values_->found) {
+            if (std::ranges::equal(other->type->arguments, value.type->arguments, may_be_same)) {
+                candidates.push_back(named_function(*other));
+            }
+        }
+        return candidates;
+    }
+
+    Program& program;
+
+private:
+    std::deque<std::pair<ViewReceiver, ViewFlow>> flows_; // in the order of discovery
+    std::map<ViewReceiver, std::size_t> positions_;
+    std::optional<FunctionsAsValues> values_;
+};
+
+bool only_reads_operands(Intrinsic intrinsic)
+{
+    using enum Intrinsic;
+    constexpr Intrinsic reading[]{print,   println,    eprint,      eprintln, Intrinsic::log,
+                                  assert_, mask,       open_error,  min,      max,
+                                  to_text, error_name, format_text, hash,     await_task};
+    return std::ranges::count(reading, intrinsic) != 0;
+}
+
+/// Makes one pass over a body, and adds what it finds to a flow.
+class ViewTracer final : public Visitor {
+public:
+    /// `view` is null if the view arrives in a parameter, which is then a holder in `flow`.
+    ViewTracer(ViewSummaries& summaries, ViewlessTypes const& viewless, Expr const* view,
+               ViewFlow& flow)
+        : summaries_(summaries), viewless_(viewless), view_(view), flow_(flow)
+    {}
+
+    /// Returns whether the flow has grown.
+    bool run(Expr* body, std::span<Local* const> parameters)
+    {
+        ViewFlow const before = flow_;
+        own_.insert(parameters.begin(), parameters.end());
+        visit(body);
+        if (carries(body)) {
+            Expr const* const last =
+                body->kind == ExprKind::block ? as<Block>(*body).value : nullptr;
+            note_return((last ? last : body)->span);
+        }
+        return flow_ != before;
+    }
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+    void bind(Local& local) override;
+
+private:
+    bool carries(Expr const* value) const { return flow_.carriers.contains(value); }
+    bool can_hold(TypeRef type) const;
+    void find_viewless(TypeRef declared, TypeRef given, ViewlessTypes& found) const;
+    void note_return(Span where);
+    void note_escape(Span where) { flow_.escapes_at = flow_.escapes_at.value_or(where); }
+    void store(Expr const& place, Span where);
+    ViewFlow const& enter(ViewReceiver const& receiver);
+    void pass_to_callback(Expr const& callback);
+
+    // These note what an operation does with the view, and return whether its result may hold it.
+    bool apply(Expr const& operation);
+    bool apply_call(Expr const& call, Function const& callee);
+    bool apply_body(Expr const& call, Function const& callee);
+    bool apply_library(Expr const& call, Function const& callee);
+
+    ViewSummaries& summaries_;
+    ViewlessTypes const& viewless_;
+    Expr const* view_;
+    ViewFlow& flow_;
+    std::set<Local const*> own_;       // the variables that end with the body, and its parameters
+    std::set<Local const*> nurseries_; // of the body's own `nursery` blocks
+    bool operand_carries_ = false; // an operand of the current node, visited so far, is a carrier
+    std::size_t carriers_seen_ = 0;
+    int closure_depth_ = 0;
+};
+
+bool ViewTracer::can_hold(TypeRef type) const
+{
+    return any_part(type, [this](TypeRef part) {
+        return part->kind == TypeKind::slice || part->kind == TypeKind::function ||
+               part->kind == TypeKind::dyn || is_iterator(part) ||
+               (part->kind == TypeKind::parameter && !viewless_.contains(part));
+    });
+}
+
+void ViewTracer::find_viewless(TypeRef declared, TypeRef given, ViewlessTypes& found) const
+{
+    if (!can_hold(given)) {
+        add_viewless(declared, found);
+    } else if (declared->kind == given->kind &&
+               declared->arguments.size() == given->arguments.size()) {
+        for (std::size_t at = 0; at < declared->arguments.size(); ++at) {
+            find_viewless(declared->arguments[at], given->arguments[at], found);
+        }
+    }
+}
+
+/// A closure that returns the view is itself a carrier, and so is every call of that closure.
+void ViewTracer::note_return(Span where)
+{
+    if (closure_depth_ == 0) {
+        flow_.returned_at = flow_.returned_at.value_or(where);
+        flow_.is_stored = true;
+    }
+}
+
+void ViewTracer::store(Expr const& place, Span where)
+{
+    flow_.is_stored = true;
+    std::optional<Path> const path = path_of(place);
+    if (path && own_.contains(path->local) && !path->has(PathStep::Kind::view)) {
+        flow_.holders.insert(path->local);
+    } else {
+        note_escape(where);
+    }
+}
+
+void ViewTracer::bind(Local& local)
+{
+    if (!local.reference) {
+        own_.insert(&local);
+    }
+    if (operand_carries_ && can_hold(local.type)) {
+        flow_.holders.insert(&local);
+        flow_.is_stored = flow_.is_stored || !local.view_of;
+    }
+}
+
+void ViewTracer::visit(Stmt*& slot)
+{
+    bool const outer = std::exchange(operand_carries_, false);
+    for_each_child(*slot, *this);
+    if (slot->kind == StmtKind::assign && carries(as<Assign>(*slot).value)) {
+        store(*as<Assign>(*slot).target, slot->span);
+    } else if (slot->kind == StmtKind::let && as<Let>(*slot).global && operand_carries_) {
+        note_escape(slot->span);
+    }
+    operand_carries_ = outer;
+}
+
+void ViewTracer::visit(Expr*& slot)
+{
+    bool const outer = std::exchange(operand_carries_, false);
+    std::size_t const seen_before = carriers_seen_;
+    bool const is_closure = slot->kind == ExprKind::closure;
+    if (slot->kind == ExprKind::nursery) {
+        nurseries_.insert(as<NurseryBlock>(*slot).nursery);
+    }
+    closure_depth_ += is_closure ? 1 : 0;
+    for_each_child(*slot, *this);
+    closure_depth_ -= is_closure ? 1 : 0;
+    bool const is_carrier =
+        slot == view_ || (is_closure && carriers_seen_ != seen_before) ||
+        (slot->kind == ExprKind::local && flow_.holders.contains(as<LocalRef>(*slot).local) &&
+         can_hold(slot->type)) ||
+        (operand_carries_ && apply(*slot) && can_hold(slot->type));
+    if (is_carrier) {
+        ++carriers_seen_;
+        flow_.carriers.insert(slot);
+        flow_.is_stored = flow_.is_stored || (slot->kind != ExprKind::local && !viewed_by(*slot));
+    }
+    operand_carries_ = outer || is_carrier;
+}
+
+bool ViewTracer::apply(Expr const& operation)
+{
+    switch (operation.kind) {
+    case ExprKind::call:
+        return apply_call(operation, *as<Call>(operation).function);
+    case ExprKind::call_value: {
+        Expr const* const callee = as<CallValue>(operation).callee;
+        bool is_in_result = carries(callee);
+        flow_.is_stored = true;
+        for (Function const* const candidate : summaries_.candidates_for(*callee)) {
+            is_in_result = apply_call(operation, *candidate) || is_in_result;
+        }
+        return is_in_result;
+    }
+    case ExprKind::return_:
+        note_return(operation.span);
+        return false;
+    case ExprKind::propagate:
+        if (auto const& made = as<Propagate>(operation);
+            !made.option && can_hold(made.operand->type->arguments.back())) {
+            note_return(operation.span);
+        }
+        return true;
+    case ExprKind::spawn_task: {
+        // A task ends with its nursery. A variable that only refers to a nursery is not its scope.
+        Expr const* const nursery = as<SpawnTask>(operation).nursery;
+        if (nursery && nursery->kind == ExprKind::local &&
+            nurseries_.contains(as<LocalRef>(*nursery).local)) {
+            store(*nursery, operation.span);
+        } else {
+            note_escape(operation.span);
+        }
+        return true;
+    }
+    case ExprKind::select:
+        for (SelectCase const& one : as<Select>(operation).cases) {
+            if (carries(one.value)) {
+                note_escape(one.span);
+            }
+        }
+        return true;
+    case ExprKind::intrinsic:
+        if (!only_reads_operands(as<IntrinsicCall>(operation).intrinsic)) {
+            note_escape(operation.span);
+        }
+        return true;
+    default:
+        return true;
+    }
+}
+
+bool ViewTracer::apply_call(Expr const& call, Function const& callee)
+{
+    bool is_in_result = false;
+    for (Function const* const function : bodies_behind(summaries_.program, callee)) {
+        is_in_result =
+            (function->body ? apply_body(call, *function) : apply_library(call, *function)) ||
+            is_in_result;
+    }
+    return is_in_result;
+}
+
+ViewFlow const& ViewTracer::enter(ViewReceiver const& receiver)
+{
+    ViewFlow const& inside = summaries_.of(receiver);
+    flow_.is_stored = flow_.is_stored || inside.is_stored;
+    if (inside.escapes_at) {
+        note_escape(*inside.escapes_at);
+    }
+    return inside;
+}
+
+bool ViewTracer::apply_body(Expr const& call, Function const& callee)
+{
+    auto const arguments = arguments_of(call);
+    std::size_t const count = std::min(arguments.size(), callee.parameters.size());
+    ViewlessTypes viewless;
+    for (std::size_t at = 0; at < count; ++at) {
+        find_viewless(callee.parameters[at]->type, arguments[at]->type, viewless);
+    }
+    bool is_in_result = false;
+    for (std::size_t at = 0; at < count; ++at) {
+        if (!carries(arguments[at])) {
+            continue;
+        }
+        ViewFlow const& inside = enter({&callee, callee.parameters[at], viewless});
+        is_in_result = is_in_result || inside.returned_at;
+        for (std::size_t other = 0; other < count; ++other) {
+            Local const* const output = callee.parameters[other];
+            if (other == at || !inside.holders.contains(output)) {
+                continue;
+            }
+            // A trait object may belong to any variable, and a type parameter may stand for one.
+            if (TypeKind const kind = arguments[other]->type->kind;
+                output->self && (kind == TypeKind::dyn || kind == TypeKind::parameter)) {
+                note_escape(call.span);
+            } else if (output->self || output->reference) {
+                store(*arguments[other], call.span);
+            }
+        }
+    }
+    return is_in_result;
+}
+
+void ViewTracer::pass_to_callback(Expr const& callback)
+{
+    auto const types = callback.type->arguments;
+    for (std::size_t at = 0; at + 1 < types.size(); ++at) {
+        if (!can_hold(types[at])) {
+            continue;
+        }
+        for (Function const* const candidate : summaries_.candidates_for(callback)) {
+            for (Function const* const function : bodies_behind(summaries_.program, *candidate)) {
+                if (function->body && at < function->parameters.size()) {
+                    enter({function, function->parameters[at], {}});
+                }
+            }
+        }
+    }
+}
+
+/// A function without a body may put an argument into its result, into what it changes, or into
+/// a call of a callback.
+bool ViewTracer::apply_library(Expr const& call, Function const& callee)
+{
+    auto const arguments = arguments_of(call);
+    bool const has_receiver = callee.owner && !callee.is_static && !arguments.empty();
+    bool is_given = false;
+    for (Expr const* const argument : arguments) {
+        bool const is_receiver = has_receiver && argument == arguments[0];
+        // The methods of a view use only its elements.
+        TypeRef const used = is_receiver && argument->type->kind == TypeKind::slice
+                                 ? argument->type->arguments[0]
+                                 : argument->type;
+        if (!carries(argument) || !can_hold(used)) {
+            continue;
+        }
+        is_given = true;
+        // A channel or a server keeps what it is given. An iterator is followed like a value.
+        bool const is_kept =
+            has_receiver
+                ? !is_receiver && is_handle(arguments[0]->type) && !is_iterator(arguments[0]->type)
+                : used->kind == TypeKind::function && !is_iterator(call.type);
+        if (is_kept) {
+            note_escape(call.span);
+        }
+        for (Expr const* const changed : changed_arguments(call)) {
+            if (changed != argument && can_hold(changed->type)) {
+                store(*changed, call.span);
+            }
+        }
+    }
+    for (Expr const* const argument : arguments) {
+        if (is_given && argument->type->kind == TypeKind::function) {
+            pass_to_callback(*argument);
+        }
+    }
+    return is_given;
+}
+
+bool ViewSummaries::refine()
+{
+    bool has_grown = false;
+    for (std::size_t at = 0; at < flows_.size(); ++at) { // Tracing adds entries.
+        auto& [receiver, flow] = flows_[at];
+        ViewTracer tracer{*this, receiver.viewless, nullptr, flow};
+        has_grown = tracer.run(receiver.function->body, receiver.function->parameters) || has_grown;
+    }
+    return has_grown;
+}
+
+} // namespace
+
+std::vector<Function const*> bodies_behind(Program const& program, Function const& function)
+{
+    if (!is_trait_method(function)) {
+        return {&function};
+    }
+    std::vector<Function const*> bodies;
+    if (function.body || !function.module) {
+        bodies.push_back(&function);
+    }
+    for (Impl const& impl : program.impls) {
+        for (Function const* const own : impl.methods) {
+            if (impl.trait && impl.trait->self == function.owner && own &&
+                own->name == function.name) {
+                bodies.push_back(own);
+            }
+        }
+    }
+    return bodies;
+}
+
+ViewFlow trace_view(Program& program, Expr& body, Expr const& view)
+{
+    ViewlessTypes viewless;
+    add_viewless(view.type, viewless);
+    ViewSummaries summaries{program};
+    ViewFlow flow;
+    while (ViewTracer{summaries, viewless, &view, flow}.run(&body, {}) || summaries.refine()) {
+    }
+    return flow;
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,263 @@
+// The switches have no `default`, so that the compiler reports a new kind of node.
+#include "semantics/analyse/effects/node_effects.hpp"
+
+#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/environment/zero_value.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
+
+#include <algorithm>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Returns whether the program may define how values of this type are compared, hashed or printed.
+bool may_have_impls(TypeRef type)
+{
+    bool const is_declared = (type->kind == TypeKind::structure && !type->structure->builtin) ||
+                             type->kind == TypeKind::variants || type->kind == TypeKind::unique ||
+                             type->kind == TypeKind::parameter || type->kind == TypeKind::dyn ||
+                             type->kind == TypeKind::open_error ||
+                             type->kind == TypeKind::extern_type;
+    return is_declared || std::ranges::any_of(type->arguments, may_have_impls);
+}
+
+bool operand_may_have_impls(Expr const* operand)
+{
+    return operand && may_have_impls(operand->type);
+}
+
+EffectSet effects_of_intrinsic(Intrinsic which)
+{
+    switch (which) {
+    case Intrinsic::spawn_actor:
+    case Intrinsic::spawn_remote:
+    case Intrinsic::start_supervisor:
+    case Intrinsic::activate_grain:
+    case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
+        return {EffectKind::starts_actor};
+    case Intrinsic::grain_reference:
+        return {EffectKind::names_grain};
+    case Intrinsic::send:
+        return {EffectKind::sends};
+    case Intrinsic::try_send:
+    case Intrinsic::send_after:
+    case Intrinsic::ask:
+        return {EffectKind::sends, EffectKind::io};
+    case Intrinsic::post:
+        return {EffectKind::sends, EffectKind::changes_grain};
+    case Intrinsic::remind:
+    case Intrinsic::remind_cron:
+    case Intrinsic::forget:
+        return {EffectKind::uses_self, EffectKind::changes_grain};
+    case Intrinsic::self_ref:
+    case Intrinsic::stop_self:
+    case Intrinsic::acknowledgement:
+    case Intrinsic::unhandled:
+        return {EffectKind::uses_self};
+    case Intrinsic::receive_message:
+        return {EffectKind::uses_self, EffectKind::io};
+    case Intrinsic::query:
+    case Intrinsic::cluster_idle:
+    case Intrinsic::cluster_run:
+    case Intrinsic::supervisor_child:
+    case Intrinsic::whereis:
+    case Intrinsic::deactivate:
+    case Intrinsic::await_task:
+    case Intrinsic::cache_get:
+    case Intrinsic::cache_put:
+    case Intrinsic::cache_drop:
+        return {EffectKind::io};
+    case Intrinsic::print:
+    case Intrinsic::println:
+    case Intrinsic::eprint:
+    case Intrinsic::eprintln:
+    case Intrinsic::log:
+    case Intrinsic::print_int:
+        return {EffectKind::output};
+    case Intrinsic::assert_:
+        return {EffectKind::panics};
+    case Intrinsic::old_field:
+        return {EffectKind::runs_defaults};
+    case Intrinsic::mask:
+    case Intrinsic::open_error:
+    case Intrinsic::abs:
+    case Intrinsic::min:
+    case Intrinsic::max:
+    case Intrinsic::to_text:
+    case Intrinsic::error_name:
+    case Intrinsic::format_text:
+    case Intrinsic::flags_has:
+    case Intrinsic::hash:
+    case Intrinsic::old_has:
+        return {};
+    }
+    return {EffectKind::unknown};
+}
+
+Accesses effects_of_call_node(Call const& call)
+{
+    Function const& callee = *call.function;
+    Accesses found = effects_of_entering(callee);
+    for (std::size_t at = 0; is_native(callee) && at < call.arguments.size(); ++at) {
+        Expr const& argument = *call.arguments[at];
+        found.calls_values = found.calls_values || holds_callbacks(argument.type) ||
+                             (takes_callback(callee, at) && !named_function(argument));
+        found.calls_impls = found.calls_impls || may_have_impls(argument.type);
+    }
+    return found;
+}
+
+} // namespace
+
+bool holds_callbacks(TypeRef type)
+{
+    return is_library_type(type, {"Iter", "CancelToken", "Context"}) ||
+           std::ranges::any_of(type->arguments, holds_callbacks);
+}
+
+Accesses effects_of_entering(Function const& function)
+{
+    Accesses found;
+    if (is_native(function)) {
+        found.effects = function.declared_effects;
+        found.calls_values = function.foreign && function.foreign->has_stand_in;
+        found.resets_actor = found.effects.has({EffectKind::reloads, EffectKind::erases});
+        // A commit affects the state as one during a wait does.
+        found.waits = found.effects.has({EffectKind::saves});
+        found.calls_impls = function.role == LibraryRole::decodes_json; // It may hash keys.
+        if (function.role == LibraryRole::decodes_json ||
+            function.role == LibraryRole::converts_sql_rows ||
+            function.role == LibraryRole::makes_zero_values) {
+            found.effects.add({EffectKind::runs_defaults});
+        }
+    } else if (is_trait_method(function)) {
+        found.effects = {EffectKind::dispatches};
+        found.calls_impls = !function.module; // A derived method calls those of the fields.
+    }
+    return found;
+}
+
+Accesses effects_of_node(Expr const& node)
+{
+    Accesses found;
+    switch (node.kind) {
+    case ExprKind::call:
+        found = effects_of_call_node(as<Call>(node));
+        break;
+    case ExprKind::call_value: {
+        Function const* const callee = named_function(*as<CallValue>(node).callee);
+        found.calls_values = !callee || is_native(*callee);
+        break;
+    }
+    case ExprKind::intrinsic:
+        found.effects = effects_of_intrinsic(as<IntrinsicCall>(node).intrinsic);
+        found.calls_impls =
+            std::ranges::any_of(as<IntrinsicCall>(node).arguments, operand_may_have_impls);
+        break;
+    case ExprKind::binary:
+        found.calls_impls = may_have_impls(as<Binary>(node).left->type);
+        break;
+    case ExprKind::index:
+        found.calls_impls = may_have_impls(as<Index>(node).index->type);
+        break;
+    case ExprKind::map:
+        found.calls_impls = may_have_impls(node.type);
+        break;
+    case ExprKind::interpolation:
+        found.calls_impls = std::ranges::any_of(as<Interpolation>(node).parts,
+                                                operand_may_have_impls, &InterpolationPart::value);
+        break;
+    case ExprKind::panic_none:
+        found.effects = {EffectKind::panics};
+        break;
+    case ExprKind::spawn_task:
+        found.effects = {EffectKind::starts_task};
+        break;
+    case ExprKind::nursery:
+    case ExprKind::select:
+        found.effects = {EffectKind::io};
+        break;
+    case ExprKind::integer:
+    case ExprKind::floating:
+    case ExprKind::string:
+    case ExprKind::bytes:
+    case ExprKind::boolean:
+    case ExprKind::unit:
+    case ExprKind::none:
+    case ExprKind::local:
+    case ExprKind::global:
+    case ExprKind::function_reference:
+    case ExprKind::self_reference:
+    case ExprKind::field:
+    case ExprKind::tuple_element:
+    case ExprKind::slice:
+    case ExprKind::unary:
+    case ExprKind::and_:
+    case ExprKind::or_:
+    case ExprKind::convert:
+    case ExprKind::construct:
+    case ExprKind::construct_case:
+    case ExprKind::enum_case:
+    case ExprKind::tuple:
+    case ExprKind::list:
+    case ExprKind::repeat:
+    case ExprKind::range:
+    case ExprKind::if_:
+    case ExprKind::match:
+    case ExprKind::block:
+    case ExprKind::propagate:
+    case ExprKind::catch_:
+    case ExprKind::coalesce:
+    case ExprKind::option_chain:
+    case ExprKind::closure:
+    case ExprKind::return_:
+    case ExprKind::break_:
+    case ExprKind::continue_:
+        break;
+    }
+    found.waits = found.waits || waits(node);
+    return found;
+}
+
+Accesses effects_of_node(Stmt const& node)
+{
+    Accesses found;
+    switch (node.kind) {
+    case StmtKind::let: {
+        Local const* const zero = as<Let>(node).value ? nullptr : as<Let>(node).local;
+        if (zero && (zero->type->open || !defaults_in_zero(zero->type).empty())) {
+            found.effects = {EffectKind::runs_defaults};
+        }
+        break;
+    }
+    case StmtKind::while_:
+        found.waits = as<While>(node).may_yield;
+        break;
+    case StmtKind::for_:
+        found.waits = as<For>(node).may_yield || receives(node);
+        found.calls_values = holds_callbacks(as<For>(node).iterable->type);
+        if (receives(node)) {
+            found.effects = {EffectKind::io};
+        }
+        break;
+    case StmtKind::assign:
+    case StmtKind::expression:
+    case StmtKind::defer:
+        break;
+    }
+    return found;
+}
+
+Accesses effects_of_node(Pattern const& node)
+{
+    bool const compares = node.kind == PatternKind::literal ||
+                          node.kind == PatternKind::not_literal || node.kind == PatternKind::range;
+    Accesses found;
+    found.calls_impls = compares && operand_may_have_impls(as<LiteralPattern>(node).value);
+    return found;
+}
+
+} // namespace janus::semantics

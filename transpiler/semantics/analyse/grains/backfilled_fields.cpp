@@ -1,0 +1,98 @@
+#include "semantics/analyse/grains/backfilled_fields.hpp"
+
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/grains/repeatable_values.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace janus::semantics {
+
+namespace {
+
+/// Returns what the operation does, or an empty string if it needs no activation.
+std::string_view effect_on_actors(ReachedNode operation)
+{
+    if (operation.effects.has({EffectKind::starts_task})) {
+        return "starts a task";
+    }
+    if (operation.effects.has({EffectKind::starts_actor})) {
+        return "starts an actor";
+    }
+    if (operation.effects.has({EffectKind::sends})) {
+        return "sends a message";
+    }
+    return operation.effects.has({EffectKind::uses_self}) ? "uses `self`" : "";
+}
+
+std::optional<ReachedNode> find_effect_on_actors(Program const& program, Actor const& grain,
+                                                 std::vector<Expr*> const& code)
+{
+    return find_reached({program, Reach::possible_calls, &grain}, code,
+                        [](ReachedNode operation) { return !effect_on_actors(operation).empty(); });
+}
+
+void check_backfilled_field(Program const& program, Actor& grain, Field& field,
+                            diagnostics::Diagnostics& diagnostics)
+{
+    auto const reject = [&](Span operation, std::string_view problem, char const* hint) {
+        diagnostics.add(
+            diagnostics::Diagnostic{
+                diagnostics::Code::P0010, operation,
+                fmt::format("the initial value of `{}` {}", field.name, problem)}
+                .note(fmt::format("`{}` has `@index` or `@column`, so its initial values are "
+                                  "also computed without an activation",
+                                  grain.name))
+                .suggest(hint));
+    };
+    if (auto const effect =
+            find_effect_on_actors(program, grain, initialising_code(field.initial, field.type))) {
+        reject(effect->node->span, effect_on_actors(*effect),
+               "make the field a `@transient` option, and set it in `on_activate`");
+        return;
+    }
+    if (std::ranges::count(grain.row->fields, field.name, &Field::name) == 0) {
+        return;
+    }
+    if (auto const source = find_variation(program, grain, field)) {
+        reject(source->span, source->reason,
+               "set the field in a handler, so that queries and the grain see the same value");
+    }
+}
+
+void check_backfilled_migration(Program const& program, Actor& grain, Migration& step,
+                                diagnostics::Diagnostics& diagnostics)
+{
+    if (auto const effect = find_effect_on_actors(program, grain, {step.body})) {
+        diagnostics.add(
+            diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
+                                    fmt::format("the schema migration from revision {} {}",
+                                                step.from, effect_on_actors(*effect))}
+                .note(fmt::format("`{}` has `@index` or `@column`, so its schema migrations also "
+                                  "run without an activation",
+                                  grain.name))
+                .suggest("set a field here, and act on that field in `on_activate`"));
+    }
+}
+
+} // namespace
+
+void check_backfilled_fields(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    for (Actor& grain : program.actors) {
+        if (!grain.row) {
+            continue;
+        }
+        for (Field& field : grain.state) {
+            check_backfilled_field(program, grain, field, diagnostics);
+        }
+        for (Migration& step : grain.migrations) {
+            if (step.body) {
+                check_backfilled_migration(program, grain, step, diagnostics);
+            }
+        }
+    }
+}
+
+} // namespace janus::semantics

@@ -1,0 +1,500 @@
+#include "semantics/program/text/schema.hpp"
+
+#include "diagnostics/render.hpp"
+#include "semantics/program/containment.hpp"
+#include "semantics/program/sendable.hpp"
+#include "semantics/program/text/stored_spelling.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/view.hpp"
+#include "semantics/program/walk.hpp"
+
+#include "semantics/program/posts.hpp"
+#include "semantics/program/text/workflow_schema.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <map>
+
+namespace janus::semantics {
+
+namespace {
+
+using diagnostics::json_string;
+using Texts = std::vector<std::string>;
+
+std::string json_array(Texts const& parts)
+{
+    return fmt::format("[{}]", fmt::join(parts, ", "));
+}
+
+std::string formed(std::string_view form, Texts parts)
+{
+    parts.insert(parts.begin(), json_string(form));
+    return json_array(parts);
+}
+
+std::string stored_member(std::string_view name, std::string const& type,
+                          std::string_view stored_as)
+{
+    return formed(name, stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
+}
+
+std::string declared_name(Entity const& entity)
+{
+    return (entity.module ? entity.module->path + "." : "") + std::string(entity.name);
+}
+
+class SchemaWriter {
+public:
+    /// Maps the type parameters in scope to the schemas of their arguments.
+    using Bound = std::map<TypeRef, std::string>;
+
+    std::map<std::string, std::string> declared;
+    bool marks_defaults = false; // only messages depend on which fields have defaults
+
+    std::string type(TypeRef written, Bound const& bound)
+    {
+        if (written->structure && written->structure->builtin &&
+            written->structure->name == "ActorRef") {
+            return reference(written->arguments[0], bound);
+        }
+        if (is_library_type(written, {"GrainRef"})) {
+            return reaches_secret_key(written->arguments[0])
+                       ? R"(["struct", ["type", "String"], ["key", "Bytes", "key", "secret"]])"
+                       : R"(["struct", ["type", "String"], ["key", "Bytes"]])";
+        }
+        Texts const parts = arguments(written, bound);
+        switch (written->kind) {
+        case TypeKind::isize:
+            return json_string("i64");
+        case TypeKind::usize:
+            return json_string("u64");
+        case TypeKind::unique:
+            return parts[0];
+        case TypeKind::option:
+            return formed("option", parts);
+        case TypeKind::void_:
+        case TypeKind::tuple:
+            return formed("tuple", parts);
+        case TypeKind::array:
+            return formed("array", {parts[0], std::to_string(written->number)});
+        case TypeKind::result:
+            return formed("union", {stored_member("Ok", formed("tuple", {parts[0]}), "#1"),
+                                    stored_member("Err", formed("tuple", {parts[1]}), "#2")});
+        case TypeKind::one_of:
+            return one_of(written, bound);
+        case TypeKind::open_error:
+            return R"(["struct", ["name", "String"], ["text", "String"]])";
+        case TypeKind::extern_type: // as `janus::Serialized` stores it
+            return R"(["struct", ["archive", "Bytes"]])";
+        case TypeKind::structure:
+            return has_literals(written) ? named(*written->structure, parts)
+                                         : of_library(written->structure->name, parts);
+        case TypeKind::variants:
+            return named(*written->variants, parts);
+        default:
+            return bound.contains(written) ? bound.at(written) : json_string(to_string(written));
+        }
+    }
+
+    /// Describes a reference to an actor that receives `message`, which may be null.
+    std::string reference(TypeRef message, Bound const& bound)
+    {
+        Texts protocols;
+        if (message && message->kind == TypeKind::one_of) {
+            for (TypeRef const one : message->arguments) {
+                protocols.push_back(protocol(one, bound));
+            }
+        } else if (message) {
+            protocols.push_back(protocol(message, bound));
+        }
+        return formed("actor", protocols);
+    }
+
+    template <class Fields> Texts fields(Fields const& all, Bound const& bound)
+    {
+        Texts members;
+        for (Field const& field : all) {
+            if (!field.transient && !is_local_object(field.type)) {
+                members.push_back(member(field, bound));
+            }
+        }
+        return members;
+    }
+
+    std::string member(Field const& field, Bound const& bound)
+    {
+        Texts parts{type(field.type, bound), key_of(field)};
+        if (marks_defaults && field.initial) {
+            parts.push_back(json_string("default"));
+        }
+        if (field.is_secret) {
+            parts.push_back(json_string("secret"));
+        }
+        return parts.size() > 2 ? formed(field.name, parts)
+                                : stored_member(field.name, parts[0], field.stored_as);
+    }
+
+private:
+    template <class Member> static std::string key_of(Member const& member)
+    {
+        return json_string(member.stored_as.empty() ? member.name : member.stored_as);
+    }
+
+    static std::string instance_name(std::string const& base, Texts const& arguments)
+    {
+        std::string name = base + (arguments.empty() ? "" : json_array(arguments));
+        std::erase(name, '"');
+        return name;
+    }
+
+    Texts arguments(TypeRef written, Bound const& bound)
+    {
+        Texts parts;
+        for (TypeRef const argument : written->arguments) {
+            parts.push_back(type(argument, bound));
+        }
+        return parts;
+    }
+
+    Texts wire_names(TypeRef message, Bound const& bound)
+    {
+        if (message->kind != TypeKind::variants) {
+            return {instance_name(type(message, bound), {})};
+        }
+        Texts names = wire_names_of(*message->variants);
+        for (std::string& name : names) {
+            name = instance_name(name, arguments(message, bound));
+        }
+        return names;
+    }
+
+    std::string protocol(TypeRef message, Bound const& bound)
+    {
+        Texts parts{type(message, bound)};
+        for (std::string const& name : wire_names(message, bound)) {
+            parts.push_back(json_string(name));
+        }
+        return json_array(parts);
+    }
+
+    /// Describes a value that holds a message of one of several protocols. Each is encoded like a
+    /// case, under the first name that it ever had.
+    std::string one_of(TypeRef written, Bound const& bound)
+    {
+        Texts cases;
+        for (TypeRef const message : written->arguments) {
+            Texts const names = wire_names(message, bound);
+            cases.push_back(stored_member(names.front(), formed("tuple", {type(message, bound)}),
+                                          names.back()));
+        }
+        return formed("union", cases);
+    }
+
+    static std::string of_library(std::string_view name, Texts const& parts)
+    {
+        if (name == "HashMap" || name == "SortedMap") {
+            return formed("map", {formed("tuple", parts)});
+        }
+        if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set") {
+            return formed(name == "Set" ? "set" : "list", parts);
+        }
+        if (name == "Reply") {
+            return formed("reply", parts);
+        }
+        return name == "JsonValue" ? R"(["struct", ["json", "String"]])" : json_string(name);
+    }
+
+    static std::string schema_name(Struct const& entity) { return declared_name(entity); }
+    static std::string schema_name(Variants const& entity)
+    {
+        return entity.stored_name.empty() ? declared_name(entity) : std::string(entity.stored_name);
+    }
+
+    template <class Declared> std::string named(Declared const& entity, Texts const& arguments)
+    {
+        std::string base = schema_name(entity);
+        while (owners_.try_emplace(base, &entity).first->second != &entity) {
+            base += '\''; // Another namespace has a type of the same name.
+        }
+        std::string const name = instance_name(base, arguments);
+        // The arguments of a type that holds itself may grow without end.
+        if (name.size() < 500 && declared.try_emplace(name).second) {
+            Bound bound;
+            for (std::size_t i = 0; i < arguments.size(); ++i) {
+                bound[entity.generics[i].type] = arguments[i];
+            }
+            declared[name] = definition(entity, bound);
+        }
+        return json_string(name);
+    }
+
+    std::string definition(Struct const& entity, Bound const& bound)
+    {
+        return formed("struct", fields(entity.fields, bound));
+    }
+
+    std::string definition(Variants const& entity, Bound const& bound)
+    {
+        Texts cases;
+        for (Case const& one : entity.cases) {
+            cases.push_back(
+                entity.payload_free
+                    ? formed(one.name,
+                             {std::to_string(one.number.value_or(std::ssize(cases))), key_of(one)})
+                    : stored_member(one.name, formed("struct", fields(one.fields, bound)),
+                                    one.stored_as));
+        }
+        return formed(entity.kind == VariantsKind::flags ? "flags"
+                      : entity.payload_free              ? "enum"
+                                                         : "union",
+                      cases);
+    }
+
+    std::map<std::string, Entity const*> owners_;
+};
+
+/// Collects the uses of `old` in a schema migration.
+class OldStateUses final : public Visitor {
+public:
+    OldStateUses(Actor const& grain, SchemaWriter& writer) : grain_(grain), writer_(writer) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            if (call.intrinsic == Intrinsic::old_field) {
+                reads.push_back(stored_member(call.text, writer_.type(call.type, {}),
+                                              stored_name_of_old_field(grain_, call.text)));
+            } else if (call.intrinsic == Intrinsic::old_has &&
+                       call.arguments[0]->kind == ExprKind::string) {
+                tests.push_back(json_string(
+                    stored_name_of_old_field(grain_, as<Text>(*call.arguments[0]).value)));
+            }
+        }
+        Visitor::visit(slot);
+    }
+
+    Texts reads;
+    Texts tests;
+
+private:
+    Actor const& grain_;
+    SchemaWriter& writer_;
+};
+
+std::string step_schema(Actor const& grain, Migration const& step, SchemaWriter& writer)
+{
+    OldStateUses uses(grain, writer);
+    Expr* body = step.body;
+    uses.visit(body);
+    Texts writes;
+    for (Field const* const field : step.writes) {
+        writes.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+    }
+    return fmt::format(R"(
+    {{"from": {}, "to": {}, "tests": {}, "writes": {},
+     "reads": {}}})",
+                       step.from, step.to, json_array(uses.tests), json_array(writes),
+                       formed("struct", uses.reads));
+}
+
+/// Returns the member `arguments`, followed by a comma, or nothing if the grain is not generic.
+std::string arguments_member(Program const& program, Actor const& grain, SchemaWriter& writer)
+{
+    Texts parameters;
+    for (TypeParameter const& parameter : grain.generics) {
+        std::map<std::string, TypeRef> sorted;
+        for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
+            sorted[stored_spelling(program, at->second)] = at->second;
+        }
+        Texts arguments;
+        for (auto const& [name, type] : sorted) {
+            arguments.push_back(fmt::format("{}: {}", json_string(name), writer.type(type, {})));
+        }
+        parameters.push_back(
+            fmt::format("{}: {{{}}}", writer.type(parameter.type, {}), fmt::join(arguments, ", ")));
+    }
+    return parameters.empty()
+               ? ""
+               : fmt::format("\n  \"arguments\": {{{}}},", fmt::join(parameters, ", "));
+}
+
+/// Returns the member `session`, followed by a comma, or nothing if the grain has no session.
+std::string session_member(Actor const& grain, SchemaWriter& writer)
+{
+    Texts session;
+    for (Field const& field : grain.state) {
+        if (is_session_field(field)) {
+            Field without_default = field;
+            without_default.initial = nullptr;
+            session.push_back(writer.member(without_default, {}));
+        }
+    }
+    return session.empty() ? "" : fmt::format("\n  \"session\": {},", formed("struct", session));
+}
+
+/// Returns the member `view`, followed by a comma, or nothing if the grain exposes no field.
+std::string view_member(Actor const& grain)
+{
+    Texts columns;
+    for (ViewColumn const& column : view_columns(grain)) {
+        Texts parts{json_string(column.type), json_string(column.role)};
+        if (column.since != grain.options.revision) {
+            parts.push_back(std::to_string(column.since));
+        }
+        columns.push_back(formed(column.name, parts));
+    }
+    if (columns.empty()) {
+        return {};
+    }
+    return fmt::format("\n  \"view\": {{\"name\": {}, \"columns\": [\n    {}]}},",
+                       json_string(grain.options.view), fmt::join(columns, ",\n    "));
+}
+
+/// Returns the member `secret_key`, followed by a comma, or nothing if no parameter is secret.
+std::string secret_key_member(Actor const& grain)
+{
+    Texts positions;
+    for (std::size_t at = 0; at < grain.parameters.size(); ++at) {
+        if (grain.parameters[at]->is_secret) {
+            positions.push_back(std::to_string(at));
+        }
+    }
+    return positions.empty() ? "" : fmt::format("\n  \"secret_key\": {},", json_array(positions));
+}
+
+/// Returns the member with this name, followed by a comma, or nothing if there are no places.
+std::string places_member(std::string_view name,
+                          std::vector<std::vector<Field const*>> const& places)
+{
+    Texts paths;
+    for (auto const& place : places) {
+        Texts names;
+        for (Field const* const field : place) {
+            names.push_back(json_string(field->stored_as.empty() ? field->name : field->stored_as));
+        }
+        paths.push_back(json_array(names));
+    }
+    return paths.empty() ? "" : fmt::format("\n  \"{}\": {},", name, json_array(paths));
+}
+
+std::string work_of(Program const& program, Actor const& grain)
+{
+    Texts work;
+    if (grain.has_hook(ast::HookKind::on_reminder)) {
+        work.push_back(json_string("reminders"));
+    }
+    if (grain.options.persist == Persist::turn && stores_something(grain)) {
+        work.push_back(json_string("posts"));
+    }
+    for (Actor const& sender : program.actors) {
+        // The walk changes nothing.
+        if (sender.posts &&
+            std::ranges::any_of(posts_of(const_cast<Actor&>(sender)),
+                                [&](auto const* post) { return may_reach(*post, grain); })) {
+            work.push_back(json_string("posted_to"));
+            break;
+        }
+    }
+    return json_array(work);
+}
+
+/// `more` holds further members of the JSON object, each followed by a comma.
+std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
+                         std::string more)
+{
+    Texts const state = writer.fields(actor.state, {});
+    more += session_member(actor, writer);
+    if (actor.workflow) {
+        more +=
+            workflow_member(*actor.workflow, [&](TypeRef type) { return writer.type(type, {}); });
+    }
+    more += places_member("in_place", actor.in_place);
+    more += arguments_member(program, actor, writer);
+    more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
+    Texts older, migrates, steps, key, types;
+    for (std::string_view const name : actor.options.former_names) {
+        older.push_back(json_string(name));
+    }
+    for (Migration const& step : actor.migrations) {
+        migrates.push_back(std::to_string(step.from));
+        steps.push_back(step_schema(actor, step, writer));
+    }
+    for (Local const* const parameter : actor.parameters) {
+        key.push_back(writer.type(parameter->type, {}));
+    }
+    for (auto const& [name, definition] : writer.declared) {
+        types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
+    }
+    return fmt::format(R"({{
+  "name": {}, "was": {}, "revision": {}, "migrates": {}, "steps": [{}],
+  "key": {},
+  "state": ["struct"{}{}],{}{}
+  "types": {{{}}}
+}})",
+                       json_string(actor.options.stored_name), json_array(older),
+                       actor.options.revision, json_array(migrates), fmt::join(steps, ","),
+                       formed("tuple", key), state.empty() ? "" : ",\n    ",
+                       fmt::join(state, ",\n    "), secret_key_member(actor) + view_member(actor),
+                       more, fmt::join(types, ","));
+}
+
+} // namespace
+
+bool stores_something(Actor const& actor)
+{
+    return actor.grain && actor.options.persist != Persist::never &&
+           (actor.has_hook(ast::HookKind::on_reminder) || actor.needs_row_for_posts() ||
+            !SchemaWriter().fields(actor.state, {}).empty());
+}
+
+std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name)
+{
+    auto const field = std::ranges::find(grain.state, name, &Field::name);
+    return field == grain.state.end() || field->stored_as.empty() ? name : field->stored_as;
+}
+
+std::string schema_of(Program const& program, Actor const& grain)
+{
+    if (!stores_something(grain) && SchemaWriter().fields(grain.state, {}).empty() &&
+        std::ranges::none_of(grain.state, is_session_field)) {
+        return {};
+    }
+    SchemaWriter writer;
+    bool const is_published = stores_something(grain) && grain.generics.empty();
+    return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
+}
+
+std::string schema_with_messages_of(Program const& program, Actor const& grain)
+{
+    SchemaWriter writer;
+    writer.marks_defaults = true;
+    std::string const messages = writer.reference(grain.message, {});
+    return grain_schema(program, grain, writer,
+                        fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
+                                    stores_something(grain), work_of(program, grain), messages) +
+                            places_member("edited", grain.edited));
+}
+
+std::vector<std::string> wire_names_of(Variants const& message)
+{
+    std::string declared = declared_name(message);
+    std::ranges::replace(declared, '/', '.');
+    Texts names{message.stored_name.empty() ? declared : std::string(message.stored_name)};
+    names.insert(names.end(), message.former_names.begin(), message.former_names.end());
+    return names;
+}
+
+std::string stored_name_of_error(Variants const& error)
+{
+    if (!error.stored_name.empty()) {
+        return std::string(error.stored_name);
+    }
+    std::string name = fmt::format("{}.{}{}", error.module->path, error.prefix, error.name);
+    std::ranges::replace(name, '/', '.');
+    return name;
+}
+
+} // namespace janus::semantics
