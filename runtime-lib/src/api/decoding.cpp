@@ -14,17 +14,24 @@ namespace {
 constexpr std::size_t max_key_bytes = 256;
 constexpr int max_levels = 64;
 
+// Returns the position of the quote that closes a JSON string, or a position after the text.
+std::size_t end_of_string(std::string_view text, std::size_t opening)
+{
+    std::size_t i = opening + 1;
+    while (i < text.size() && text[i] != '"') {
+        i += text[i] == '\\' ? 2U : 1U;
+    }
+    return i;
+}
+
 // The text need not be valid JSON.
 int count_levels(std::string_view text)
 {
     int level = 0;
     int deepest = 0;
-    bool is_in_string = false;
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (text[i] == '"') {
-            is_in_string = !is_in_string;
-        } else if (is_in_string) {
-            i += text[i] == '\\' ? 1U : 0U;
+            i = end_of_string(text, i);
         } else if (text[i] == '[' || text[i] == '{') {
             deepest = std::max(deepest, ++level);
         } else if (text[i] == ']' || text[i] == '}') {
@@ -52,12 +59,9 @@ bool is_rounded_to_integer(std::string_view number)
 
 bool has_rounded_integer(std::string_view text)
 {
-    bool is_in_string = false;
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (text[i] == '"') {
-            is_in_string = !is_in_string;
-        } else if (is_in_string) {
-            i += text[i] == '\\' ? 1U : 0U;
+            i = end_of_string(text, i);
         } else if (text[i] >= '0' && text[i] <= '9') {
             std::string_view const number =
                 text.substr(i, text.find_first_not_of("0123456789.eE+-", i) - i);
