@@ -1,11 +1,21 @@
 # Builds the long simulations that `./dev sim` runs. tests/runtime contains short versions.
 
+function(add_simulation program) # SOURCE...
+  add_executable(${program} ${ARGN})
+  janus_own_target(${program})
+  # These programs include the library's private headers, so they use similar options.
+  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
+  target_link_libraries(${program} PRIVATE janus_private_headers janus::runtime)
+  janus_include_fmt(${program})
+endfunction()
+
 find_package(CLI11 CONFIG REQUIRED)
 janus_folder_sources(model_sources "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
-add_executable(sim_supervision supervision.cpp ${model_sources})
+add_simulation(sim_supervision supervision.cpp ${model_sources})
 target_include_directories(sim_supervision PRIVATE
   "${PROJECT_SOURCE_DIR}/tests/runtime/core/supervision/model")
-add_executable(sim_cluster cluster.cpp ../cluster/workload.cpp
+add_simulation(sim_cluster cluster.cpp ../cluster/workload.cpp
   ../cluster/remote_workers.cpp
   ../cluster/rooms.cpp
   ../cluster/group_workload.cpp
@@ -14,26 +24,15 @@ add_executable(sim_cluster cluster.cpp ../cluster/workload.cpp
   ../grains/query/query_workload.cpp
   ../cluster/upgrade.cpp ../core/wire/sample_messages.cpp)
 foreach(program sim_supervision sim_cluster)
-  janus_own_target(${program})
-  # These programs include the library's private headers, so they use similar options.
-  target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
-    $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
   if(NOT JANUS_TEST_ALL)
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
-  target_link_libraries(${program} PRIVATE janus_private_headers)
-  target_link_libraries(${program} PRIVATE janus::runtime CLI11::CLI11)
-  janus_include_fmt(${program})
+  target_link_libraries(${program} PRIVATE CLI11::CLI11)
 endforeach()
 
 janus_folder_sources(grain_sources "${CMAKE_CURRENT_SOURCE_DIR}/grains")
-add_executable(sim_grains ${grain_sources})
-janus_own_target(sim_grains)
+add_simulation(sim_grains ${grain_sources})
 janus_compile_together(sim_grains ${grain_sources})
-target_compile_options(sim_grains PRIVATE $<$<CONFIG:Release>:-O2>
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
-target_link_libraries(sim_grains PRIVATE janus_private_headers janus::runtime)
-janus_include_fmt(sim_grains)
 set(pairs "${JANUS_TEST_PREFIX}simulations/every pair of grain parts meets every event")
 set(mixed "${JANUS_TEST_PREFIX}simulations/random combinations of grain features")
 add_test(NAME "${pairs}" COMMAND sim_grains --pairs)
@@ -48,13 +47,8 @@ if(JANUS_PLANTED_BUGS)
 endif()
 
 janus_folder_sources(membership_sources "${CMAKE_CURRENT_SOURCE_DIR}/membership")
-add_executable(sim_membership ${membership_sources})
-janus_own_target(sim_membership)
+add_simulation(sim_membership ${membership_sources})
 janus_compile_together(sim_membership ${membership_sources})
-target_compile_options(sim_membership PRIVATE $<$<CONFIG:Release>:-O2>
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
-target_link_libraries(sim_membership PRIVATE janus_private_headers janus::runtime)
-janus_include_fmt(sim_membership)
 set(members "${JANUS_TEST_PREFIX}simulations/the membership of")
 add_test(NAME "${members} 12 nodes" COMMAND sim_membership --nodes 12)
 add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only growth)
