@@ -297,7 +297,7 @@ private:
     Shape tagged_case(Case const& one, TypeRef owner, Direction direction)
     {
         Shape made;
-        if (one.tuple && !one.fields.empty()) { // Its only field is a struct.
+        if (one.tuple && !one.fields.empty()) { // The case's only field is a struct.
             TypeRef const payload =
                 substitute(types_, one.fields[0].type, arguments_of_instance(owner));
             made = object(payload->structure->fields, payload, direction);

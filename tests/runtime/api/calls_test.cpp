@@ -41,7 +41,7 @@ TEST_CASE("a caller without permission runs no handler and stores nothing", "[ap
     CHECK(site.act("", "", 1) == "401 Unauthenticated");
     CHECK(site.act("later", "", 1) == "503 Unavailable");
     CHECK(site.act("bob", "", 1, sequence(1)) == "403 Forbidden");
-    CHECK(site.act("trouble", "", 1) == "403 Forbidden");
+    CHECK(site.act("panicking", "", 1) == "403 Forbidden");
     CHECK(site.get("Room/ann/All", "bob") == "403 Forbidden");
     CHECK(site.log.has("on_authorize for Room.Do"));
     CHECK(site.world.store().rows().begin()->second.etag == etag);

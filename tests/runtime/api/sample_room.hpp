@@ -224,7 +224,7 @@ inline janus::Task<> Room::add_later()
 
 inline bool Room::on_authorize(Caller const& caller, RoomMsg const&) const
 {
-    if (caller.id == "trouble") {
+    if (caller.id == "panicking") {
         janus::panic("", "the hook panics");
     }
     return caller.id == owner_ || guests_.contains(caller.id) || caller.roles.contains("admin");

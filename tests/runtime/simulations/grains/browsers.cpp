@@ -14,7 +14,7 @@ using janus::milliseconds;
 using janus::seconds;
 using janus::detail::ApiType;
 
-constexpr std::array<char const*, 4> callers{"member", "member", "guest", "stranger"};
+constexpr std::array<char const*, 4> callers{"member", "member", "guest", "denied"};
 // The views must catch up without the reply that a grain sends to a kept poll after 20 s.
 constexpr Duration max_catch_up_time = seconds(15);
 

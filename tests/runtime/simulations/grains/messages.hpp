@@ -55,7 +55,7 @@ struct Picture {
     }
 };
 
-/// Says whether a grain admits a caller after that turn. Guests come and go, and strangers never.
+/// Says whether a grain admits a caller after that turn. Only a guest's permission changes.
 inline bool admits(std::string_view caller, std::int64_t last_turn)
 {
     return caller == "member" || (caller == "guest" && last_turn % 4 != 3);

@@ -30,7 +30,7 @@ Member describe_node(std::size_t number)
     return member;
 }
 
-// Its rate is off by up to 1 %, which is the most that the protocol allows.
+// A node's clock runs fast or slow by up to 1 %, which is the most that the protocol allows.
 class NodeClock final : public janus::Clock {
 public:
     NodeClock(ManualClock& truth, std::uint64_t seed)
