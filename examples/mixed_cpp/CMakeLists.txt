@@ -8,7 +8,7 @@ cmake_minimum_required(VERSION 3.25)
 project(MixedCpp LANGUAGES CXX)
 
 if(NOT TARGET janus::runtime)
-  find_package(Janus 0.1 CONFIG REQUIRED)
+  find_package(Janus 0.2 CONFIG REQUIRED)
 endif()
 # Only Boost's own archives need this library. Storing a C++ class in a grain does not.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS serialization)
