@@ -8,7 +8,6 @@
 #include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
-#include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
@@ -45,6 +44,11 @@ Error cancellation()
 bool is_too_large(StepOutcome const& outcome)
 {
     return outcome.error.is_some() && outcome.error->name() == message_too_large().name();
+}
+
+bool is_start(StoredMessage const& message)
+{
+    return message.case_name.view() == "Start" && message.type_names.view().starts_with("Workflow");
 }
 
 // An error that no commit can store would crash the grain again and again.
@@ -183,20 +187,33 @@ bool WorkflowInstance::has_pending_call() const
     return posts != nullptr && posts->stored().outbox.contains(stored().step.call);
 }
 
+Option<AskError> WorkflowInstance::take_refusal()
+{
+    auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    if (posts == nullptr) {
+        return none;
+    }
+    StoredStep const& step = stored().step;
+    PostNumber refused = step.call;
+    if (step.kind == StepKind::join && step.request.is_some()) {
+        for (auto const& [number, post] : posts->stored().dead_letters) {
+            if (post.receiver == step.request->receiver && is_start(post.message)) {
+                refused = number;
+            }
+        }
+    }
+    Option<StoredPost> const post = posts->take_dead_letter(refused);
+    return post.is_some() ? post->error : none;
+}
+
 void WorkflowInstance::recover_call()
 {
-    bool const is_asking = stored().is_at(StepKind::ask, StepPhase::in_flight);
-    if (!(is_asking || stored().is_at(StepKind::join, StepPhase::waiting)) || has_pending_call()) {
-        return;
-    }
-    auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
-    Option<StoredPost> const returned =
-        posts != nullptr ? posts->take_dead_letter(stored().step.call) : none;
-    if (is_asking) {
-        on_reply(stored().step.call,
-                 returned.is_some() ? *returned->error : AskError{AskError::NodeLost{}});
-    } else if (returned.is_some()) {
-        end_step({Error(*returned->error)});
+    if (stored().is_at(StepKind::ask, StepPhase::in_flight) && !has_pending_call()) {
+        on_reply(stored().step.call, take_refusal().unwrap_or(AskError{AskError::NodeLost{}}));
+    } else if (stored().is_at(StepKind::join, StepPhase::waiting)) {
+        if (Option<AskError> const refusal = take_refusal()) {
+            end_step({Error(*refusal)});
+        }
     }
 }
 
@@ -206,27 +223,29 @@ bool WorkflowInstance::on_notice(StoredMessage const& notice)
     if (notice.type_names.view() != join_protocol || content.is_none()) {
         return false;
     }
-    if (notice.case_name.view() == "Join") {
-        field_.edit().joiners.set(content->parent, content->step_id);
-    } else if (notice.case_name.view() == "JoinAgain") {
-        on_repeated_join(content->parent, content->step_id);
-    } else if (stored().is_at(StepKind::join, StepPhase::waiting) &&
-               stored().step_id() == content->step_id) {
+    if (notice.case_name.view() != "Joined") {
+        on_join(*content, notice.case_name.view() == "JoinAgain");
+        return true;
+    }
+    recover_call();
+    if (stored().is_at(StepKind::join, StepPhase::waiting) &&
+        stored().step_id() == content->step_id) {
         end_step(content->outcome);
     }
     return true;
 }
 
 // If the result is already on its way, the parent gets that first and ignores the second notice.
-void WorkflowInstance::on_repeated_join(GrainId const& parent, String const& step_id)
+void WorkflowInstance::on_join(JoinNotice const& join, bool is_repeated)
 {
-    if (stored().joiners.get(parent) == Option<String>(step_id)) {
+    if (stored().joiners.get(join.parent) == Option<String>(join.step_id)) {
         return;
     }
-    if (stored().status() != WorkflowStatus::New) {
-        field_.edit().joiners.set(parent, step_id);
+    bool const may_be_gone = is_repeated || grain_.type().expiry != Duration();
+    if (stored().status() != WorkflowStatus::New || !may_be_gone) {
+        field_.edit().joiners.set(join.parent, join.step_id);
     } else if (!has_full_outbox()) {
-        add_stored_post(grain_, JoinNotice::of_removed_child(parent, step_id));
+        add_stored_post(grain_, JoinNotice::of_removed_child(join.parent, join.step_id));
         wake(grain_.cell()); // the part for posts has already looked at the outbox
     }
 }

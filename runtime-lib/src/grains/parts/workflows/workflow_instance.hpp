@@ -4,6 +4,7 @@
 
 #include "activation/grain_activation.hpp"
 #include "observe/metrics.hpp"
+#include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/stored_workflow.hpp"
 
 namespace janus::detail {
@@ -70,7 +71,10 @@ private:
     bool may_repeat_step() const;
     /// Returns true while the post of the present step is in the outbox.
     bool has_pending_call() const;
-    void on_repeated_join(GrainId const& parent, String const& step_id);
+    /// Removes the dead letter that concerns the present step, and returns its error. That is the
+    /// step's own post, or the `Start` of the child that the step joins.
+    Option<AskError> take_refusal();
+    void on_join(JoinNotice const& join, bool is_repeated);
 
     GrainActivation& grain_;
     WorkflowField& field_;
