@@ -84,37 +84,6 @@ Kind kind_of_local(Local const& local)
 
 } // namespace
 
-Target target_of(Symbol const& symbol)
-{
-    switch (symbol.kind) {
-    case SymbolKind::local:
-        return symbol.local;
-    case SymbolKind::functions:
-        return symbol.functions->front();
-    case SymbolKind::global:
-        return symbol.global;
-    case SymbolKind::structure:
-        return symbol.structure;
-    case SymbolKind::variants:
-        return symbol.variants;
-    case SymbolKind::trait:
-        return symbol.trait;
-    case SymbolKind::actor:
-        return symbol.actor;
-    case SymbolKind::supervisor:
-        return symbol.supervisor;
-    case SymbolKind::alias:
-        return symbol.alias;
-    case SymbolKind::extern_type:
-        return symbol.extern_type;
-    case SymbolKind::module:
-        return symbol.module;
-    case SymbolKind::none:
-        break;
-    }
-    throw std::logic_error("an undefined name has no declaration");
-}
-
 std::string name_of(Target const& target)
 {
     if (auto const* const scope = target_as<ModuleScope>(target)) {

@@ -21,9 +21,6 @@ template <class T> [[nodiscard]] T const* target_as(semantics::Target const& tar
     return found ? *found : nullptr;
 }
 
-/// Returns the declaration that a symbol stands for. For overloads, that is the first one.
-[[nodiscard]] semantics::Target target_of(semantics::Symbol const& symbol);
-
 /// Returns the declared name, without a qualifier.
 [[nodiscard]] std::string name_of(semantics::Target const& target);
 /// `owner` is the type that declares a case, and may be null.

@@ -1,5 +1,7 @@
 #include "ide/completion/candidate.hpp"
 
+#include "semantics/environment/recording.hpp"
+
 namespace janus::ide {
 
 using namespace semantics;

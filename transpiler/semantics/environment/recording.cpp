@@ -1,10 +1,27 @@
 #include "semantics/environment/recording.hpp"
 
+#include <stdexcept>
+
 namespace janus::semantics {
 
 namespace {
 
-std::optional<Target> target_of(Symbol const& symbol)
+void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
+{
+    if (pattern.kind == PatternKind::case_) {
+        cases.push_back(as<CasePattern>(pattern).case_);
+    } else if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
+        add_named_cases(*as<BindingPattern>(pattern).inner, cases);
+    } else if (pattern.kind == PatternKind::either) {
+        for (Pattern const* const one : as<ManyPattern>(pattern).elements) {
+            add_named_cases(*one, cases);
+        }
+    }
+}
+
+} // namespace
+
+Target target_of(Symbol const& symbol)
 {
     switch (symbol.kind) {
     case SymbolKind::local:
@@ -32,23 +49,8 @@ std::optional<Target> target_of(Symbol const& symbol)
     case SymbolKind::none:
         break;
     }
-    return std::nullopt;
+    throw std::logic_error("an undefined name has no declaration");
 }
-
-void add_named_cases(Pattern const& pattern, std::vector<Case const*>& cases)
-{
-    if (pattern.kind == PatternKind::case_) {
-        cases.push_back(as<CasePattern>(pattern).case_);
-    } else if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
-        add_named_cases(*as<BindingPattern>(pattern).inner, cases);
-    } else if (pattern.kind == PatternKind::either) {
-        for (Pattern const* const one : as<ManyPattern>(pattern).elements) {
-            add_named_cases(*one, cases);
-        }
-    }
-}
-
-} // namespace
 
 void record_name(Environment& environment, Span span, Target target, TypeRef owner)
 {
@@ -60,7 +62,7 @@ void record_name(Environment& environment, Span span, Target target, TypeRef own
 void record_symbol(Environment& environment, Span span, Symbol const& symbol)
 {
     if (environment.options.index && symbol) {
-        record_name(environment, span, *target_of(symbol));
+        record_name(environment, span, target_of(symbol));
     }
 }
 

@@ -13,6 +13,9 @@ inline FileIndex* recording(Environment& environment)
     return environment.options.index ? &environment.body->found.index : nullptr;
 }
 
+/// Returns the declaration that a symbol stands for. For overloads, that is the first one.
+[[nodiscard]] Target target_of(Symbol const& symbol);
+
 /// Records that the name at `span` refers to `target`. See `Reference` for `owner`.
 void record_name(Environment& environment, Span span, Target target, TypeRef owner = nullptr);
 /// Records a reference to whatever `symbol` is. For overloads, it is the first one.
