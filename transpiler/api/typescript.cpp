@@ -5,6 +5,7 @@
 #include "diagnostics/render.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -204,9 +205,11 @@ private:
     {
         std::string name = operation.name;
         name.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(name.front())));
-        // `await` would take an object with a method `then` for a promise.
-        bool const is_taken =
-            name == "then" || std::ranges::count(grain.operations, name, &Operation::name) != 0;
+        // JavaScript calls these by itself, in `await`, in `JSON.stringify` and in conversions.
+        constexpr std::array<std::string_view, 5> implicit{"then", "toJSON", "toString",
+                                                           "toLocaleString", "valueOf"};
+        bool const is_taken = std::ranges::count(implicit, name) != 0 ||
+                              std::ranges::count(grain.operations, name, &Operation::name) != 0;
         return is_taken ? operation.name : name;
     }
 

@@ -44,6 +44,8 @@ tests({
     assert.deepEqual((await failure(table.deal({ to: "absent", cards: [] }))).slice(0, 2), ["Internal", 500]);
     assert.deepEqual(await failure(as("nobody").Table("calls").join()), ["Unauthenticated", 401, false]);
     assert.equal(table.reset, undefined);
+    const { toJSON, ToJSON } = as("ann").Order("ann", 1);
+    assert.deepEqual([typeof toJSON, typeof ToJSON], ["undefined", "function"]);
   },
   async "every key names its own grain"() {
     const keys = ["", ".", "..", "a/b", "a%2Fb", "?#&", "é😀", "socket"], api = as("ann");
