@@ -20,7 +20,11 @@ struct ResumePoint {
     Type type;
     bool is_retired;
     NameSet has, needs, optional, next, forward, marks, exits;
+    std::vector<std::string> loops;
 };
+
+// What must stay the same in a loop: its kind with its variable, and the steps that it repeats.
+using LoopShape = std::pair<std::string, NameSet>;
 
 bool is_mark(std::string const& name)
 {
@@ -95,6 +99,23 @@ public:
         });
     }
 
+    // Returns the loops around a step, the outermost first. Steps that `other` lacks are left out.
+    std::vector<LoopShape> loops_around(ResumePoint const& step, StepGraph const& other) const
+    {
+        std::vector<LoopShape> shapes;
+        for (std::string const& loop : step.loops) {
+            std::size_t const depth = shapes.size();
+            NameSet& inside = shapes.emplace_back(loop.substr(0, loop.find(' ')), NameSet()).second;
+            for (ResumePoint const& one : steps) {
+                if (depth < one.loops.size() && one.loops[depth] == loop &&
+                    other.find(one.name) != nullptr) {
+                    inside.insert(one.name);
+                }
+            }
+        }
+        return shapes;
+    }
+
     std::string type_of(std::string const& variable) const
     {
         Member const* const member = member_with(frame_, detail::field_tag(variable));
@@ -110,13 +131,17 @@ private:
         std::vector<ResumePoint> all;
         for (json::value const& entry : schema.facts.at("workflow").at(list).as_array()) {
             json::object const& facts = entry.as_object();
-            auto const names = [&](std::string_view member) {
-                NameSet found;
+            auto const in_order = [&](std::string_view member) {
+                std::vector<std::string> found;
                 if (json::value const* const listed = facts.if_contains(member)) {
-                    std::ranges::transform(listed->as_array(), std::inserter(found, found.end()),
+                    std::ranges::transform(listed->as_array(), std::back_inserter(found),
                                            &string_of);
                 }
                 return found;
+            };
+            auto const names = [&](std::string_view member) {
+                std::vector<std::string> const found = in_order(member);
+                return NameSet(found.begin(), found.end());
             };
             all.push_back({string_of(facts.at("name")), string_of(facts.at("kind")),
                            facts.contains("type")
@@ -124,7 +149,7 @@ private:
                                : Type(),
                            facts.contains("retired"), names("has"), names("needs"),
                            names("optional"), names("next"), names("forward"), names("marks"),
-                           names("exits")});
+                           names("exits"), in_order("loops")});
         }
         return all;
     }
@@ -226,6 +251,12 @@ private:
         if (auto const reordered = reordered_.find(step->name); reordered != reordered_.end()) {
             found.insert(reordered->second);
         }
+        if (old != nullptr && !keeps_loops(*old, *step)) {
+            found.insert({step->name,
+                          "is in loops that were merged, split, swapped or removed, so an instance "
+                          "could repeat or skip iterations; retire the old loop, and give the "
+                          "steps of the new one new names"});
+        }
         for (std::string const& name : step->needs) {
             if (!instance.defined.contains(name)) {
                 found.insert(missing_variable(name));
@@ -240,6 +271,21 @@ private:
                 found.insert(missing_variable(name));
             }
         }
+    }
+
+    // A further loop is allowed, because an instance is then in its first iteration.
+    bool keeps_loops(ResumePoint const& old, ResumePoint const& step) const
+    {
+        std::vector<LoopShape> const present = new_.loops_around(step, old_);
+        auto next = present.begin();
+        for (LoopShape const& loop : old_.loops_around(old, new_)) {
+            next = std::find(next, present.end(), loop);
+            if (next == present.end()) {
+                return false;
+            }
+            ++next;
+        }
+        return true;
     }
 
     void check_new_fields(InstancePlace const& instance, ResumePoint const& step,

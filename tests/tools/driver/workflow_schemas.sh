@@ -45,6 +45,10 @@ unsafe 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
 unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
 unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
 unsafe 'frame.unread: has become a field' '/let unread/d; /var may_go/a var unread := 0'
+loops='is in loops that were merged, split, swapped or removed'
+unsafe "pack: $loops" '/"ship"/i end; for parcel in [1, 2] do'
+unsafe "ship: $loops" '/"pack"/d; /for parcel/i step.sleep("pack", 1.millis)?'
+safe '^$' 's/step.sleep\("pack".*/loop do &; break end/'
 
 cat >>released.jan <<'END'
 func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end
@@ -64,4 +68,11 @@ unsafe 'frame.refund.argument.tip: is missing' 's/fee: i64/tip: i64/'
 unsafe 'frame.for.ys.1.index: is missing' 's/(x in &mut xs)(.*)(y in &mut ys)/\3\2\1/'
 unsafe 'frame.lock.return.value: is missing' \
     's/func lock../& -> i64/; s/return$/& 1/; s/; lock/; _ = lock/'
+
+sed -i 's/for x in .*/for a in xs do for b in ys do step.sleep("both", (a + b).days)? end end\
+        for a in xs do step.sleep("each", a.days)? end/' released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe "both: $loops" 's/(a in xs)( do for )(b in ys)/\3\2\1/'
+unsafe "each: $loops" '/"both"/s/ end$//; /"each"/s/for a in xs do//'
 finish

@@ -25,6 +25,9 @@ struct WorkflowPlace {
     Names forward = {};  ///< The part of `next` that needs no further iteration of a loop.
     Names marks = {};    ///< The entries of `defined` that register a deferred block.
     Names exits = {};    ///< The ways in which the block around a `defer` can be left.
+    /// The loops around a step, the outermost first. Each entry is `while` or `for.VARIABLE`, a
+    /// space, and the first step in the loop.
+    Names loops = {};
 };
 
 struct Workflow {

@@ -113,6 +113,19 @@ void Flow::declare(Local* local)
     made.stored_name = local->stored_as.empty() ? made.name : qualified(local->stored_as);
 }
 
+std::vector<std::string> Flow::describe_loops() const
+{
+    std::vector<std::string> texts;
+    for (Loop const* const loop : enclosing<Loop const*>()) {
+        std::string const kind =
+            loop->statement->kind == StmtKind::for_
+                ? "for." + name_of_loop(as<For>(*loop->statement), texts.size() + 1)
+                : "while";
+        texts.push_back(kind + ' ' + machine.steps[loop->first_step].name);
+    }
+    return texts;
+}
+
 Loop const* Flow::find_loop(Stmt const* statement) const
 {
     for (auto entry = entries_.rbegin(); !std::holds_alternative<Routine*>(*entry); ++entry) {

@@ -76,6 +76,8 @@ public:
     [[nodiscard]] Routine& routine() const { return *enclosing<Routine*>().back(); }
     /// Returns the loop in the current routine, or null.
     [[nodiscard]] Loop const* find_loop(Stmt const* statement) const;
+    /// Returns `WorkflowPlace::loops` for the step that was added last.
+    [[nodiscard]] std::vector<std::string> describe_loops() const;
 
     Machine& machine;
     Nodes& nodes;

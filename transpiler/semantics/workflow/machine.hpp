@@ -82,14 +82,16 @@ struct Step {
     State* state = nullptr;   ///< Waits for the outcome, and continues with it.
     Block* cleanup = nullptr; ///< Receives the code that clears what has left the scope.
     bool is_retired = false;
-    Deferred const* block = nullptr; ///< The innermost deferred block around it, or null.
-    std::vector<Span> calls = {};    ///< The calls through which it was inlined.
+    Deferred const* block = nullptr;     ///< The innermost deferred block around it, or null.
+    std::vector<Span> calls = {};        ///< The calls through which it was inlined.
+    std::vector<std::string> loops = {}; ///< See `WorkflowPlace::loops`.
 };
 
 struct Loop {
     Stmt const* statement = nullptr;
     State* next = nullptr;
     State* after = nullptr;
+    std::size_t first_step = 0; ///< Its position in `Machine::steps`.
 };
 
 /// A way to leave a block.

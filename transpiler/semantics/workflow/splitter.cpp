@@ -377,9 +377,9 @@ void Splitter::split_loop(Stmt& statement, std::function<void(Loop const&)> cons
 {
     flow_.span = head_of(statement.span);
     State* const head = flow_.add_state("loop");
-    Loop const loop{&statement, flow_.add_state("next"), flow_.add_state("after loop")};
-    loop.next->after_loop = loop.after;
     std::size_t const first_step = machine_.steps.size();
+    Loop const loop{&statement, flow_.add_state("next"), flow_.add_state("after loop"), first_step};
+    loop.next->after_loop = loop.after;
     std::size_t const outer = flow_.depth();
     flow_.go(head);
     flow_.begin(head);

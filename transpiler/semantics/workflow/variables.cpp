@@ -279,6 +279,7 @@ void describe_machine(Machine const& machine, Workflow& workflow)
         place.kind = step.kind;
         place.type = step.result;
         place.is_retired = step.is_retired;
+        place.loops = step.loops;
         place.next = next_steps(*step.state, Iterations::all);
         place.forward = next_steps(*step.state, Iterations::this_one);
     }

@@ -32,6 +32,7 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
         add("forward", place.forward);
         add("marks", place.marks);
         add("exits", place.exits);
+        add("loops", place.loops);
         objects.push_back(text + "}");
     }
     return fmt::format("[{}]", fmt::join(objects, ","));
