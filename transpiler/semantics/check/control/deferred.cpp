@@ -3,6 +3,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/control/closing_methods.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
 
@@ -19,6 +20,41 @@ static ast::Expr const* deferred_closure(ast::Defer const& syntax)
     ast::Expr const* const value = ast::as<ast::ExprStmt>(*statements[0]).value;
     return value->kind == ast::ExprKind::closure ? value : nullptr;
 }
+
+/// Returns the expression whose error `?`, `catch` or `??` handles, or else the value itself.
+static Expr* without_error_handling(Expr* value)
+{
+    switch (value->kind) {
+    case ExprKind::propagate:
+        return without_error_handling(as<Propagate>(*value).operand);
+    case ExprKind::catch_:
+        return without_error_handling(as<Catch>(*value).operand);
+    case ExprKind::coalesce:
+        return without_error_handling(as<Coalesce>(*value).operand);
+    case ExprKind::convert:
+        return without_error_handling(as<Convert>(*value).operand);
+    default:
+        return value;
+    }
+}
+
+namespace {
+
+/// Finds a read of a `var` outside all closures.
+struct MutableReadFinder final : Visitor {
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::local && as<LocalRef>(*slot).local->mutable_) {
+            found = &as<LocalRef>(*slot);
+        } else if (slot->kind != ExprKind::closure) {
+            for_each_child(*slot, *this);
+        }
+    }
+
+    LocalRef const* found = nullptr;
+};
+
+} // namespace
 
 Stmt* Statements::defer(ast::Defer const& syntax)
 {
@@ -41,9 +77,21 @@ Stmt* Statements::defer(ast::Defer const& syntax)
     if (body->statements.size() != 1 || body->statements[0]->kind != StmtKind::expression) {
         return made;
     }
-    Expr* call = static_cast<ExprStmt*>(body->statements[0])->value;
+    Expr* const call = without_error_handling(static_cast<ExprStmt*>(body->statements[0])->value);
     if (call->kind != ExprKind::call || as<Call>(*call).function->role != LibraryRole::step) {
         made->evaluated = list(parts_.function_calls.evaluate_arguments(*call));
+        return made;
+    }
+    // The arguments of a step have no names under which a workflow could store them.
+    MutableReadFinder finder;
+    for_each_child(*call, finder);
+    if (finder.found != nullptr) {
+        report(Diagnostic{
+            Code::S7007, finder.found->span,
+            fmt::format("this step would read `{}` only when it runs", finder.found->local->name)}
+                   .suggest(fmt::format("copy it to a `let` first, or write `{} do … end` to use "
+                                        "its last value",
+                                        syntax.on_error ? "errdefer" : "defer")));
     }
     return made;
 }
