@@ -15,8 +15,8 @@ public:
     virtual void on_activation(GrainActivation& grain) = 0;
     /// Receives what `SimulationObserver::reports` does.
     virtual void on_event(Cell& actor, std::string_view event, Envelope const* message) = 0;
-    /// Receives the report of a panic in a task that was never awaited.
-    virtual void on_lost_task_panic(std::string_view) {}
+    /// Receives what `SimulationObserver::contains_panic` does.
+    virtual void on_contained_panic(std::string_view) {}
 
 protected:
     ~ProgramListener() = default;

@@ -95,7 +95,7 @@ public:
             history.on_event(actor, event, message);
         }
     }
-    void on_lost_task_panic(std::string_view report) override
+    void on_contained_panic(std::string_view report) override
     {
         if (first_panic.empty()) {
             first_panic = report;

@@ -53,6 +53,11 @@ run test --sim --seed 1 --filter fine failures.jan
 expect_code 0
 expect_count 0 error 'index 5'
 
+# A failed assertion only pauses a workflow, but it fails a simulated test.
+run test --sim --seed 1 --faults none --filter paused failures.jan
+expect_code 1
+expect_count 1 output '^FAIL  paused'
+
 run test --filter progress busy_tasks.jan -- --store busy.db
 expect_code 0
 run test --sim --seed 1 --faults none --filter 'holds back' busy_tasks.jan

@@ -60,7 +60,7 @@ void TaskFailures::report_as_lost(Entry& entry)
     if (is_lost && entry.is_panic && !first_lost_panic_) {
         first_lost_panic_ = entry.failure;
         if (SimulationObserver* const sim_observer = runtime_->sim_observer()) {
-            sim_observer->loses_task_panic(entry.failure.text);
+            sim_observer->contains_panic(entry.failure.text);
         }
     }
 }

@@ -76,10 +76,10 @@ void Checks::writes(GrainActivation& grain, std::uint64_t write_id)
     }
 }
 
-void Checks::loses_task_panic(std::string_view report)
+void Checks::contains_panic(std::string_view report)
 {
     if (listener != nullptr) {
-        listener->on_lost_task_panic(report);
+        listener->on_contained_panic(report);
     }
 }
 

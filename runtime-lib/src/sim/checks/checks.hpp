@@ -62,7 +62,7 @@ public:
     {
         sessions.loses(key, primary, backup);
     }
-    void loses_task_panic(std::string_view report) override;
+    void contains_panic(std::string_view report) override;
     void supervises(Cell& cell, SupervisorRules const& rules,
                     std::vector<ChildRules> children) override;
     void supervisor_event(Cell& cell, TraceEvent const& event) override;

@@ -66,9 +66,10 @@ public:
     // Called when neither of the nodes that the row names has returned a copy.
     virtual void loses_session(std::string const& key, NodeId primary, NodeId backup) = 0;
 
-    // -- tasks
-    // Called with the report of a node's first panic in a task that can no longer be awaited.
-    virtual void loses_task_panic(std::string_view report) = 0;
+    // -- panics
+    // Called with the report of a panic that must fail the test although it has crashed no actor,
+    // such as one in a task that can no longer be awaited.
+    virtual void contains_panic(std::string_view report) = 0;
 
     // -- supervisors
     virtual void supervises(Cell& cell, SupervisorRules const& rules,

@@ -1,9 +1,12 @@
 #include "parts/workflows/segment.hpp"
 
+#include <fmt/format.h>
+
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/effect_attempt.hpp"
 #include "parts/workflows/workflows.hpp"
@@ -95,7 +98,12 @@ void Segment::undo(std::exception_ptr const& failure)
     } catch (WorkflowStuck const& stuck) {
         workflow_.get_stuck(stuck.reason, stuck.is_deferred_error);
     } catch (...) {
-        workflow_.get_stuck(describe_failure(failure).text);
+        std::string const reason = describe_failure(failure).text;
+        workflow_.get_stuck(reason);
+        if (SimulationObserver* const observer = grain_.runtime().sim_observer();
+            observer != nullptr && reason.starts_with("panic P0")) {
+            observer->contains_panic(fmt::format("{}: {}", grain_.text(), reason));
+        }
     }
 }
 
