@@ -40,6 +40,8 @@ struct JsonPlace {
     u128 wide_integer(bool is_signed) const;
     Duration duration() const;
     double number() const;
+    /// Reads a number and rounds it. One that would become infinite is an error.
+    float single_precision() const;
     /// Returns whether the root `is_for_api`.
     bool has_api_numbers() const;
 };
@@ -228,6 +230,8 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
     } else if constexpr (std::is_same_v<T, char32_t>) {
         List<char32_t> const letters = read_json_as<String>(from).chars();
         into = from.expect(letters.len() == 1 ? letters.get(0) : none, "one character");
+    } else if constexpr (std::is_same_v<T, float>) {
+        into = from.single_precision();
     } else if constexpr (std::is_floating_point_v<T>) {
         into = static_cast<T>(from.number());
     } else if constexpr (std::is_same_v<T, i128> || std::is_same_v<T, u128>) {

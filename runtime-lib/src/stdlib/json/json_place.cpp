@@ -1,6 +1,7 @@
 #include <janus/json_decode.hpp>
 
 #include <charconv>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -72,6 +73,16 @@ double JsonPlace::number() const
         }
     }
     return expect(value.as_number(), "a number");
+}
+
+float JsonPlace::single_precision() const
+{
+    double const exact = number();
+    auto const rounded = static_cast<float>(exact);
+    if (std::isinf(rounded) && !std::isinf(exact)) {
+        is_not("a number in the range of f32");
+    }
+    return rounded;
 }
 
 i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const

@@ -80,8 +80,11 @@ u128 JsonPlace::wide_integer(bool is_signed) const
     // `as_int` also takes a whole number that is written like `1.0`.
     String const digits = value.as_int().is_some() ? to_text(*value.as_int())
                                                    : value.as_string().unwrap_or(value.to_text());
+    char const* const wanted =
+        is_signed ? "an integer of 128 bits" : "an unsigned integer of 128 bits";
+    // Smaller types are read in this way for an API.
     return expect(parse_wide_integer(digits.view(), is_signed),
-                  is_signed ? "an integer of 128 bits" : "an unsigned integer of 128 bits");
+                  is_signed && has_api_numbers() ? "an integer" : wanted);
 }
 
 Duration JsonPlace::duration() const
