@@ -39,6 +39,10 @@ std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
         return because("refers to an actor or a grain, and would bypass `on_authorize`",
                        "pass the key of a grain instead, such as `room: String`");
     }
+    if (type->kind == TypeKind::result) {
+        return because("is a result, which has no form in JSON",
+                       "declare `Reply[T]`, and pass an error to `reply.send`");
+    }
     if (direction == Direction::from_client && is_caller(type)) {
         return because("would come from the client, which could then pose as any caller",
                        "make the `Caller` a field of the case itself, as in `Add { by: Caller }`, "
