@@ -8,15 +8,15 @@ namespace janus::detail {
 
 namespace {
 
-// Any other error comes from an ask that the handler has made. If the handler's turn was kept, then
-// a repetition would only get the same stored error.
+// Any other error comes from an ask that the handler has made. The repetition of a call would only
+// get the same stored error.
 ApiFailure failure_of_handler(AskError const& error, bool is_view)
 {
     if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error)) {
         return {409, error.name(), "the grain has refused the message",
                 error.maybe_executed() && !is_view};
     }
-    if (!error.maybe_executed()) {
+    if (is_view && !error.maybe_executed()) {
         return ApiFailure::of_ask(error);
     }
     return {500, "Internal", fmt::format("the grain has replied with {}", error.name().view()),

@@ -49,18 +49,26 @@ TEST_CASE("a caller without permission runs no handler and stores nothing", "[ap
           std::tuple(1, 1, 0));
 }
 
-TEST_CASE("refusals and overload have statuses of their own", "[api]")
+TEST_CASE("refusals have a status of their own", "[api]")
 {
     Site site;
     CHECK(site.act("ann", "refuse", 0, sequence(1)) == "409 not_yours");
     CHECK(site.act("ann", "match no arm", 0, sequence(2)) == "409 Unhandled");
     CHECK(site.act("ann", "match no arm", 0, sequence(2)) == "409 Unhandled");
     CHECK(room_counts.handlers == 2);
-    auto const busy = site.request("POST", "Room/ann/Do", "ann", R"({"text":"busy"})", sequence(3));
-    CHECK(Site::summary(busy) == "503 Unavailable");
-    CHECK(busy.header("retry-after") == String("1"));
-    CHECK(busy.body.contains(R"("maybeExecuted":false)"));
-    CHECK(site.act("ann", "", 1, sequence(3)) == "200 1");
+}
+
+TEST_CASE("an arm that passes on an overload does not run again", "[api]")
+{
+    Site site;
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        auto const busy =
+            site.request("POST", "Room/ann/Do", "ann", R"({"text":"busy"})", sequence(1));
+        CHECK(Site::summary(busy) == "500 Internal");
+        CHECK(busy.body.contains(R"("maybeExecuted":true)"));
+    }
+    CHECK(room_counts.handlers == 1);
+    CHECK(site.act("ann", "", 1, sequence(2)) == "200 1");
 }
 
 TEST_CASE("bad requests are refused before a grain is activated", "[api]")

@@ -267,20 +267,16 @@ Behaviour CallsPart::begin_turn()
     return {};
 }
 
-// An error that promises "no effect" undoes the turn, and invites a repetition. `Unhandled` is
-// final for the client, so it is stored, or else a late duplicate could still succeed.
+// Every outcome is stored, unlike with a keyed `ask`. An arm that passes on an error such as
+// `Overloaded` may have had outside effects, which the client's own repetition would have again.
 void CallsPart::end_turn()
 {
     KeyedReply reply = turn_->stored_reply();
     AcceptedApiCall& call = calls_.front();
-    bool const is_undone = reply.error.is_some() && !reply.error->maybe_executed();
-    if (is_undone && is_atomic()) {
+    if (is_atomic() && reply.error.is_some() && holds<AskError::Unhandled>(*reply.error)) {
         committer().undo_turn(*reply.error);
-    } else if (is_undone && which(*reply.error) != AskError::Case::Unhandled) {
-        reply.error = AskError{AskError::NoReply{}}; // the changes stay, so a repetition is unsafe
     }
-    if (!call.stored_key.is_empty() &&
-        (!is_undone || which(*reply.error) == AskError::Case::Unhandled)) {
+    if (!call.stored_key.is_empty()) {
         store_reply_of(call, reply);
     }
     call.reply.send(ApiReply{ApiOutcome::replied, std::move(reply)});
