@@ -3,6 +3,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "activation/grain_host.hpp"
+#include "actor/pledge.hpp"
 #include "seams/blocking_pool.hpp"
 #include "sql/errors.hpp"
 #include "store/store_address.hpp"
@@ -28,6 +29,18 @@ StoreAddress parse_sql_address(std::string const& address)
         "the address of the database is {}; write postgresql://USER@HOST:PORT/DATABASE, ./NAME for "
         "a file, or memory",
         address.empty() ? "empty" : "invalid, and is not shown because it may contain a password");
+}
+
+void check_pledge(std::optional<StoreKind> kind, SqlOptions const& options)
+{
+    if (kind == StoreKind::remote) {
+        require(Pledge::net_connect);
+    } else if (kind == StoreKind::file) {
+        require(Pledge::fs_read);
+        if (!options.read_only) {
+            require(Pledge::fs_write);
+        }
+    }
 }
 
 StoreAddress address_of_open_store(Node& node)
@@ -84,9 +97,13 @@ std::shared_ptr<SqlSource> NodeDatabases::source_of(SqlTarget const& target)
     auto found = pools_.find(target);
     if (found == pools_.end()) {
         Entry made{make_pool(target)};
+        if (target.address) {
+            made.kind = parse_sql_address(*target.address).engine.kind;
+        }
         evict_idle_pools();
         found = pools_.emplace(target, std::move(made)).first;
     }
+    check_pledge(found->second.kind, target.options);
     found->second.last_use = ++use_count_;
     return found->second.pool;
 }

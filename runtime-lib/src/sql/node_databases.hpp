@@ -7,6 +7,7 @@
 #include "node/node.hpp"
 #include "sql/pool.hpp"
 #include "sql/stand_ins.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::detail {
 
@@ -48,6 +49,8 @@ private:
     struct Entry {
         std::shared_ptr<SqlPool> pool;
         std::uint64_t last_use = 0; // a value of `use_count_`
+        std::optional<StoreKind> kind =
+            {}; // empty for the program's views, which no pledge forbids
     };
 
     std::shared_ptr<SqlPool> make_pool(SqlTarget const& target);
