@@ -20,6 +20,14 @@ int wait_for(int seconds, std::function<bool()> const& holds, std::string const&
     return 0;
 }
 
+// Returns false if the table has changed since the view was read.
+bool try_store(OpenStore& store, ClusterView& view)
+{
+    ++view.membership.view;
+    return store.exchange({.document = view.membership.document(), .version = view.table.version})
+        .was_replaced;
+}
+
 // The heartbeats in a fresh copy are recent too, so only a counter that rises shows a running node.
 void require_no_heartbeats(OpenStore& store)
 {
@@ -48,12 +56,38 @@ int change_membership(OpenStore& store, std::function<void(ClusterView&)> const&
     for (bool is_done = false; !is_done;) {
         ClusterView view(store);
         change(view);
-        ++view.membership.view;
-        is_done =
-            store.exchange({.document = view.membership.document(), .version = view.table.version})
-                .was_replaced;
+        is_done = try_store(store, view);
     }
     return 0;
+}
+
+void with_move_request(OpenStore& store, std::function<MoveRequest(ClusterView const&)> const& make,
+                       std::function<void()> const& wait)
+{
+    // After 2.5 s every node has seen a request, and its command may have been killed.
+    constexpr int max_polls = 50;
+    constexpr int poll_interval_us = 50'000;
+    MoveRequest seen;
+    for (int polls = 0;; ++polls) {
+        ClusterView view(store);
+        MoveRequest& request = view.membership.settings.move;
+        MoveRequest own = make(view);
+        polls = std::exchange(seen, request) == request ? polls : 0;
+        if (request != MoveRequest() && polls < max_polls) {
+            detail::EventCount().sleep_for(0, poll_interval_us);
+            continue;
+        }
+        seen = request = std::move(own);
+        if (try_store(store, view)) {
+            break;
+        }
+    }
+    wait();
+    change_membership(store, [&](ClusterView& view) {
+        if (view.membership.settings.move == seen) {
+            view.membership.settings.move = {};
+        }
+    });
 }
 
 int migrate_grain(Command const& command)
@@ -63,17 +97,19 @@ int migrate_grain(Command const& command)
     StoreKey const key =
         key_of(command.store.schema_of(type), command.words.first(command.words.size() - 1));
     detail::Member target;
-    change_membership(command.store, [&](ClusterView& view) {
+    auto const make = [&](ClusterView const& view) {
         if (target = view.named(command.words.back()); target.revision_of(type) == 0) {
             throw Problem(fmt::format("node '{}' does not offer what {} requires",
                                       command.words.back(), type));
         }
-        view.membership.settings.move = {view.membership.view, String(type), Bytes(key.key),
-                                         target.id};
+        return MoveRequest{view.membership.view, String(type), Bytes(key.key), target.id};
+    };
+    with_move_request(command.store, make, [&] {
+        wait_for(
+            10, [&] { return command.store.read(key).owner == target.id; },
+            "the grain was not migrated: it is busy, or not all of its state is stored");
     });
-    return wait_for(
-        10, [&] { return command.store.read(key).owner == target.id; },
-        "the grain was not migrated: it is busy, or not all of its state is stored");
+    return 0;
 }
 
 int drain_node(Command const& command)

@@ -72,4 +72,12 @@ struct ClusterView {
 // Applies `change` to the newest view until the result has been stored. Returns the exit code 0.
 int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change);
 
+using MoveRequest = decltype(detail::ClusterSettings::move);
+
+// The view holds one request to move a grain or its row. This function waits until other commands
+// have had their turn, shows the request that `make` returns to the nodes, and withdraws it after
+// `wait` has ended. `make` may be called several times.
+void with_move_request(OpenStore& store, std::function<MoveRequest(ClusterView const&)> const& make,
+                       std::function<void()> const& wait);
+
 } // namespace janus::tool

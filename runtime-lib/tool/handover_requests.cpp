@@ -18,16 +18,12 @@ void HandoverRequests::publish_until(std::function<bool()> const& is_done)
         return;
     }
     Bytes const encoded(encode(requests_).unwrap());
-    change_membership(store_, [&](ClusterView& view) {
-        view.membership.settings.move = {view.membership.view, String(detail::handover_marker),
-                                         encoded, tool_};
-    });
-    for (int polls = 0; polls < max_polls && !is_done(); ++polls) {
-        detail::EventCount().sleep_for(0, poll_interval_us);
-    }
-    change_membership(store_, [&](ClusterView& view) {
-        if (std::get<3>(view.membership.settings.move) == tool_) {
-            view.membership.settings.move = {};
+    auto const make = [&](ClusterView const& view) {
+        return MoveRequest{view.membership.view, String(detail::handover_marker), encoded, tool_};
+    };
+    with_move_request(store_, make, [&] {
+        for (int polls = 0; polls < max_polls && !is_done(); ++polls) {
+            detail::EventCount().sleep_for(0, poll_interval_us);
         }
     });
 }

@@ -262,7 +262,7 @@ void OpenStore::take_from_owners(Keys keys, Purpose purpose)
 
 std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
 {
-    constexpr int max_rounds = 3; // a grain may migrate, and another tool may replace the requests
+    constexpr int max_rounds = 3; // a grain may migrate meanwhile
     std::vector<LoadResult> results = try_to_own(keys);
     for (int round = 0; round < max_rounds && is_any_elsewhere(results); ++round) {
         take_from_owners(keys, purpose);

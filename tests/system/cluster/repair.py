@@ -11,7 +11,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, request
 from postgresql import Server
-from processes import expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
 
 STATE = "janusc", "state"
 COUNTER = "operated.Counter"
@@ -97,6 +97,15 @@ def check(store, execute):
     expect_refusal("has no such grain", *STATE, "restore", "dump", COUNTER, "unknown")
     expect_output(" 0 damaged", *STATE, "verify")
     expect(any(node.logged("takes the row of Counter") for node in nodes), "no repair is logged")
+
+    # The nodes see one request at a time, so commands that run together must take turns.
+    grains = ["c" * size for size in range(10, 14)]
+    for name in grains:
+        fetch(f"{nodes[0].url}/{name}/1")
+    for target in nodes[:2]:
+        migrate = ["janusc", "cluster", "migrate", COUNTER]
+        for command in [Process([*migrate, name, target.name], "migrate.log") for name in grains]:
+            command.expect_exit()
     for node in nodes:
         node.drain()
 
