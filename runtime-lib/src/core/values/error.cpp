@@ -85,7 +85,8 @@ std::string error_with_details(Error const& error)
         return std::string(name);
     }
     bool const has_name = details.starts_with(fmt::format("{} {{", name)) ||
-                          details.starts_with(fmt::format("{}(", name));
+                          details.starts_with(fmt::format("{}(", name)) ||
+                          details.starts_with(fmt::format("{}: ", name));
     return has_name ? details : fmt::format("{}: {}", name, details);
 }
 
