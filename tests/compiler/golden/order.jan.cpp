@@ -621,13 +621,14 @@ janus::GrainSchema const Order{"order.Order", R"json(
         "has": ["hold", "receipt", "on_run.return.error", "for.sent.index", "for.sent.items",
         "sent", "errdefer release", "errdefer refund", "errdefer recall"],
         "needs": ["on_run.return.error", "for.sent.index", "for.sent.items"],
-        "next": ["recall", "refund", "release"], "forward": ["refund", "release"]},
+        "next": ["recall", "refund", "release"], "forward": ["refund", "release"],
+        "loops": ["for.sent recall"]},
     {"name": "shipped", "kind": "join", "type": ["tuple"],
         "has": ["hold", "receipt", "for.parcel.index", "for.parcel.items", "parcel",
         "errdefer release", "errdefer refund", "errdefer recall"],
         "needs": ["receipt", "for.parcel.index", "for.parcel.items"],
         "next": ["shipped", "recall", "refund", "release"],
-        "forward": ["recall", "refund", "release"]}], "deferred": [
+        "forward": ["recall", "refund", "release"], "loops": ["for.parcel shipped"]}], "deferred": [
     {"name": "errdefer release", "kind": "errdefer", "has": ["hold", "on_run.return.error"],
         "needs": ["hold", "on_run.return.error"], "marks": ["errdefer release"]},
     {"name": "errdefer refund", "kind": "errdefer",
