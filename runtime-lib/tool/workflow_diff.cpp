@@ -5,35 +5,16 @@
 #include <fmt/format.h>
 
 #include "state_diff.hpp"
+#include "step_graph.hpp"
 #include "type_comparison.hpp"
 
 namespace janus::tool {
 
 namespace {
 
-using NameSet = std::set<std::string>;
-
-// A step or a deferred block; see transpiler/semantics/program/workflow.hpp.
-struct ResumePoint {
-    std::string name;
-    std::string kind;
-    Type type;
-    bool is_retired;
-    NameSet has, needs, optional, next, forward, marks, exits;
-    std::vector<std::string> loops;
-};
-
-// What must stay the same in a loop: its kind with its variable, and the steps that it repeats.
-using LoopShape = std::pair<std::string, NameSet>;
-
 bool is_mark(std::string const& name)
 {
     return name.starts_with("defer ") || name.starts_with("errdefer ");
-}
-
-std::string step_of_mark(std::string const& mark)
-{
-    return mark.substr(mark.find(' ') + 1);
 }
 
 // These variables are set when a block is left, and so just before its deferred code runs.
@@ -46,117 +27,6 @@ bool have_common_name(NameSet const& some, NameSet const& others)
 {
     return std::ranges::find_first_of(some, others) != some.end();
 }
-
-Type frame_type(Schema const& schema)
-{
-    Type const state = schema.state();
-    Member const* const frame = member_named(state, "frame");
-    return frame != nullptr ? frame->type : throw Problem("the schema of a workflow has no frame");
-}
-
-class StepGraph {
-public:
-    explicit StepGraph(Schema const& schema)
-        : steps(read(schema, "steps")), blocks(read(schema, "deferred")), frame_(frame_type(schema))
-    {
-        for (ResumePoint const& step : steps) {
-            by_name_[step.name] = &step;
-        }
-    }
-    StepGraph(StepGraph const&) = delete;
-
-    ResumePoint const* find(std::string const& step) const
-    {
-        auto const found = by_name_.find(step);
-        return found == by_name_.end() ? nullptr : found->second;
-    }
-
-    // Returns the steps to which one or more edges of this kind lead.
-    NameSet after(std::string const& step, NameSet ResumePoint::* edges) const
-    {
-        NameSet found;
-        for (std::vector<ResumePoint const*> open{find(step)}; !open.empty();) {
-            ResumePoint const* const from = open.back();
-            open.pop_back();
-            for (std::string const& name : from != nullptr ? from->*edges : NameSet()) {
-                if (found.insert(name).second) {
-                    open.push_back(find(name));
-                }
-            }
-        }
-        return found;
-    }
-
-    // Returns whether an instance that lacks the mark can still get it.
-    bool registers(std::string const& mark) const
-    {
-        auto const is_retired = [&](std::string const& one) {
-            return by_name_.at(step_of_mark(one))->is_retired;
-        };
-        return std::ranges::any_of(blocks, [&](ResumePoint const& block) {
-            return block.marks.contains(mark) && !block.is_retired &&
-                   (!is_retired(mark) || std::ranges::all_of(block.marks, is_retired));
-        });
-    }
-
-    // Returns the loops around a step, the outermost first. Steps that `other` lacks are left out.
-    std::vector<LoopShape> loops_around(ResumePoint const& step, StepGraph const& other) const
-    {
-        std::vector<LoopShape> shapes;
-        for (std::string const& loop : step.loops) {
-            std::size_t const depth = shapes.size();
-            NameSet& inside = shapes.emplace_back(loop.substr(0, loop.find(' ')), NameSet()).second;
-            for (ResumePoint const& one : steps) {
-                if (depth < one.loops.size() && one.loops[depth] == loop &&
-                    other.find(one.name) != nullptr) {
-                    inside.insert(one.name);
-                }
-            }
-        }
-        return shapes;
-    }
-
-    std::string type_of(std::string const& variable) const
-    {
-        Member const* const member = member_with(frame_, detail::field_tag(variable));
-        return member != nullptr ? member->type.name() : "";
-    }
-
-    std::vector<ResumePoint> const steps;
-    std::vector<ResumePoint> const blocks;
-
-private:
-    static std::vector<ResumePoint> read(Schema const& schema, std::string_view list)
-    {
-        std::vector<ResumePoint> all;
-        for (json::value const& entry : schema.facts.at("workflow").at(list).as_array()) {
-            json::object const& facts = entry.as_object();
-            auto const in_order = [&](std::string_view member) {
-                std::vector<std::string> found;
-                if (json::value const* const listed = facts.if_contains(member)) {
-                    std::ranges::transform(listed->as_array(), std::back_inserter(found),
-                                           &string_of);
-                }
-                return found;
-            };
-            auto const names = [&](std::string_view member) {
-                std::vector<std::string> const found = in_order(member);
-                return NameSet(found.begin(), found.end());
-            };
-            all.push_back({string_of(facts.at("name")), string_of(facts.at("kind")),
-                           facts.contains("type")
-                               ? Type(facts.at("type"), schema.facts.at("types").as_object())
-                               : Type(),
-                           facts.contains("retired"), names("has"), names("needs"),
-                           names("optional"), names("next"), names("forward"), names("marks"),
-                           names("exits"), in_order("loops")});
-        }
-        return all;
-    }
-
-    Type frame_;
-    std::map<std::string, ResumePoint const*> by_name_;
-};
 
 // A reason why an instance could not continue correctly.
 struct Hazard {
