@@ -222,6 +222,9 @@ janus::Behaviour Browsers::make_calls()
         jobs.push_back(is_rapid ? &ledger_.add({grain, Way::key})
                                 : &ledger_.draw_job(Way::key, grain));
         jobs.back()->caller = caller;
+        if (jobs.back()->ending == Ending::is_busy_once) { // an exposed call stores any error
+            jobs.back()->ending = Ending::refuses;
+        }
         bool is_unsure = false;
         for (std::int64_t copies = is_rapid ? 1 : 1 + ledger_.below(3); copies > 0; --copies) {
             auto sending = send_call(*jobs.back(), client, std::ssize(jobs), is_unsure);
