@@ -77,6 +77,19 @@ void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr co
         fmt::format("{}: {}: {}", hook, own_name_for_log(cell), describe_failure(failure).text));
 }
 
+std::string_view name_of_stop_hook(Cell const& cell)
+{
+    bool const is_grain = cell.cold_state != nullptr && cell.cold_state->grain != nullptr;
+    return is_grain ? "on_deactivate" : "on_stop";
+}
+
+void report_unfinished_hook(Cell& cell)
+{
+    cell.runtime->warn(fmt::format(
+        "{}: {} has not finished within --shutdown ({} ms), and was ended", name_of_stop_hook(cell),
+        own_name_for_log(cell), cell.runtime->shutdown_milliseconds()));
+}
+
 void report_crash(Cell& cell, FailureText const& failure)
 {
     if (!failure.refused) {

@@ -287,7 +287,7 @@ Turn root_ended(Cell& cell)
     auto const root = Behaviour::Handle::from_address(cell.root.address());
     if (std::exception_ptr const failure = std::exchange(root.promise().failure, nullptr)) {
         if (phase_of(cell) == Phase::stopping) {
-            report_failed_hook(cell, "on_stop", failure);
+            report_failed_hook(cell, name_of_stop_hook(cell), failure);
         } else if (was_cancelled_by_stop(cell, failure)) {
             return end_cancelled_by_stop(cell);
         } else {
@@ -374,7 +374,7 @@ Turn begin_stop(Cell& cell)
             return Turn::continues;
         }
     } catch (...) {
-        report_failed_hook(cell, "on_stop", std::current_exception());
+        report_failed_hook(cell, name_of_stop_hook(cell), std::current_exception());
     }
     return end_incarnation(cell, reason);
 }

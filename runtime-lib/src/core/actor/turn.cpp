@@ -12,6 +12,7 @@
 
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
+#include "actor/crash_report.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/interrupted_wait.hpp"
 #include "actor/lifecycle.hpp"
@@ -284,6 +285,9 @@ Turn wait_step(Cell& cell)
             return begin_stop(cell);
         }
         if (late && phase != Phase::running && phase != Phase::halting) {
+            if (phase == Phase::stopping) {
+                report_unfinished_hook(cell);
+            }
             return end_incarnation(cell, cold_state.exit_reason);
         }
         if (waiter.receives && phase == Phase::running && !cold_state.postponed.empty()) {

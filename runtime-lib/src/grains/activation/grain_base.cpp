@@ -131,6 +131,12 @@ Option<String> Grain::destination() const
     return activation_->route() != nullptr ? activation_->route()->destination() : none;
 }
 
+Saving Grain::save_before_hooks()
+{
+    activation_->incarnation().committer().request_save();
+    return Saving(*activation_);
+}
+
 Saving Grain::save_last()
 {
     for (auto const& part : activation_->parts) {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/error.hpp>
 #include <janus/mailbox.hpp>
 
@@ -361,6 +363,13 @@ bool Incarnation::begin_shutdown()
 std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
 {
     committer_.close(error_for_callers());
+    if (Persist const persist = grain_.type().persist;
+        (persist == Persist::deactivate || persist == Persist::interval) && !reason.is_abnormal() &&
+        phase != Phase::starting && phase != Phase::stopping) {
+        grain_.runtime().warn(fmt::format("{} was ended in the middle of a message, and has lost "
+                                          "its changes since its last commit",
+                                          grain_.text()));
+    }
     using State = IncarnationEnd::State;
     State const state = phase == Phase::starting          ? State::activation_failed
                         : committer_.has_unstored_turns() ? State::commit_unknown

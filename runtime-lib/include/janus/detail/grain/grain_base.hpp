@@ -199,6 +199,7 @@ protected:
     DeactivationReason deactivation_reason() const;
     // Returns the name of the node that the grain is migrating to, if it is migrating.
     Option<String> destination() const;
+    Saving save_before_hooks();
     Saving save_last();
     void finish_deactivation();
 

@@ -230,6 +230,14 @@ private:
 
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
     {
+        // A hook that fails or runs out of time must not lose the changes of earlier messages.
+        if constexpr (persist_of<T>() == Persist::deactivate ||
+                      persist_of<T>() == Persist::interval) {
+            if (reason != DeactivationReason::expired) {
+                Saving first = save_before_hooks();
+                co_await first;
+            }
+        }
         if constexpr (requires { actor_->on_migrate(String()); }) {
             if (Option<String> const node = destination()) {
                 Task<> hook = ended([&] { return actor_->on_migrate(*node); });
