@@ -1,10 +1,15 @@
 #include <janus/detail/message/timer.hpp>
 
+#include <algorithm>
+
 #include <janus/mailbox.hpp>
 
 #include "message/runtime.hpp"
 
 namespace janus::detail {
+
+// A longer wait could overflow the clock's count of nanoseconds.
+constexpr Duration max_wait = days(36'500);
 
 void Timer::wake_cell(WheelEntry& entry) noexcept
 {
@@ -26,7 +31,8 @@ std::int64_t now_milliseconds(Cell const& cell) noexcept
 std::int64_t due_after(Cell const& cell, Duration time) noexcept
 {
     // Round up, because part of the current millisecond has passed and a wait must never end early.
-    std::int64_t const end = cell.runtime->elapsed_nanoseconds() + time.nanoseconds();
+    std::int64_t const end =
+        cell.runtime->elapsed_nanoseconds() + std::min(time, max_wait).nanoseconds();
     return (end + 999'999) / 1'000'000;
 }
 
