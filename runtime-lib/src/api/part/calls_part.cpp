@@ -189,7 +189,8 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
             return ApiReply{ApiOutcome::stale_sequence};
         }
         call.loaded->api_case().set_caller(message.payload(), {});
-        return matches_fingerprint(grain_.host(), message, known->fingerprint())
+        // An older front end has dropped the arguments that it did not know.
+        return matches_fingerprint(grain_.host(), message, known->fingerprint(), AddedFields::any)
                    ? ApiReply{lacks_reply(*known) ? ApiOutcome::reply_not_stored
                                                   : ApiOutcome::replied,
                               known->reply()}

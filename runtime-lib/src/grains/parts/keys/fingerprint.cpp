@@ -328,7 +328,8 @@ std::string fingerprint_of(GrainHost const& host, Envelope& message)
     return bytes;
 }
 
-bool matches_fingerprint(GrainHost const& host, Envelope& message, std::string_view fingerprint)
+bool matches_fingerprint(GrainHost const& host, Envelope& message, std::string_view fingerprint,
+                         AddedFields added)
 {
     std::vector<std::uint32_t> const names = hashes_of_names(*message.operations->wire);
     MessageHashes const own = hashes_of_fields(host, message);
@@ -350,7 +351,7 @@ bool matches_fingerprint(GrainHost const& host, Envelope& message, std::string_v
     auto const is_added = [&](auto const& field) {
         return own.literal.contains(field.first) && !is_equal.contains(field.first);
     };
-    return std::ranges::none_of(own.literal, is_added) ||
+    return added == AddedFields::any || std::ranges::none_of(own.literal, is_added) ||
            std::ranges::all_of(hashes_of_defaults(host, message), [&](auto const& standard) {
                return !is_added(standard) || own.has(standard.first, standard.second);
            });

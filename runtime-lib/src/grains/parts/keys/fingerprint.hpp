@@ -16,8 +16,12 @@ class GrainHost;
 /// The message must have a wire form. The result has about eight bytes for each field of its type.
 std::string fingerprint_of(GrainHost const& host, Envelope& message);
 
+/// Says which values a field of the case may have if only the message has it.
+enum class AddedFields : bool { at_default, any };
+
 /// Returns true if the message has the fingerprint's protocol and case, and the same value in each
-/// field that both know. A field of the case that only the message has must have its default.
-bool matches_fingerprint(GrainHost const& host, Envelope& message, std::string_view fingerprint);
+/// field that both know.
+bool matches_fingerprint(GrainHost const& host, Envelope& message, std::string_view fingerprint,
+                         AddedFields added);
 
 } // namespace janus::detail

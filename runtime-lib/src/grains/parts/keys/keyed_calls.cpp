@@ -179,10 +179,11 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
     if (Option<StoredReply> const known = state().stored().replies.get(call.key);
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
         std::string_view const stored = known->fingerprint();
+        // The fingerprint lacks the fields that the version which stored it has skipped.
         bool const is_repetition =
-            loaded.envelope != nullptr && !stored.empty()
-                ? matches_fingerprint(grain_.host(), *loaded.envelope, stored)
-                : known->message_hash == hash_of_message(call.message);
+            known->message_hash == hash_of_message(call.message) ||
+            (loaded.envelope != nullptr && !stored.empty() &&
+             matches_fingerprint(grain_.host(), *loaded.envelope, stored, AddedFields::at_default));
         auto const describe = [&] {
             return fmt::format("{} the key \"{}\"",
                                is_repetition ? "repeats its stored reply for"
