@@ -54,6 +54,9 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
             log.info("filled {word} in {area}", login: given, key: token, copy: copy)
             log.info($"pin {given.pin ?? 0:>8} of " ++ master, proofs: proofs, grain: itself)
             log.info("built", list: [word], pair: (area, word), either: if true do word else "" end)
+            let (name, pass) = (given.user, given.password)
+            for each in [word] do log.info("bound {name} {pass} {each}") end
+            match (area, word) do | (_, matched) => log.info("matched {matched}") end
             fills.increment([area, word])
         end
         | Link { to } => itself = to

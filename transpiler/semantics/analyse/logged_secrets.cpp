@@ -98,6 +98,20 @@ void bind_to_secret(Pattern* pattern)
     }
 }
 
+/// Marks the locals that the pattern binds to secrets, or to parts of a literal that has one.
+void bind_if_secret(Pattern* pattern, Expr const& value)
+{
+    if (pattern && pattern->kind == PatternKind::tuple && value.kind == ExprKind::tuple) {
+        auto const& parts = as<ManyPattern>(*pattern).elements;
+        auto const& values = as<Many>(value).elements;
+        for (std::size_t at = 0; at < parts.size() && at < values.size(); ++at) {
+            bind_if_secret(parts[at], *values[at]);
+        }
+    } else if (shows_secret(&value)) {
+        bind_to_secret(pattern);
+    }
+}
+
 template <class Fields> void bind_secret_fields(Fields const& fields, NodeList<Pattern*> elements)
 {
     for (std::size_t at = 0; at < elements.size() && at < fields.size(); ++at) {
@@ -139,16 +153,16 @@ public:
 
     void visit(Stmt*& slot) override
     {
-        if (slot->kind == StmtKind::for_ && names_secret(*as<For>(*slot).iterable)) {
-            bind_to_secret(as<For>(*slot).pattern);
+        if (slot->kind == StmtKind::for_) {
+            bind_if_secret(as<For>(*slot).pattern, *as<For>(*slot).iterable);
         }
         for_each_child(*slot, *this);
         if (slot->kind != StmtKind::let) {
             return;
         }
-        if (Let const& let = as<Let>(*slot); let.value && names_secret(*let.value)) {
-            bind_to_secret(let.pattern);
-            if (let.local) {
+        if (Let const& let = as<Let>(*slot); let.value) {
+            bind_if_secret(let.pattern, *let.value);
+            if (let.local && names_secret(*let.value)) {
                 let.local->is_secret = true;
             }
         }
@@ -168,11 +182,11 @@ public:
 private:
     static void mark_bindings(Expr& node)
     {
-        if (node.kind == ExprKind::if_ && names_secret(*as<If>(node).condition)) {
-            bind_to_secret(as<If>(node).pattern);
-        } else if (node.kind == ExprKind::match && names_secret(*as<Match>(node).value)) {
+        if (node.kind == ExprKind::if_) {
+            bind_if_secret(as<If>(node).pattern, *as<If>(node).condition);
+        } else if (node.kind == ExprKind::match) {
             for (MatchArm const& arm : as<Match>(node).arms) {
-                bind_to_secret(arm.pattern);
+                bind_if_secret(arm.pattern, *as<Match>(node).value);
             }
         } else if (node.kind == ExprKind::option_chain) {
             auto const& chain = as<OptionChain>(node);
