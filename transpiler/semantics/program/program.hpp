@@ -165,6 +165,7 @@ struct Function : Entity {
     bool uses_variables = false;       // uses module-level variables, directly or through calls
     bool named = false;                // is called or used as a value somewhere
     bool task_body = false;            // the body of a `spawn do`; an escaping error fails the task
+    bool is_step_effect = false;       // the closure of a `step.run`, which runs as a task
     bool is_broken = false;            // statements with errors have been removed from the body
     bool can_yield = false;            // never waits, but reaches a loop that may end the turn
     bool only_yields = false;          // suspends only because such a loop does end the turn

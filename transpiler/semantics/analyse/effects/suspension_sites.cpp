@@ -20,8 +20,8 @@ void WaitSiteCollector::collect_function(Function& function)
     WaitUnit unit;
     unit.function = &function;
     bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
-    unit.may_yield =
-        of_actor || function.async || function.task_body || function.reductions.has_value();
+    unit.may_yield = of_actor || function.async || function.task_body || function.is_step_effect ||
+                     function.reductions.has_value();
     if (auto trait = trait_methods_.find(&function);
         trait != trait_methods_.end() && !trait->second->async) {
         unit.place = "a trait method that is not `async`";

@@ -181,7 +181,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
         }
     }
     give_up_open(inference_, substitution, values, environment_.error_type());
-    parts_.steps.settle_result(function, result);
+    parts_.steps.settle_call(function, values, result);
     if (Expr* context = parts_.contexts.argument(function, arguments.span)) {
         values.back() = context;
     }

@@ -55,9 +55,15 @@ Expr* Steps::ask(ast::Call const& expression)
                         environment_.result(reply, environment_.open_error()), expression.span);
 }
 
-void Steps::settle_result(Function const& callee, TypeRef result)
+void Steps::settle_call(Function const& callee, std::span<Expr* const> arguments, TypeRef result)
 {
-    if (callee.role == LibraryRole::step && result->kind == TypeKind::result &&
+    if (callee.role != LibraryRole::step) {
+        return;
+    }
+    if (callee.name == "run" && arguments[1] && arguments[1]->kind == ExprKind::closure) {
+        as<Closure>(*arguments[1]).function->is_step_effect = true;
+    }
+    if (result->kind == TypeKind::result &&
         inference_.is_variable(result->arguments[0], VariableKind::any)) {
         inference_.unify(result->arguments[0], scalar(TypeKind::void_));
     }
