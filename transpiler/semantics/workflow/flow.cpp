@@ -94,6 +94,13 @@ Variable* Flow::add_control(std::string const& name, TypeRef type)
 
 void Flow::declare(Local* local)
 {
+    // The checker has copied a `mut` parameter into a variable, which now takes its name.
+    for (Variable* const earlier : enclosing<Variable*>()) {
+        if (local->mutable_ && !earlier->local->mutable_ && earlier->local->span == local->span &&
+            earlier->origin == Variable::Origin::written) {
+            *earlier = {earlier->local, Variable::Origin::temporary};
+        }
+    }
     Variable& made = machine.variables.emplace_back(Variable{local, Variable::Origin::temporary});
     push(&made);
     if (local->name.empty() || local->name == "_") {

@@ -280,6 +280,26 @@ void check_condition(Program const& program, Expr* condition, Problems& problems
     }
 }
 
+void check_receiver(Call const& call, Problems& problems)
+{
+    Function const& method = *call.function;
+    if (method.parameters.empty() || !method.parameters[0]->self || method.mutates_self) {
+        return;
+    }
+    Expr const& receiver = variable_of(*call.arguments[0]);
+    for (std::size_t at = 1; at < method.parameters.size(); ++at) {
+        Expr const& other = variable_of(*call.arguments[at]);
+        if (method.parameters[at]->reference && receiver.kind == ExprKind::local &&
+            other.kind == ExprKind::local &&
+            as<LocalRef>(other).local == as<LocalRef>(receiver).local) {
+            problems.push_back(Diagnostic{
+                Code::S7008, call.arguments[at]->span,
+                fmt::format("`{}` has steps, so its `self` would not see this change", method.name)}
+                                   .suggest("copy the receiver to a `let` first"));
+        }
+    }
+}
+
 void check_borrow(Expr const& place, bool is_matched, Problems& problems)
 {
     bool may_move = is_matched;

@@ -26,6 +26,9 @@ void check_borrow(Expr const& place, bool is_matched, Problems& problems);
 /// give the same element as before it.
 void check_assignment(Program const& program, Assign& assignment, Problems& problems);
 
+/// Checks that a method with steps does not borrow its receiver, of which it gets a copy.
+void check_receiver(Call const& call, Problems& problems);
+
 /// Checks the subject of an `if let`, a `match` or a `for` whose body has steps.
 void check_subject(Expr const& subject, Problems& problems);
 

@@ -196,6 +196,7 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                             "use loops or child workflows")
                    : nullptr;
     }
+    check_receiver(call, machine_.problems);
     Cloner cloner(nodes_, type_arguments_of(call));
     std::vector<Local*> parameters;
     for (std::size_t const at : evaluation_order(call)) {
