@@ -28,6 +28,22 @@ bool have_common_name(NameSet const& some, NameSet const& others)
     return std::ranges::find_first_of(some, others) != some.end();
 }
 
+bool is_deferred(ResumePoint const& step)
+{
+    return have_common_name({"defer " + step.name, "errdefer " + step.name}, step.has);
+}
+
+bool reads(ResumePoint const& step, std::string const& variable)
+{
+    return step.needs.contains(variable) || step.optional.contains(variable);
+}
+
+// Returns `price` for the variables `price` and `book.price`.
+std::string without_function(std::string const& variable)
+{
+    return variable.substr(variable.find_last_of("./") + 1);
+}
+
 // A reason why an instance could not continue correctly.
 struct Hazard {
     std::string subject; // the step or variable that has changed
@@ -132,6 +148,9 @@ private:
                 found.insert(missing_variable(name));
             }
         }
+        if (old != nullptr) {
+            check_namesakes(*old, *step, found);
+        }
         check_renamed_options(instance, *step, *step, found);
         check_deferred(instance, *step, found);
         check_new_fields(instance, *step, found);
@@ -158,12 +177,33 @@ private:
         return true;
     }
 
+    // When a function is inlined or extracted, a name can come to mean another stored variable.
+    void check_namesakes(ResumePoint const& old, ResumePoint const& step,
+                         std::set<Hazard>& found) const
+    {
+        for (std::string const& name : step.has) {
+            if (!reads(step, name) || reads(old, name) || std::ranges::count(name, '.') > 1 ||
+                (step.needs.contains(name) && !old.has.contains(name))) {
+                continue;
+            }
+            for (std::string const& other : old.has) {
+                if (reads(old, other) && without_function(other) == without_function(name) &&
+                    (!reads(step, other) || !old.has.contains(name))) {
+                    found.insert({"frame." + name,
+                                  fmt::format("would be read in place of `{}`; keep the function "
+                                              "around the step, or move the variable with @was",
+                                              other)});
+                }
+            }
+        }
+    }
+
     void check_new_fields(InstancePlace const& instance, ResumePoint const& step,
                           std::set<Hazard>& found) const
     {
         for (std::string const& name : instance.defined) {
             if (!step.has.contains(name) && std::ranges::count(name, '.') < 2 &&
-                new_fields_.contains(name.substr(name.find_last_of("./") + 1))) {
+                new_fields_.contains(without_function(name))) {
                 found.insert({"frame." + name,
                               "has become a field, which would begin with its initial value; keep "
                               "the variable, and copy it to a field with another name"});
@@ -174,12 +214,10 @@ private:
     Hazard missing_step(std::string const& name) const
     {
         ResumePoint const* const old = old_.find(name);
-        bool const is_deferred =
-            old != nullptr && have_common_name({"defer " + name, "errdefer " + name}, old->has);
         return {name,
                 old != nullptr && old->is_retired ? "is a retired step that is gone; remove it "
                                                     "once --store finds no instance that needs it"
-                : is_deferred
+                : old != nullptr && is_deferred(*old)
                     ? "is a deferred step that is gone; keep its block, and mark that `@retired`"
                     : "is a step that is gone; keep it under `if step.retired do … end` until no "
                       "instance is there"};
@@ -295,6 +333,13 @@ private:
         }
     }
 
+    // Returns whether the new version runs the step, other than as a compensation.
+    bool is_in_use(std::string const& name) const
+    {
+        ResumePoint const* const step = new_.find(name);
+        return step != nullptr && !step->is_retired && !is_deferred(*step);
+    }
+
     void find_reordered_steps()
     {
         std::map<std::string, NameSet> before;
@@ -315,6 +360,14 @@ private:
                             second.name)};
                     reordered_.emplace(first.name, hazard);
                     reordered_.emplace(second.name, hazard);
+                } else if (before[first.name].contains(second.name) &&
+                           !now[first.name].contains(second.name) && is_in_use(second.name)) {
+                    reordered_.emplace(
+                        first.name,
+                        Hazard{first.name,
+                               fmt::format("no longer leads to `{}`, which an instance would skip; "
+                                           "keep their order, also under `if step.retired`",
+                                           second.name)});
                 }
             }
         }
@@ -355,6 +408,13 @@ void compare_stored_types(Schema const& before, Schema const& now, std::vector<D
                 one.text.replace(one.text.size() - needs_migration.size(), one.text.npos, advice);
             }
         };
+        std::string const member = without_function(one.place);
+        if (one.place.starts_with(now.name() + ".frame.") && one.text.starts_with("is new, and") &&
+            member.find_first_not_of("0123456789") == member.npos) {
+            one = {true, one.place,
+                   "is a new element of a tuple, which running instances have not "
+                   "set; give the variable another name"};
+        }
         advise("frame", "; give the new variable or field another name");
         advise("input", "; keep the type, or declare a new workflow");
         advise("output", "; keep the type, or declare a new workflow");

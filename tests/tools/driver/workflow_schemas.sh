@@ -45,6 +45,8 @@ unsafe 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
 unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
 unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
 unsafe 'frame.unread: has become a field' '/let unread/d; /var may_go/a var unread := 0'
+unsafe 'approval: no longer leads to `cooling off`' \
+    '/"approval"/d; /"cooling off"/a if step.retired do step.until("approval", || may_go)? end'
 loops='is in loops that were merged, split, swapped or removed'
 unsafe "pack: $loops" '/"ship"/i end; for parcel in [1, 2] do'
 unsafe "ship: $loops" '/"pack"/d; /for parcel/i step.sleep("pack", 1.millis)?'
@@ -75,4 +77,30 @@ cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
 unsafe "both: $loops" 's/(a in xs)( do for )(b in ys)/\3\2\1/'
 unsafe "each: $loops" '/"both"/s/ end$//; /"each"/s/for a in xs do//'
+
+cat >released.jan <<'END'
+func quote(count: i64) -> !i64 do
+    let price = count * 100
+    step.sleep("quote", 1.days)?
+    return price
+end
+
+grain Order(id: String) implements Workflow[?i64, i64] do
+    on_run(input) do
+        let coupon = input
+        let pair = (1, 2)
+        step.sleep("wait", 1.days)?
+        let price = (coupon ?? 0) + pair.1
+        return quote(price)
+    end
+end
+END
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe 'frame.price: would be read in place of `quote.price`' \
+    '1,5d; s/return quote.*/step.sleep("quote", 1.days)?; return price/'
+unsafe 'frame.wait.coupon: would be read in place of `coupon`' \
+    's/step.sleep\("wait".*/let off = wait(coupon)?/; s/\(coupon \?\? 0\)/off/
+     1i func wait(coupon: ?i64) -> !i64 do step.sleep("wait", 1.days)?; return coupon ?? 0 end'
+unsafe 'frame.pair.2: is a new element of a tuple' 's/\(1, 2\)/(1, 0, 2)/'
 finish
