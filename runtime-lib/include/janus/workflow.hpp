@@ -51,7 +51,8 @@ template <class In> void workflow_start(In input)
             return;
         }
     }
-    if (encode(*field) != encode(input)) { // an input with a NaN does not equal itself
+    // An input with a NaN does not equal itself.
+    if (janus::encode(*field) != janus::encode(input)) {
         detail::refuse_second_start();
     }
 }
