@@ -81,6 +81,29 @@ expect_code 1
 expect_report '^accepted .*`pin`' 'LedgerMsg.Credit .* becomes a dead letter' \
     'with --seed 1 in the old version.s test "payments"'
 
+# The settings of a test also hold after the handover.
+mkdir cheap dear
+cat >cheap/fees.jan <<'TEXT'
+@settings
+struct Config { fee: i64 }
+message AccountMsg { Order, Bill { cents: i64 } }
+
+grain Account(name: String) implements AccountMsg do
+    var total := 0
+    receive do
+        | Order => Account("bob").post(.Bill { cents: 100 })
+        | Bill { cents } => total += cents + Config.current().fee
+    end
+end
+
+@settings(Config { fee: 1 })
+test "billing" do Account("ann").ask(.Order)? end
+TEXT
+sed 's/+= cents/+= 2 * cents/' cheap/fees.jan >dear/fees.jan
+run test --upgrade-from cheap --seeds 3 dear/fees.jan
+expect_code 1
+expect_report '201.*101|101.*201'
+
 [ "$(checksums)" = "$before" ] || fail "a store or the repository was changed"
 [ -z "$(ls -A temporary)" ] || fail "temporary files are left"
 

@@ -1,5 +1,6 @@
 #include "sim/rehearsal/steps.hpp"
 
+#include <algorithm>
 #include <system_error>
 
 #include <janus/values/print.hpp>
@@ -14,6 +15,21 @@ namespace {
 // These limits of real time end a step that spins without letting virtual time pass.
 constexpr Duration max_time_per_step = minutes(5);
 constexpr Duration max_time_per_row = milliseconds(50);
+
+// If this version lacks the test, another test's settings are still better than none.
+Options with_settings_of(std::string const& test, std::vector<ProgramJob> const& jobs,
+                         Options options)
+{
+    auto job = std::ranges::find(jobs, test, &ProgramJob::title);
+    if (job == jobs.end() && !test.empty()) {
+        job = std::ranges::find_if(
+            jobs, [](ProgramJob const& one) { return one.change_settings != nullptr; });
+    }
+    if (job != jobs.end() && job->change_settings) {
+        job->change_settings(options.settings);
+    }
+    return options;
+}
 
 } // namespace
 
@@ -38,14 +54,18 @@ try {
         case Step::record:
             result = record_test(jobs.at(request.test), request.seed, settings, options);
             record_renames(result.snapshot.rows);
+            snapshot.test = jobs.at(request.test).title;
             break;
         case Step::load:
-            result = load_grains(snapshot, request.seed, options);
+            result =
+                load_grains(snapshot, request.seed, with_settings_of(snapshot.test, jobs, options));
             break;
         case Step::work:
-            result = finish_work(snapshot, request.seed, options);
+            result =
+                finish_work(snapshot, request.seed, with_settings_of(snapshot.test, jobs, options));
             break;
         }
+        result.snapshot.test = result.after_reminders.test = snapshot.test;
         return encode_result(result);
     };
     ForkedResult child =
