@@ -18,7 +18,12 @@ struct PostgresqlText {
     Text operator()(std::monostate) const { return std::nullopt; }
     Text operator()(bool value) const { return value ? "true" : "false"; }
     Text operator()(std::int64_t value) const { return fmt::to_string(value); }
-    Text operator()(double value) const { return fmt::to_string(value); }
+    // Without a point, PostgreSQL would accept the text as an integer, and divide accordingly.
+    Text operator()(double value) const
+    {
+        std::string const text = fmt::to_string(value);
+        return text.find_first_not_of("-0123456789") == text.npos ? text + ".0" : text;
+    }
     Text operator()(SqlValue::Decimal const& value) const { return value.digits.to_std(); }
     Text operator()(String const& value) const { return value.to_std(); }
     Text operator()(Bytes const& value) const { return "\\x" + hex_encode(value).to_std(); }
