@@ -21,6 +21,7 @@ struct ResumePoint {
     bool is_retired;
     NameSet has, needs, optional, next, forward, marks, exits;
     std::vector<std::string> loops;
+    std::vector<std::size_t> changes;
 };
 
 // What must stay the same in a loop: its kind with its variable, and the steps that it repeats.
@@ -38,10 +39,19 @@ inline Type frame_type(Schema const& schema)
     return frame != nullptr ? frame->type : throw Problem("the schema of a workflow has no frame");
 }
 
+// The schema leaves an empty list out.
+template <class T> std::vector<T> list_in(json::object const& facts, std::string_view member)
+{
+    json::value const* const listed = facts.if_contains(member);
+    return listed != nullptr ? json::value_to<std::vector<T>>(*listed) : std::vector<T>();
+}
+
 class StepGraph {
 public:
     explicit StepGraph(Schema const& schema)
-        : steps(read(schema, "steps")), blocks(read(schema, "deferred")), frame_(frame_type(schema))
+        : steps(read(schema, "steps")), blocks(read(schema, "deferred")),
+          changes(list_in<std::string>(schema.facts.at("workflow").as_object(), "changes")),
+          frame_(frame_type(schema))
     {
         for (ResumePoint const& step : steps) {
             by_name_[step.name] = &step;
@@ -100,6 +110,20 @@ public:
         return shapes;
     }
 
+    // Returns the entries of `changes` that can follow the step without a further iteration.
+    std::multiset<std::string> changes_after(ResumePoint const& step) const
+    {
+        std::set<std::size_t> positions(step.changes.begin(), step.changes.end());
+        for (std::string const& name : after(step.name, &ResumePoint::forward)) {
+            positions.insert(find(name)->changes.begin(), find(name)->changes.end());
+        }
+        std::multiset<std::string> found;
+        for (std::size_t const position : positions) {
+            found.insert(changes.at(position));
+        }
+        return found;
+    }
+
     std::string type_of(std::string const& variable) const
     {
         Member const* const member = member_with(frame_, detail::field_tag(variable));
@@ -108,6 +132,7 @@ public:
 
     std::vector<ResumePoint> const steps;
     std::vector<ResumePoint> const blocks;
+    std::vector<std::string> const changes;
 
 private:
     static std::vector<ResumePoint> read(Schema const& schema, std::string_view list)
@@ -115,16 +140,8 @@ private:
         std::vector<ResumePoint> all;
         for (json::value const& entry : schema.facts.at("workflow").at(list).as_array()) {
             json::object const& facts = entry.as_object();
-            auto const in_order = [&](std::string_view member) {
-                std::vector<std::string> found;
-                if (json::value const* const listed = facts.if_contains(member)) {
-                    std::ranges::transform(listed->as_array(), std::back_inserter(found),
-                                           &string_of);
-                }
-                return found;
-            };
             auto const names = [&](std::string_view member) {
-                std::vector<std::string> const found = in_order(member);
+                std::vector<std::string> const found = list_in<std::string>(facts, member);
                 return NameSet(found.begin(), found.end());
             };
             all.push_back({string_of(facts.at("name")), string_of(facts.at("kind")),
@@ -133,7 +150,8 @@ private:
                                : Type(),
                            facts.contains("retired"), names("has"), names("needs"),
                            names("optional"), names("next"), names("forward"), names("marks"),
-                           names("exits"), in_order("loops")});
+                           names("exits"), list_in<std::string>(facts, "loops"),
+                           list_in<std::size_t>(facts, "changes")});
         }
         return all;
     }

@@ -150,6 +150,7 @@ private:
         }
         if (old != nullptr) {
             check_namesakes(*old, *step, found);
+            check_moved_changes(*old, *step, found);
         }
         check_renamed_options(instance, *step, *step, found);
         check_deferred(instance, *step, found);
@@ -175,6 +176,26 @@ private:
             ++next;
         }
         return true;
+    }
+
+    // A statement has moved if each version has as many like it, but not as many after the step.
+    void check_moved_changes(ResumePoint const& old, ResumePoint const& step,
+                             std::set<Hazard>& found) const
+    {
+        auto const before = old_.changes_after(old);
+        auto const now = new_.changes_after(step);
+        for (std::string const& change : old_.changes) {
+            if (before.count(change) != now.count(change) &&
+                std::ranges::count(old_.changes, change) ==
+                    std::ranges::count(new_.changes, change)) {
+                found.insert(
+                    {step.name,
+                     fmt::format("a {} has moved across this step, so an instance would {} it; "
+                                 "retire the step together with that statement",
+                                 change,
+                                 before.count(change) < now.count(change) ? "repeat" : "skip")});
+            }
+        }
     }
 
     // When a function is inlined or extracted, a name can come to mean another stored variable.

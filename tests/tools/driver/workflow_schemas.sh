@@ -102,5 +102,11 @@ unsafe 'frame.price: would be read in place of `quote.price`' \
 unsafe 'frame.wait.coupon: would be read in place of `coupon`' \
     's/step.sleep\("wait".*/let off = wait(coupon)?/; s/\(coupon \?\? 0\)/off/
      1i func wait(coupon: ?i64) -> !i64 do step.sleep("wait", 1.days)?; return coupon ?? 0 end'
+sed -i '/step.sleep("wait"/i Order("next").post(.Cancel)' released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe 'wait: a message `Cancel` has moved across this step, so an instance would repeat' \
+    '/Cancel/{h;d}; /"wait"/G'
+safe 'later: is a new step' '/Cancel/s/.*/if step.retired do step.sleep("later", 1.days)? end; &/'
 unsafe 'frame.pair.2: is a new element of a tuple' 's/\(1, 2\)/(1, 0, 2)/'
 finish

@@ -28,6 +28,8 @@ struct WorkflowPlace {
     /// The loops around a step, the outermost first. Each entry is `while` or `for.VARIABLE`, a
     /// space, and the first step in the loop.
     Names loops = {};
+    /// The positions in `Workflow::changes` that can follow a step before any of `forward`.
+    std::vector<std::size_t> changes = {};
 };
 
 struct Workflow {
@@ -36,6 +38,8 @@ struct Workflow {
     // The translation of the workflow fills in these members.
     std::vector<WorkflowPlace> steps = {};
     std::vector<WorkflowPlace> deferred = {};
+    /// The statements between steps that change or send something, such as "message `Debit`".
+    std::vector<std::string> changes = {};
 };
 
 /// Turns the name of a step or of a stored variable into an identifier, such as `cooling_off`.

@@ -55,6 +55,14 @@ void Flow::append(Stmt* statement)
     }
 }
 
+void Flow::note_change(std::string text)
+{
+    if (code_) {
+        state_->changes.push_back(machine.changes.size());
+        machine.changes.push_back(std::move(text));
+    }
+}
+
 void Flow::go(State* target, Transition::Kind kind)
 {
     if (code_) {

@@ -43,6 +43,8 @@ public:
     /// Appends a statement that has no jump out of itself.
     void append(Stmt* statement);
     void append(Expr* value) { append(nodes.statement(value)); }
+    /// Records that the current state has a statement of `Workflow::changes`.
+    void note_change(std::string text);
     /// Appends a transition. The code after it is unreachable until the next `begin`.
     void go(State* target, Transition::Kind kind = Transition::Kind::plain);
     /// Leaves the enclosing blocks, through the deferred blocks that the exit triggers.

@@ -66,6 +66,7 @@ struct State {
     Statements code = {};
     std::vector<Transition> transitions = {};
     std::vector<State const*> registers = {}; ///< The bodies of the blocks that it defers.
+    std::vector<std::size_t> changes = {};    ///< Positions in `Machine::changes`.
     State* after_loop = nullptr;              ///< Is set for the state that ends an iteration.
     /// Receives the check that the instance has the variables in `live`; null if there is none.
     Block* check = nullptr;
@@ -120,9 +121,10 @@ struct Machine {
     std::deque<Step> steps;
     std::deque<Deferred> deferred;
     std::deque<Variable> variables;
-    Local* input = nullptr;   ///< The parameter of `on_run`, or null.
-    Local* defined = nullptr; ///< Stands for that member of the frame.
-    std::vector<Block*> ends; ///< Receive the code that clears the frame.
+    Local* input = nullptr;           ///< The parameter of `on_run`, or null.
+    Local* defined = nullptr;         ///< Stands for that member of the frame.
+    std::vector<Block*> ends;         ///< Receive the code that clears the frame.
+    std::vector<std::string> changes; ///< See `Workflow::changes`.
     std::vector<Span> idle_errdefers;
     Problems problems;
 };

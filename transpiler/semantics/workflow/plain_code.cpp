@@ -2,6 +2,9 @@
 
 #include <unordered_set>
 
+#include <fmt/format.h>
+
+#include "semantics/program/places.hpp"
 #include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {
@@ -217,6 +220,57 @@ private:
     std::vector<ErrorFlag> flags_;
 };
 
+/// Notes what the program's own code changes and sends.
+class ChangeFinder final : public Visitor {
+public:
+    explicit ChangeFinder(Flow& flow) : flow_(flow) {}
+
+    using Visitor::visit;
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::assign && !slot->span.empty()) {
+            note_place(*as<Assign>(*slot).target);
+        }
+        for_each_child(*slot, *this);
+    }
+    void visit(Expr*& slot) override
+    {
+        for (Expr const* const changed : changed_arguments(*slot)) {
+            note_place(*changed);
+        }
+        if (slot->kind == ExprKind::call &&
+            as<Call>(*slot).function->kind == FunctionKind::actor_method) {
+            flow_.note_change(fmt::format("call of `{}`", as<Call>(*slot).function->name));
+        } else if (slot->kind == ExprKind::intrinsic) {
+            note_message(as<IntrinsicCall>(*slot));
+        }
+        for_each_child(*slot, *this);
+    }
+    void visit_function(Function&) override {}
+
+private:
+    void note_place(Expr const& place)
+    {
+        if (Local const* const local = changed_local(place);
+            local && !local->name.empty() && !local->span.empty()) {
+            flow_.note_change(fmt::format("change of `{}`", local->name));
+        }
+    }
+    void note_message(IntrinsicCall const& call)
+    {
+        if ((call.intrinsic != Intrinsic::post && call.intrinsic != Intrinsic::send) ||
+            call.text == "step") {
+            return;
+        }
+        Expr const& message = *call.arguments[1];
+        flow_.note_change(message.kind == ExprKind::construct_case
+                              ? fmt::format("message `{}`", as<ConstructCase>(message).case_->name)
+                              : "message");
+    }
+
+    Flow& flow_;
+};
+
 } // namespace
 
 Expr* adapt_plain(Flow& flow, Expr* code)
@@ -227,6 +281,7 @@ Expr* adapt_plain(Flow& flow, Expr* code)
 
 void append_plain(Flow& flow, Stmt* statement)
 {
+    ChangeFinder(flow).visit(statement);
     JumpRewriter(flow).visit(statement);
     flow.append(statement);
 }

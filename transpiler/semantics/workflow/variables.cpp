@@ -221,28 +221,49 @@ private:
 
 enum class Iterations : std::uint8_t { this_one, all };
 
-WorkflowPlace::Names next_steps(State const& from, Iterations iterations)
+/// Returns `from`, and the states that follow it up to and including the next steps.
+std::vector<State const*> following_states(State const& from, Iterations iterations)
 {
-    WorkflowPlace::Names names;
-    std::vector<State const*> open{&from};
+    std::vector<State const*> found{&from};
     std::set<State const*> seen;
-    for (std::size_t at = 0; at < open.size(); ++at) {
-        State const& state = *open[at];
+    for (std::size_t at = 0; at < found.size(); ++at) {
+        State const& state = *found[at];
+        if (at != 0 && state.is_step) {
+            continue;
+        }
         for (Transition const& transition : state.transitions) {
             bool const ends_loop =
                 transition.kind == Transition::Kind::repeat && iterations == Iterations::this_one;
             State const* const target = ends_loop ? state.after_loop : transition.target;
-            if (!seen.insert(target).second) {
-                continue;
-            }
-            if (target->is_step) {
-                names.push_back(target->name);
-            } else {
-                open.push_back(target);
+            if (seen.insert(target).second) {
+                found.push_back(target);
             }
         }
     }
+    return found;
+}
+
+WorkflowPlace::Names next_steps(State const& from, Iterations iterations)
+{
+    WorkflowPlace::Names names;
+    std::vector<State const*> const states = following_states(from, iterations);
+    for (State const* const state : std::span(states).subspan(1)) {
+        if (state->is_step) {
+            names.push_back(state->name);
+        }
+    }
     return names;
+}
+
+std::vector<std::size_t> next_changes(State const& from)
+{
+    std::set<std::size_t> positions;
+    for (State const* const state : following_states(from, Iterations::this_one)) {
+        if (state == &from || !state->is_step) {
+            positions.insert(state->changes.begin(), state->changes.end());
+        }
+    }
+    return {positions.begin(), positions.end()};
 }
 
 } // namespace
@@ -273,6 +294,7 @@ WorkflowPlace describe_variables(State const& state)
 
 void describe_machine(Machine const& machine, Workflow& workflow)
 {
+    workflow.changes = machine.changes;
     for (Step const& step : machine.steps) {
         WorkflowPlace& place = workflow.steps.emplace_back(describe_variables(*step.state));
         place.name = step.name;
@@ -280,6 +302,7 @@ void describe_machine(Machine const& machine, Workflow& workflow)
         place.type = step.result;
         place.is_retired = step.is_retired;
         place.loops = step.loops;
+        place.changes = next_changes(*step.state);
         place.next = next_steps(*step.state, Iterations::all);
         place.forward = next_steps(*step.state, Iterations::this_one);
     }

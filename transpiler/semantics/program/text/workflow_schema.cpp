@@ -9,6 +9,15 @@ namespace janus::semantics {
 
 using diagnostics::json_string;
 
+/// Returns a further member of a JSON object, or nothing for an empty list.
+static std::string list_member(std::string_view member, std::vector<std::string> names)
+{
+    for (std::string& name : names) {
+        name = json_string(name);
+    }
+    return names.empty() ? "" : fmt::format(", \"{}\": [{}]", member, fmt::join(names, ", "));
+}
+
 static std::string workflow_places(std::vector<WorkflowPlace> const& places,
                                    DescribeType const& describe)
 {
@@ -18,21 +27,17 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
                                        json_string(place.name), json_string(place.kind));
         text += place.type ? ", \"type\": " + describe(place.type) : "";
         text += place.is_retired ? ", \"retired\": true" : "";
-        auto const add = [&](std::string_view member, std::vector<std::string> names) {
-            for (std::string& name : names) {
-                name = json_string(name);
-            }
-            text +=
-                names.empty() ? "" : fmt::format(", \"{}\": [{}]", member, fmt::join(names, ", "));
-        };
-        add("has", place.has);
-        add("needs", place.needs);
-        add("optional", place.optional);
-        add("next", place.next);
-        add("forward", place.forward);
-        add("marks", place.marks);
-        add("exits", place.exits);
-        add("loops", place.loops);
+        text += list_member("has", place.has);
+        text += list_member("needs", place.needs);
+        text += list_member("optional", place.optional);
+        text += list_member("next", place.next);
+        text += list_member("forward", place.forward);
+        text += list_member("marks", place.marks);
+        text += list_member("exits", place.exits);
+        text += list_member("loops", place.loops);
+        if (!place.changes.empty()) {
+            text += fmt::format(", \"changes\": [{}]", fmt::join(place.changes, ", "));
+        }
         objects.push_back(text + "}");
     }
     return fmt::format("[{}]", fmt::join(objects, ","));
@@ -40,9 +45,10 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
 
 std::string workflow_member(Workflow const& workflow, DescribeType const& describe)
 {
-    return fmt::format("\n  \"workflow\": {{\"steps\": {}, \"deferred\": {}}},",
+    return fmt::format("\n  \"workflow\": {{\"steps\": {}, \"deferred\": {}{}}},",
                        workflow_places(workflow.steps, describe),
-                       workflow_places(workflow.deferred, describe));
+                       workflow_places(workflow.deferred, describe),
+                       list_member("changes", workflow.changes));
 }
 
 } // namespace janus::semantics
