@@ -31,7 +31,7 @@ struct Snapshot {
     std::int64_t time_ms = 0; ///< The time since 1970.
     std::vector<RecordedCall> calls;
     std::set<std::string> handled_posts; ///< The `post_id()` of posts that must not run again.
-    std::string test; ///< The title of the test whose settings apply, or empty for a real store.
+    std::string test = {}; ///< The test whose settings apply, or empty for a real store.
 };
 
 enum class Step : std::uint8_t {
