@@ -92,6 +92,7 @@ struct StoredWorkflow {
     HashMap<GrainId, String> joiners; ///< The ids of the steps that wait for the result.
     Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
     Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
+    std::int64_t ignored_cancellations = 0; ///< How often a loop has repeated since `Cancel`.
 
     bool has_ended() const { return ended_at != 0; }
     bool is_live() const { return started_at != 0 && !has_ended(); }
@@ -125,6 +126,7 @@ struct StoredWorkflow {
         archive& stored_field("joiners", joiners, "#9");
         archive& stored_field("history", history, "#10");
         archive& stored_field("trace", trace, "#11");
+        archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
     }
 };
 

@@ -69,11 +69,7 @@ WorkflowMetrics::WorkflowMetrics(MetricFamily::Registry& registry)
 
 WorkflowInstance::WorkflowInstance(GrainActivation& grain)
     : grain_(grain), field_(grain.incarnation().state().ensure_field<WorkflowField>())
-{
-    if (stored().stuck.is_some() && stored().stuck->reason.view() == endless_loop_reason) {
-        ignored_cancellations_ = max_ignored_cancellations;
-    }
-}
+{}
 
 void WorkflowInstance::count(std::string_view event) const
 {
@@ -109,7 +105,6 @@ void WorkflowInstance::start()
     if (stored().status() != WorkflowStatus::New) {
         return;
     }
-    ignored_cancellations_ = 0;
     StoredWorkflow& workflow = field_.edit();
     workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
     workflow.run = grain_.runtime().random().next();
@@ -162,7 +157,7 @@ bool WorkflowInstance::handle_command(std::uint8_t action)
         field_.edit().step.outcome = {error};
         finish(error);
     } else if (action == WorkflowCommand::retry && stored().is_paused()) {
-        ignored_cancellations_ = 0;
+        field_.edit().ignored_cancellations = 0;
         resume(true);
     } else if (action == WorkflowCommand::retry &&
                stored().is_at(StepKind::run, StepPhase::waiting)) {
@@ -341,7 +336,7 @@ void WorkflowInstance::trace_wait() const
 void WorkflowInstance::check_repetition()
 {
     if (stored().is_cancelled && !stored().step.is_deferred &&
-        ++ignored_cancellations_ > max_ignored_cancellations) {
+        ++field_.edit().ignored_cancellations > max_ignored_cancellations) {
         throw WorkflowStuck{std::string(endless_loop_reason)};
     }
 }

@@ -78,7 +78,6 @@ private:
 
     GrainActivation& grain_;
     WorkflowField& field_;
-    std::int64_t ignored_cancellations_ = 0;
 };
 
 } // namespace janus::detail
