@@ -46,7 +46,7 @@ unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
 unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
 unsafe 'frame.unread: has become a field' '/let unread/d; /var may_go/a var unread := 0'
 unsafe 'approval: no longer leads to `cooling off`' \
-    '/"approval"/d; /"cooling off"/a if step.retired do step.until("approval", || may_go)? end'
+    '/"approval"/{h;d}; /"cooling off"/{G;s/step.until.*/if step.retired do & end/}'
 loops='is in loops that were merged, split, swapped or removed'
 unsafe "pack: $loops" '/"ship"/i end; for parcel in [1, 2] do'
 unsafe "ship: $loops" '/"pack"/d; /for parcel/i step.sleep("pack", 1.millis)?'
