@@ -272,7 +272,7 @@ private:
         }
         // A statement that stayed prepared would keep the types that its parameters once had, and
         // would silently convert their values after an ALTER TABLE.
-        pipeline().prepare("", call_->statement.code.to_std().c_str());
+        prepare_postgresql_statement(pipeline(), "", call_->statement);
         pipeline().queue_prepared_as_text("", parameters);
         pipeline().send();
         if (server_->options.read_only) { // No setting and no lock outlasts the query.

@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <limits>
+#include <utility>
 
 #include <janus/encoding.hpp>
 
@@ -11,6 +12,12 @@
 namespace janus::detail {
 
 namespace {
+
+// The numbers of the built-in types in pg_type.
+namespace pg_type {
+constexpr Oid boolean = 16, bytea = 17, int8 = 20, int2 = 21, int4 = 23, oid = 26, float4 = 700,
+              float8 = 701, timestamp = 1114, numeric = 1700;
+}
 
 struct PostgresqlText {
     using Text = std::optional<std::string>;
@@ -66,38 +73,25 @@ public:
     }
 
 private:
-    // The numbers of the built-in types in pg_type.
-    enum Type : std::uint32_t {
-        boolean = 16,
-        bytea = 17,
-        int8 = 20,
-        int2 = 21,
-        int4 = 23,
-        oid = 26,
-        float4 = 700,
-        float8 = 701,
-        numeric = 1700
-    };
-
     static SqlValue parse(std::uint32_t type, std::string_view text)
     {
         switch (type) {
-        case boolean:
+        case pg_type::boolean:
             return {text == "t"};
-        case int2:
-        case int4:
-        case int8:
-        case oid: {
+        case pg_type::int2:
+        case pg_type::int4:
+        case pg_type::int8:
+        case pg_type::oid: {
             std::int64_t number = 0;
             std::from_chars(text.data(), text.data() + text.size(), number);
             return {number};
         }
-        case float4:
-        case float8:
+        case pg_type::float4:
+        case pg_type::float8:
             return {parse_float(text)};
-        case numeric:
+        case pg_type::numeric:
             return {SqlValue::Decimal{text}};
-        case bytea:
+        case pg_type::bytea:
             if (text.starts_with("\\x")) {
                 return {hex_decode(text.substr(2)).unwrap()};
             }
@@ -131,12 +125,13 @@ std::string message_without_values(PostgresError const& error, List<SqlValue> co
     return PostgresError(text, error.sqlstate()).cause();
 }
 
-// Returns 'b' for a value that only bytea reads unchanged, and 's' for one that bytea would change.
-char bytea_requirement(SqlValue const& value)
+// Returns 'b' for a value that only bytea reads unchanged, 's' for one that bytea would change, and
+// 'f' for a float. A float is not declared, because an integer column would then round it.
+char type_requirement(SqlValue const& value)
 {
     if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
         for (SqlValue const& element : *elements) {
-            if (char const requirement = bytea_requirement(element); requirement != ' ') {
+            if (char const requirement = type_requirement(element); requirement != ' ') {
                 return requirement;
             }
         }
@@ -145,7 +140,30 @@ char bytea_requirement(SqlValue const& value)
     if (text != nullptr && text->contains("\\")) {
         return 's';
     }
-    return std::holds_alternative<Bytes>(value.content) ? 'b' : ' ';
+    return std::holds_alternative<Bytes>(value.content)    ? 'b'
+           : std::holds_alternative<double>(value.content) ? 'f'
+                                                           : ' ';
+}
+
+// An integer gets the type that the same literal has in SQL, because many functions take no bigint.
+Oid declared_type(SqlValue const& value)
+{
+    if (auto const* const number = std::get_if<std::int64_t>(&value.content)) {
+        return std::in_range<std::int32_t>(*number) ? pg_type::int4 : pg_type::int8;
+    }
+    return std::holds_alternative<SqlValue::Decimal>(value.content) ? pg_type::numeric : 0;
+}
+
+// A `$` in a literal may make the result too high.
+std::int64_t highest_parameter(std::string_view code)
+{
+    std::int64_t highest = 0;
+    for (std::size_t at = code.find('$'); at != code.npos; at = code.find('$', at + 1)) {
+        std::int64_t number = 0;
+        std::from_chars(code.data() + at + 1, code.data() + code.size(), number);
+        highest = std::max(highest, number);
+    }
+    return highest;
 }
 
 // Plain SQL cannot raise an error, so the check reads a setting that does not exist. Its name is
@@ -154,24 +172,39 @@ constexpr std::string_view wrong_parameter_prefix = "janus_wrong_parameter_";
 
 } // namespace
 
+// The server would accept an extra parameter whose type is declared.
+void prepare_postgresql_statement(Pipeline& server, char const* name, SqlStatement const& statement)
+{
+    std::int64_t const count =
+        std::min(highest_parameter(statement.code.view()), statement.values.len());
+    std::vector<Oid> types;
+    for (std::int64_t at = 0; at < count; ++at) {
+        types.push_back(declared_type(statement.values[at]));
+    }
+    server.prepare(name, statement.code.to_std().c_str(), types);
+}
+
 void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement)
 {
     std::string requirements;
     for (SqlValue const& value : statement.values) {
-        requirements += bytea_requirement(value);
+        requirements += type_requirement(value);
     }
     if (requirements.find_first_not_of(' ') == requirements.npos) {
         return;
     }
     server.queue("DEALLOCATE ALL");
-    server.prepare("checked", statement.code.to_std().c_str());
+    prepare_postgresql_statement(server, "checked", statement);
     // A domain has the send function of its base type.
     server.queue(R"(
         SELECT current_setting($1::text || n)
         FROM pg_prepared_statements, unnest(parameter_types) WITH ORDINALITY AS parameter(type, n)
-        WHERE substr($2::text, n::int, 1) = (
-            SELECT CASE typsend WHEN 'byteasend'::regproc THEN 's' ELSE 'b' END FROM pg_type
-            WHERE oid = (SELECT coalesce(nullif(typelem, 0), oid) FROM pg_type WHERE oid = type)))",
+        WHERE EXISTS (
+            SELECT FROM pg_type
+            WHERE oid = (SELECT coalesce(nullif(typelem, 0), oid) FROM pg_type WHERE oid = type)
+                AND substr($2::text, n::int, 1) IN (
+                    CASE typsend WHEN 'byteasend'::regproc THEN 's' ELSE 'b' END,
+                    CASE typcategory WHEN 'S' THEN 'f' END)))",
                  {wrong_parameter_prefix, requirements});
 }
 
@@ -207,10 +240,17 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
     if (auto const parts = String(error.what()).split_once(wrong_parameter_prefix);
         parts && code == "42704") {
         std::string_view const rest = std::get<1>(*parts).view();
+        std::int64_t number = 0;
+        std::from_chars(rest.data(), rest.data() + rest.size(), number);
+        if (type_requirement(parameters.get(number - 1).unwrap_or(SqlValue())) == 'f') {
+            return sql_error<SqlError::Rejected>(
+                "PostgreSQL would take the float ${0} for text; write CAST(${0} AS float8)",
+                number);
+        }
         return sql_error<SqlError::Rejected>(
             "the parameter ${} mixes text and binary data; pass `Bytes` for the type bytea, and "
             "for no other type",
-            rest.substr(0, rest.find_first_not_of("0123456789")));
+            number);
     }
     String const message =
         fmt::format("{} (SQLSTATE {})", message_without_values(error, parameters), code);

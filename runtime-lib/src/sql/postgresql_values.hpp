@@ -21,8 +21,14 @@ SqlRows postgresql_rows(Pipeline::Rows rows);
 /// Converts an error that the server has reported, and removes the parameters that it quotes.
 SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters);
 
-/// Queues statements that fail if the server would read `Bytes` as text, or the backslashes of a
-/// `String` as the escapes of bytea. Queues nothing unless the statement has such a parameter.
+/// Queues the preparation of a statement, and declares the types of its integers. The server would
+/// otherwise take them for text wherever it cannot infer a type, and compare them as text.
+void prepare_postgresql_statement(Pipeline& server, char const* name,
+                                  SqlStatement const& statement);
+
+/// Queues statements that fail if the server would read `Bytes` or a float as text, or the
+/// backslashes of a `String` as the escapes of bytea. Queues nothing unless the statement has such
+/// a parameter.
 void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement);
 
 } // namespace janus::detail

@@ -162,9 +162,10 @@ std::uint64_t Pipeline::announced_backend() const
     return static_cast<std::uint32_t>(pq().backendPID(connection_.get()));
 }
 
-void Pipeline::prepare(char const* name, char const* sql)
+void Pipeline::prepare(char const* name, char const* sql, std::span<Oid const> types)
 {
-    check(pq().sendPrepare(connection_.get(), name, sql, 0, nullptr) == 1);
+    check(pq().sendPrepare(connection_.get(), name, sql, static_cast<int>(types.size()),
+                           types.data()) == 1);
 }
 
 void Pipeline::queue(char const* sql, std::initializer_list<Value> values)

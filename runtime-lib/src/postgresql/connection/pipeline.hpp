@@ -7,6 +7,7 @@
 #include <initializer_list>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -94,7 +95,8 @@ public:
     /// Returns a parameter that was announced at login, or an empty string.
     std::string_view announced(char const* parameter) const;
 
-    void prepare(char const* name, char const* sql);
+    /// `types` has the OIDs of the first parameters. The server infers the others, and each 0.
+    void prepare(char const* name, char const* sql, std::span<Oid const> types = {});
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
     /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
