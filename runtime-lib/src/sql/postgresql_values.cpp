@@ -91,6 +91,8 @@ private:
             return {parse_float(text)};
         case pg_type::numeric:
             return {SqlValue::Decimal{text}};
+        case pg_type::timestamp: // see `is_sqlite_default_time`
+            return {String(text) + (text.size() == whole_second_time_bytes ? ".000" : "")};
         case pg_type::bytea:
             if (text.starts_with("\\x")) {
                 return {hex_decode(text.substr(2)).unwrap()};

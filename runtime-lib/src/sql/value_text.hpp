@@ -7,6 +7,9 @@
 
 namespace janus::detail {
 
+/// The length of a time such as `2026-12-25 10:30:00`.
+inline constexpr std::size_t whole_second_time_bytes = 19;
+
 /// Formats a time in UTC like `2026-12-25 10:30:00.250`, as the views of an SQLite store do.
 std::string sql_time_text(Timestamp time);
 

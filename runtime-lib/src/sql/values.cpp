@@ -56,11 +56,23 @@ bool has_fraction_of_millisecond(SqlValue const& time)
            std::min(rest.find_first_not_of("0123456789"), rest.size());
 }
 
+// SQLite compares times as text. One from its CURRENT_TIMESTAMP would come back with a fraction,
+// and so be later than itself.
+bool is_sqlite_default_time(SqlValue const& time)
+{
+    auto const* const text = std::get_if<String>(&time.content);
+    return text != nullptr && text->view().size() == whole_second_time_bytes;
+}
+
 std::string_view remedy_for(SqlValue const& value, String const& type)
 {
     if (type.contains("Timestamp") && has_fraction_of_millisecond(value)) {
         return "a `Timestamp` has only milliseconds, so declare or CAST the column as "
                "timestamptz(3), or read it as a `String`";
+    }
+    if (type.contains("Timestamp") && is_sqlite_default_time(value)) {
+        return "without milliseconds it would not equal the same `Timestamp` in SQLite, so store "
+               "or read it as strftime('%Y-%m-%d %H:%M:%f', …)";
     }
     return value == SqlValue() ? "use an option" : "change the type, or use CAST";
 }
@@ -175,7 +187,7 @@ bool try_read_sql(SqlValue const& from, Timestamp& into)
     for (char const* const ending : {":00", "Z", ""}) {
         if (auto const time = date_parse(text->replace(" ", "T") + ending)) {
             into = *time;
-            return !has_fraction_of_millisecond(from);
+            return !has_fraction_of_millisecond(from) && !is_sqlite_default_time(from);
         }
     }
     return false;
