@@ -73,6 +73,11 @@ void check_sql_statement(std::string_view text, bool is_read_only)
         throw sql_error<Rejected>("{} cannot be a statement; use the method `transaction`",
                                   word.view());
     }
+    if (String const upper = String(text).to_ascii_uppercase();
+        word == "COPY" && (upper.contains("STDIN") || upper.contains("STDOUT"))) {
+        throw sql_error<Rejected>(
+            "COPY cannot exchange data with the program; use INSERT or SELECT");
+    }
     if (is_keyword_among(word, {"RESET", "DISCARD", "PREPARE", "DEALLOCATE", "LISTEN", "ATTACH"}) ||
         (word == "SET" &&
          !is_keyword_among(take_sql_keyword(text), {"LOCAL", "TRANSACTION", "CONSTRAINTS"}))) {
