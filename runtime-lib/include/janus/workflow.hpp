@@ -68,7 +68,8 @@ void workflow_cancel();
 
 /// Returns the name of the step at which the workflow is, or an empty string before the first.
 String workflow_position();
-/// Enters `step.run`. `timeout` applies to each attempt. Panics unless both limits are positive.
+/// Enters `step.run`. `timeout` applies to each attempt. If it is not positive, the step fails with
+/// `Timeout` without an attempt. Panics unless `attempts` is positive.
 void workflow_run(String name, bool is_deferred, std::int64_t attempts = 10,
                   Duration timeout = minutes(1));
 /// Enters `step.ask`. `grain` is a `GrainRef` or an `ActorRef`, and `message` is as for `ask`.

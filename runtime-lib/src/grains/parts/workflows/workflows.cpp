@@ -280,17 +280,19 @@ String workflow_position()
 
 void workflow_run(String name, bool is_deferred, std::int64_t attempts, Duration timeout)
 {
-    if (attempts < 1 || timeout <= Duration()) {
-        panic("P004", fmt::format("the step '{}' needs at least one attempt and a positive timeout",
-                                  name.view()));
+    if (attempts < 1) {
+        panic("P004", fmt::format("the step '{}' needs at least one attempt", name.view()));
     }
     detail::WorkflowInstance& workflow = detail::advancing_workflow();
-    workflow.enter({.name = std::move(name),
-                    .kind = detail::StepKind::run,
-                    .is_deferred = is_deferred,
-                    .due_at = workflow.now(),
-                    .timeout_ms = detail::whole_milliseconds(timeout),
-                    .max_attempts = attempts});
+    bool const is_entered = workflow.enter({.name = std::move(name),
+                                            .kind = detail::StepKind::run,
+                                            .is_deferred = is_deferred,
+                                            .due_at = workflow.now(),
+                                            .timeout_ms = detail::whole_milliseconds(timeout),
+                                            .max_attempts = attempts});
+    if (is_entered && timeout <= Duration()) {
+        workflow.end_step({Error(AskError{AskError::Timeout{}})});
+    }
 }
 
 void workflow_sleep(String name, bool is_deferred, Duration time)
