@@ -82,6 +82,21 @@ tests({
     assert.deepEqual(await failure(as("ann", { fetch: lost, timeout: 1500 }).Counter("lossy", 1).add(1000)), ["Unavailable", 0, true]);
     assert.equal(await as("ann").Counter("lossy", 1).total().get(), 1111);
   },
+  async "calls to one grain keep their order, however its key is written"() {
+    let active = 0, overlaps = 0;
+    const bodies = [];
+    const slow = async (_, { body }) => {
+      overlaps += active++;
+      bodies.push(body);
+      await new Promise(setImmediate);
+      active--;
+      return new Response("1");
+    };
+    const api = as("ann", { fetch: slow });
+    await Promise.all([api.Counter({ x: 1, y: 2 }, 1).add(new Map([["a", new Set([1])]])), api.Counter({ y: 2, z: null, x: 1 }, 1).add(2)]);
+    assert.equal(overlaps, 0);
+    assert.match(bodies[0], /{"a":\[1\]}/);
+  },
   async "a call is not repeated after the device has slept"() {
     const now = Date.now;
     let attempts = 0;
