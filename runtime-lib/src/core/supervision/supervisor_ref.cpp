@@ -4,6 +4,7 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"
 #include "supervision/supervision_table.hpp"
@@ -70,6 +71,15 @@ private:
     ReplySlotOf<void>* const slot_;
 };
 
+// A command that the caller's pledge forbids is never sent, so its slot must be released here.
+template <class T> void require_right_to_spawn(ReplySlotOf<T>* started)
+try {
+    require(Pledge::actor_spawn);
+} catch (PledgeBroken const&) {
+    Reply<T> const unsent = Reply<T>::adopt(started);
+    throw;
+}
+
 } // namespace
 
 Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
@@ -81,6 +91,7 @@ Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started)
 {
+    require_right_to_spawn(started);
     Cell& cell = open_cell(runtime);
     auto* const body = new SupervisorBody(cell, std::move(supervisor), name);
     body->set_start_waiter(Reply<void>::adopt(started));
@@ -108,6 +119,7 @@ void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* s
 void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
                               ReplySlotOf<Address>* started)
 {
+    require_right_to_spawn(started);
     post_command<Address>(supervisor, started,
                           [id = std::move(id), factory = std::move(factory)](
                               SupervisorBody& body, Reply<Address> waiter) {
