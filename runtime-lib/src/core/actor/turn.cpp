@@ -437,6 +437,8 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
         if (cell.cold_state->iterations != 0) {
             iterations = cell.cold_state->iterations;
         }
+        // A notification that became due while the handler waited precedes the next message.
+        single = single || !cell.cold_state->postponed.empty();
         if (cell.cold_state->grain != nullptr) {
             // A grain takes one message per step, because each message ends with a commit.
             single = true;
