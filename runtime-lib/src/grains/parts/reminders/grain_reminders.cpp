@@ -84,7 +84,11 @@ public:
             state().must_write = true;
         }
     }
-    void forget(String const& name) { state().must_write |= reminders().forget(name); }
+    void forget(String const& name)
+    {
+        state().must_write |= reminders().forget(name);
+        is_firing_forgotten_ |= timer_.is_firing() && timer_.firing().name == name;
+    }
     // Removes or advances the reminder whose hook has just returned.
     void complete();
 
@@ -151,7 +155,8 @@ private:
     ReminderTimer timer_;
     Attempt attempt_;
     String attempted_name_;
-    std::vector<String> quarantined_; // an operator may have released some of them
+    bool is_firing_forgotten_ = false; // so an equal reminder is a new one
+    std::vector<String> quarantined_;  // an operator may have released some of them
 };
 
 // An inactive grain that stores nothing has its reminders only in the timer.
@@ -274,6 +279,7 @@ Behaviour RemindersPart::begin_turn()
 {
     JANUS_ASSERT(timer_.is_firing());
     attempt_.begin();
+    is_firing_forgotten_ = false;
     Reminder const& reminder = timer_.firing();
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
         sim_observer->reminds(grain_, reminder.due);
@@ -304,7 +310,9 @@ void RemindersPart::complete()
         !state().has_changed(Moment::mid_turn)) {
         grain_.incarnation().committer().request_save();
     }
-    state().must_write |= reminders().complete(timer_.firing(), now());
+    if (!is_firing_forgotten_) {
+        state().must_write |= reminders().complete(timer_.firing(), now());
+    }
     timer_.complete_firing();
     end_with_turn(grain_, attempt_);
 }
