@@ -51,7 +51,9 @@ public:
 
     void stop(NodeStage stage) override
     {
-        if (stage == NodeStage::services) {
+        if (stage == NodeStage::ready) {
+            save_lazy_grains(*host_);
+        } else if (stage == NodeStage::services) {
             stop_grains();
             if (quarantine() != nullptr) {
                 quarantine()->flush();

@@ -363,9 +363,8 @@ bool Incarnation::begin_shutdown()
 std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
 {
     committer_.close(error_for_callers());
-    if (Persist const persist = grain_.type().persist;
-        (persist == Persist::deactivate || persist == Persist::interval) && !reason.is_abnormal() &&
-        phase != Phase::starting && phase != Phase::stopping) {
+    if (is_lazy(grain_.type().persist) && !reason.is_abnormal() && phase != Phase::starting &&
+        phase != Phase::stopping) {
         grain_.runtime().warn(fmt::format("{} was ended in the middle of a message, and has lost "
                                           "its changes since its last commit",
                                           grain_.text()));

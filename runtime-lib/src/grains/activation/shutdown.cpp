@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/grain/grain_traits.hpp>
 #include <janus/mailbox.hpp>
 
 #include "activation/grain_host.hpp"
@@ -31,25 +32,55 @@ constexpr int max_pauses = 1'000; // of one millisecond each
 constexpr std::int64_t max_resumed = 8'192;
 // Nothing notifies the stopping thread when an outage of the store begins or ends.
 constexpr Duration outage_check_interval = milliseconds(50);
+constexpr std::int64_t search_interval_ms = 5;
 
 struct RoundResult {
     std::atomic<bool> is_over{false};
     std::atomic<bool> has_deactivated{false};
     std::atomic<bool> expects_messages{false}; // other nodes may still send some
-    std::atomic<std::int64_t> resumed{0};      // grains that have hibernated and are still active
+    std::atomic<bool> has_unsaved{false};
+    std::atomic<std::int64_t> resumed{0}; // grains that have hibernated and are still active
 };
 
 // All cells share this call. The round is over when the last of them has released it.
-class Round final : public Call, public std::enable_shared_from_this<Round> {
+class SharedCall : public Call {
 public:
-    Round(Runtime& runtime, std::int64_t deadline, std::shared_ptr<RoundResult> result)
-        : runtime_(runtime), deadline_(deadline), result_(std::move(result))
+    SharedCall(Runtime& runtime, std::shared_ptr<RoundResult> result)
+        : result_(std::move(result)), runtime_(runtime)
     {}
-    ~Round() override
+    ~SharedCall() override
     {
         result_->is_over = true;
         runtime_.nudge();
     }
+
+protected:
+    std::shared_ptr<RoundResult> const result_;
+
+private:
+    Runtime& runtime_;
+};
+
+// The call also wakes an idle grain, which then commits.
+class LazyGrainSearch final : public SharedCall {
+public:
+    using SharedCall::SharedCall;
+
+    void run(Cell& cell) override
+    {
+        GrainActivation& grain = activation_of(cell);
+        if (is_lazy(grain.type().persist) && grain.phase() == Phase::running &&
+            !grain.incarnation().committer().commits_every_turn()) {
+            result_->has_unsaved = true;
+        }
+    }
+};
+
+class Round final : public SharedCall, public std::enable_shared_from_this<Round> {
+public:
+    Round(Runtime& runtime, std::int64_t deadline, std::shared_ptr<RoundResult> result)
+        : SharedCall(runtime, std::move(result)), deadline_(deadline)
+    {}
 
     void run(Cell& cell) override
     {
@@ -70,9 +101,7 @@ public:
     }
 
 private:
-    Runtime& runtime_;
     std::int64_t const deadline_;
-    std::shared_ptr<RoundResult> const result_;
 };
 
 Duration time_since_start(Runtime& runtime)
@@ -168,6 +197,28 @@ std::size_t count_messages(Cell& cell)
 }
 
 } // namespace
+
+void save_lazy_grains(GrainHost& host)
+{
+    if (std::ranges::none_of(program_grain_types(), &is_lazy, &GrainType::persist)) {
+        return;
+    }
+    host.commits_every_turn = true;
+    Runtime& runtime = host.runtime();
+    std::int64_t const deadline = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();
+    while (runtime.elapsed_milliseconds() < deadline) {
+        auto const result = std::make_shared<RoundResult>();
+        auto look = std::make_shared<LazyGrainSearch>(runtime, result);
+        host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), look); });
+        look.reset();
+        if (!runtime.block_until([&] { return result->is_over.load(); }, deadline) ||
+            !result->has_unsaved) {
+            return;
+        }
+        runtime.block_until([] { return false; },
+                            runtime.elapsed_milliseconds() + search_interval_ms);
+    }
+}
 
 void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at)
 {

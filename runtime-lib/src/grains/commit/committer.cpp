@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <janus/detail/grain/grain_traits.hpp>
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
@@ -353,6 +354,10 @@ bool Committer::take_due_save()
 {
     Persist const persist = grain_.type().persist;
     if (persist == Persist::turn || (state_.must_write && persist != Persist::manual)) {
+        return true;
+    }
+    if (is_lazy(persist) && grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
+        commits_every_turn_ = true;
         return true;
     }
     if (interval_ && interval_->fired.load(std::memory_order_acquire)) {

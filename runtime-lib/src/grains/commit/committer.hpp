@@ -73,6 +73,8 @@ public:
     bool has_unstored_turns() const noexcept;
     /// Returns whether the running handler has already started a commit.
     bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
+    /// Returns true once the grain has begun to follow `GrainStorage::commits_every_turn`.
+    bool commits_every_turn() const { return commits_every_turn_; }
 
 private:
     struct PooledTimer : Pooled, Timer {};
@@ -99,6 +101,7 @@ private:
     std::unique_ptr<PooledTimer> interval_;
     std::unique_ptr<PooledTimer> deferral_limit_; // while an atomic turn holds up its tasks
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
+    bool commits_every_turn_ = false;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
     bool const has_replica_;

@@ -24,6 +24,7 @@ public:
     virtual CompletionQueue& completions() noexcept = 0;
 
     std::atomic<std::size_t> committing_grains{0}; ///< Those whose CommitQueue is open.
+    std::atomic<bool> commits_every_turn{false};   ///< See `save_lazy_grains`.
     StateObserver* state_observer = nullptr;       ///< Null outside tests and simulations.
 
 protected:

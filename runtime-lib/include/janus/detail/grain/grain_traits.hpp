@@ -74,6 +74,12 @@ template <class T> constexpr Duration idle_timeout_of()
     }
 }
 
+// Returns true if the runtime stores such a grain's changes later than at the end of their turn.
+constexpr bool is_lazy(Persist persist)
+{
+    return persist == Persist::deactivate || persist == Persist::interval;
+}
+
 template <class T> constexpr Duration expiry_of()
 {
     if constexpr (requires { actor_traits<T>::expiry_ms; }) {
