@@ -4,6 +4,7 @@
 set -uo pipefail
 # shellcheck source=expect.sh
 . "$(dirname "$0")/expect.sh"
+limit=400
 command -v valgrind >/dev/null || exit 77
 
 cat >news.jan <<'TEXT'
@@ -43,10 +44,10 @@ func main() -> !void do
     end
 end
 TEXT
-run run --no-run news.jan
+run build -o news news.jan
 expect_code 0
 # Valgrind 3.19 cannot read the debug information of recent versions of clang.
-strip -o news "$(<output)"
+strip news
 
 instructions() {
     valgrind --tool=cachegrind --cache-sim=no --cachegrind-out-file=counts -q \
