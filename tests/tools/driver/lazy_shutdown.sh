@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# A grain that is stored only at its deactivation loses nothing when the shutdown stops an actor that
-# its handler needs.
+# A grain that is stored only at its deactivation loses nothing when the shutdown stops an actor
+# that its handler needs.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 
 cat >lazy.jan <<'TEXT'
-message CounterMsg { Add, Get(Reply[i64]), Report { audit: ActorRef[AuditMsg], begun: Reply[void] } }
+message CounterMsg {
+    Add,
+    Get(Reply[i64]),
+    Report { audit: ActorRef[AuditMsg], begun: Reply[void] },
+}
 message AuditMsg { Note }
 
 actor Audit implements AuditMsg do
