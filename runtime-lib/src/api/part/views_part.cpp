@@ -221,6 +221,9 @@ bool ViewsPart::try_reply(AcceptedPoll& poll)
     } else {
         poll.attempt.begin();
         read_into(reply, *message, poll.is_local);
+        for (auto const& part : grain_.parts) {
+            part->on_read();
+        }
     }
     EffectBuffer* const effects = current().effects;
     current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;

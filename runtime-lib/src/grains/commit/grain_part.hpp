@@ -80,6 +80,8 @@ public:
     virtual bool repeats_turn() const { return false; }
     /// Called after the handler of each message, before its commit.
     virtual void on_message_end() {}
+    /// Called from another part's `before_commit` when it has read the state for a caller.
+    virtual void on_read() {}
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }

@@ -71,6 +71,14 @@ public:
                               expiry_time(grain_, now()) > deadline();
     }
 
+    void on_read() override
+    {
+        if (!discards_state()) {
+            is_bookkeeping_ = false;
+            on_message_end();
+        }
+    }
+
     void add_to_commit(Commit& commit) override
     {
         was_loaded_expired_ = was_loaded_expired_ && discards_state();
