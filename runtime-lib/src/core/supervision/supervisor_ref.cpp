@@ -91,7 +91,7 @@ Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started)
 {
-    require_right_to_spawn(started);
+    require_right_to_spawn<void>(started);
     Cell& cell = open_cell(runtime);
     auto* const body = new SupervisorBody(cell, std::move(supervisor), name);
     body->set_start_waiter(Reply<void>::adopt(started));
@@ -119,7 +119,7 @@ void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* s
 void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
                               ReplySlotOf<Address>* started)
 {
-    require_right_to_spawn(started);
+    require_right_to_spawn<Address>(started);
     post_command<Address>(supervisor, started,
                           [id = std::move(id), factory = std::move(factory)](
                               SupervisorBody& body, Reply<Address> waiter) {
