@@ -15,8 +15,8 @@ namespace {
 
 // The numbers of the built-in types in pg_type.
 namespace pg_type {
-constexpr Oid boolean = 16, bytea = 17, int8 = 20, int2 = 21, int4 = 23, oid = 26, float4 = 700,
-              float8 = 701, timestamp = 1114, numeric = 1700;
+constexpr std::uint32_t boolean = 16, bytea = 17, int8 = 20, int2 = 21, int4 = 23, oid = 26,
+                        float4 = 700, float8 = 701, timestamp = 1114, numeric = 1700;
 }
 
 struct PostgresqlText {
@@ -148,7 +148,7 @@ char type_requirement(SqlValue const& value)
 }
 
 // An integer gets the type that the same literal has in SQL, because many functions take no bigint.
-Oid declared_type(SqlValue const& value)
+std::uint32_t declared_type(SqlValue const& value)
 {
     if (auto const* const number = std::get_if<std::int64_t>(&value.content)) {
         return std::in_range<std::int32_t>(*number) ? pg_type::int4 : pg_type::int8;
@@ -179,7 +179,7 @@ void prepare_postgresql_statement(Pipeline& server, char const* name, SqlStateme
 {
     std::int64_t const count =
         std::min(highest_parameter(statement.code.view()), statement.values.len());
-    std::vector<Oid> types;
+    std::vector<std::uint32_t> types;
     for (std::int64_t at = 0; at < count; ++at) {
         types.push_back(declared_type(statement.values[at]));
     }

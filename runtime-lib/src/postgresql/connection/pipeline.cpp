@@ -162,7 +162,7 @@ std::uint64_t Pipeline::announced_backend() const
     return static_cast<std::uint32_t>(pq().backendPID(connection_.get()));
 }
 
-void Pipeline::prepare(char const* name, char const* sql, std::span<Oid const> types)
+void Pipeline::prepare(char const* name, char const* sql, std::span<std::uint32_t const> types)
 {
     check(pq().sendPrepare(connection_.get(), name, sql, static_cast<int>(types.size()),
                            types.data()) == 1);

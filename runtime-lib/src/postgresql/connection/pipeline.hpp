@@ -96,7 +96,7 @@ public:
     std::string_view announced(char const* parameter) const;
 
     /// `types` has the OIDs of the first parameters. The server infers the others, and each 0.
-    void prepare(char const* name, char const* sql, std::span<Oid const> types = {});
+    void prepare(char const* name, char const* sql, std::span<std::uint32_t const> types = {});
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
     /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
