@@ -180,10 +180,12 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
         std::string_view const stored = known->fingerprint();
         // The fingerprint lacks the fields that the version which stored it has skipped.
+        bool const has_same_bytes = known->message_hash == hash_of_message(call.message);
         bool const is_repetition =
-            known->message_hash == hash_of_message(call.message) ||
-            (loaded.envelope != nullptr && !stored.empty() &&
-             matches_fingerprint(grain_.host(), *loaded.envelope, stored, AddedFields::at_default));
+            loaded.envelope != nullptr && !stored.empty()
+                ? matches_fingerprint(grain_.host(), *loaded.envelope, stored,
+                                      has_same_bytes ? AddedFields::any : AddedFields::at_default)
+                : has_same_bytes;
         auto const describe = [&] {
             return fmt::format("{} the key \"{}\"",
                                is_repetition ? "repeats its stored reply for"
