@@ -5,6 +5,7 @@ command, and the value None removes a variable.
 """
 
 import contextlib
+import glob
 import os
 import re
 import shlex
@@ -43,6 +44,14 @@ def wait_until(condition, what, seconds=120, interval=0.1):
     while not condition():
         expect(time.monotonic() < deadline, f"waited {seconds} s in vain until {what}")
         time.sleep(interval)
+
+
+def shifted_clock(shift):
+    """Returns the variables that move a program's wall clock by an offset such as "+1h"."""
+    libraries = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
+    if not libraries:
+        raise Skip("libfaketime is not installed")
+    return {"LD_PRELOAD": libraries[0], "FAKETIME": shift, "FAKETIME_DONT_FAKE_MONOTONIC": 1}
 
 
 def attempt(*command, input="", env=None):

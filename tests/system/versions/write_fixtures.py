@@ -3,18 +3,13 @@
 libfaketime sets the clock back, so that the rows are in the past of every machine.
 """
 
-import glob
 import re
 
 from bank import Store, build_with, earlier_janusc
 from postgresql import find_programs
-from processes import run
+from processes import run, shifted_clock
 
-PAST = {
-    "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
-    "FAKETIME": "-3y",
-    "FAKETIME_DONT_FAKE_MONOTONIC": 1,
-}
+PAST = shifted_clock("-3y")
 
 
 def dump(store):

@@ -1,12 +1,11 @@
 """Repairing rows with `janusc state` leaves no workflow waiting forever."""
 
-import glob
 import sqlite3
 from contextlib import closing
 from pathlib import Path
 
 from nodes import configure
-from processes import Process, Skip, attempt, expect, run, wait_until
+from processes import Process, attempt, expect, run, shifted_clock, wait_until
 
 configure(store="flows.db")
 PROGRAM = ["janusc", "run", Path(__file__).with_name("repairs.jan")]
@@ -54,9 +53,6 @@ expect_outcomes(second, order="Ok.*done", parent0="Err.*Cancelled", parent1="Err
 second.kill()
 
 # A damaged row does not name its parents, so they have to notice the repair by themselves.
-libraries = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-if not libraries:
-    raise Skip("libfaketime is not installed")
 damage("mangled")
 damage("purchase")
 run(*STATE, "restore", "flows.dump")
@@ -65,8 +61,7 @@ damage("wiped")
 run(*STATE, "restore", "flows.dump", "repairs.Flow", "torn")
 run(*STATE, "rm", "repairs.Flow", "wiped")
 
-LATER = {"LD_PRELOAD": libraries[0], "FAKETIME": "+1h", "FAKETIME_DONT_FAKE_MONOTONIC": 1}
-third = Process(PROGRAM, "third.log", env=LATER, reads_input=True)
+third = Process(PROGRAM, "third.log", env=shifted_clock("+1h"), reads_input=True)
 tell(third, "cancel torn", "cancel mangled")
 expect_outcomes(third, purchase="Err.*NodeLost")
 expect_outcomes(third, parent2="Err.*Cancelled", parent3="Err.*ActorDead", parent4="Err.*Cancelled")

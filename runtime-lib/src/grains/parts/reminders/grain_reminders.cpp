@@ -30,6 +30,9 @@ constexpr std::int64_t min_due_time = 1;
 constexpr std::int64_t max_due_time = 253'402'300'799'999;
 // A quarantined reminder fires within this time after an operator has released it.
 constexpr Duration quarantined_reminder_pause = seconds(10);
+// A schedule that is further ahead than this has fired while the clock was wrong. Setting it again
+// then restarts it.
+constexpr Duration max_clock_difference = hours(1);
 
 std::int64_t period_of(Duration every)
 {
@@ -76,10 +79,16 @@ public:
         reminders().set(reminder, now());
         state().must_write = true;
     }
+    bool is_due_after(String const& name, std::int64_t time) const
+    {
+        return std::ranges::any_of(reminders().find(name),
+                                   [&](Reminder const& each) { return each.due > time; });
+    }
     void set_after(String const& name, std::int64_t delay, std::int64_t period)
     {
-        if (!reminders().has_interval(name, delay, period)) {
-            std::int64_t const time = now();
+        std::int64_t const time = now();
+        if (!reminders().has_interval(name, delay, period) ||
+            is_due_after(name, time + std::max(delay, period) + max_clock_difference.millis())) {
             reminders().set_after({name, time + delay, period}, time);
             state().must_write = true;
         }
@@ -429,7 +438,11 @@ void grain_remind_cron(String const& name, String const& cron, String const& zon
 {
     auto& part = detail::own_reminders();
     if (part.reminders().has_rule(name, {cron, zone})) {
-        return;
+        auto const latest = detail::next_cron_reminder(
+            name, {cron, zone}, part.now() + detail::max_clock_difference.millis());
+        if (latest.is_error() || !part.is_due_after(name, latest->due)) {
+            return;
+        }
     }
     auto const reminder = detail::next_cron_reminder(name, {cron, zone}, part.now());
     if (reminder.is_error()) {

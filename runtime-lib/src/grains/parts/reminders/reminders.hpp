@@ -30,6 +30,8 @@ public:
     std::int64_t earliest() const;
     /// Returns whether a reminder has the same name and due time.
     bool contains(Reminder const& reminder) const;
+    // Returns the present reminder last, because `set` may leave an overdue one before it.
+    std::vector<Reminder> find(String const& name) const;
     bool has_rule(String const& name, CronRule const& rule) const;
     /// Returns whether `set_after` has made a recurring reminder with these values.
     bool has_interval(String const& name, std::int64_t delay, std::int64_t period) const;
@@ -81,8 +83,6 @@ private:
         Option<std::int64_t> delay;
     };
 
-    // Returns the present reminder last, because `set` may leave an overdue one before it.
-    std::vector<Reminder> find(String const& name) const;
     void add(Reminder const& reminder);
     void before_change(String const& name);
 
