@@ -12,20 +12,24 @@ namespace {
 namespace fs = std::filesystem;
 
 /// Looks at tokens instead of parsing, so that a syntax error cannot hide a test. A file that
-/// cannot be read may have tests too, and the loader reports it.
+/// cannot be read or split into tokens may have tests too, and the loader reports it. So may one
+/// with a line that begins like a test without a proper title.
 bool may_have_tests(std::string const& file)
 {
     using syntax::TokenKind;
     std::optional<std::string> text = Disk{}.read(file);
-    if (!text) {
+    auto const begins_line = [&](std::string const& start) {
+        return text->starts_with(start) || text->find('\n' + start) != text->npos;
+    };
+    if (!text || begins_line("test ") || begins_line("test(")) {
         return true;
     }
-    diagnostics::Diagnostics ignored;
-    syntax::Lexed const lexed = syntax::lex({0, file, "", std::move(*text)}, ignored);
+    diagnostics::Diagnostics problems;
+    syntax::Lexed const lexed = syntax::lex({0, file, "", std::move(*text)}, problems);
     auto const begins_test = [](TokenKind word, TokenKind title) {
         return (word == TokenKind::word_test || word == TokenKind::word_spec) && is_string(title);
     };
-    return !lexed.readable ||
+    return !lexed.readable || problems.has_errors() ||
            std::ranges::adjacent_find(lexed.list.kinds, begins_test) != lexed.list.kinds.end();
 }
 

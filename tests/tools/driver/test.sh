@@ -177,9 +177,11 @@ expect_code 0
 expect_output 'ok    apart
 ok    apart
 2 passed, 0 failed, 2 filtered out'
-echo 'test "unfinished" do assert(' >tests/broken.jan
-run check
-expect_code 1 tests/broken.jan
+for text in 'test "unfinished" do assert(' '/* test "hidden" do end' 'test untitled do end'; do
+    echo "$text" >tests/broken.jan
+    run check
+    expect_code 1 tests/broken.jan
+done
 run check src/main.jan
 expect_code 0
 
