@@ -69,7 +69,9 @@ struct DumpPage {
         row.revision = line.at("revision").to_number<std::uint32_t>();
         row.stored_at = line.at("stored_at").as_int64();
         row.next_reminder = line.at("next_reminder").as_int64();
+        json::value const* const times = line.as_object().if_contains("times_checksum");
         return line.at("checksum") == checksum(key, row) &&
+               (times == nullptr || *times == times_checksum(row)) &&
                (detail::is_runtime_row_type(key.type) ||
                 detail::fold_changes(row.bytes, &row.layout) != detail::Folded::damaged);
     }
@@ -83,6 +85,11 @@ struct DumpPage {
             }
         }
         return part;
+    }
+    // Older dumps lack it, and older tools would refuse another `checksum`.
+    static std::uint64_t times_checksum(StoreRow const& row)
+    {
+        return detail::checksum_of(fmt::format("{} {}", row.stored_at, row.next_reminder));
     }
     static std::uint64_t checksum(StoreKey const& key, StoreRow const& row)
     {
@@ -372,6 +379,7 @@ int dump(Command const& command)
                                      {"stored_at", row.stored_at},
                                      {"next_reminder", row.next_reminder},
                                      {"checksum", DumpPage::checksum(key, row)},
+                                     {"times_checksum", DumpPage::times_checksum(row)},
                                      {"state", hexadecimal(row.bytes)}}
                       << '\n';
         });
