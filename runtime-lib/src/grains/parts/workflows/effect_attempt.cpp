@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <janus/detail/actor/cancellable.hpp>
+#include <janus/detail/actor/cancellation.hpp>
+
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
@@ -14,13 +17,21 @@
 namespace janus::detail {
 
 // What the grain shares with its commit and with the cell of the effect.
-struct EffectProgress {
+struct EffectProgress final : Cancellable {
+    void cancel() { cancelled_ = true; }
+
     std::atomic<bool> is_committed{false};
     std::atomic<bool> has_ended{false};
     std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`
 };
 
 namespace {
+
+// After its timeout an effect has this long for its deferred code, and is then killed.
+Duration cleanup_time(Runtime const& runtime)
+{
+    return milliseconds(runtime.shutdown_milliseconds());
+}
 
 // The root of an effect's call chain, through which its tasks also find the id.
 struct StepMark final : ReplySlot {
@@ -57,9 +68,15 @@ public:
         if (span_) {
             scope.emplace(*span_);
         }
-        Task<StepOutcome> running = effect_->run();
-        StepOutcome outcome = co_await running;
-        progress_->outcome = std::move(outcome);
+        try {
+            Task<StepOutcome> running = effect_->run();
+            StepOutcome outcome = co_await running;
+            progress_->outcome = std::move(outcome);
+        } catch (Cancelled const&) {
+            if (!progress_->is_cancelled()) {
+                throw;
+            }
+        }
     }
 
 private:
@@ -118,13 +135,19 @@ std::optional<StepOutcome> EffectAttempt::poll(StoredWorkflow const& workflow)
         return std::nullopt;
     }
     std::optional<StepOutcome> outcome;
-    if (progress_->has_ended) {
+    if (progress_->is_cancelled()) {
+        if (progress_->has_ended || timeout_->has_ended()) {
+            outcome = StepOutcome{Error(AskError{AskError::Timeout{}})};
+        }
+    } else if (progress_->has_ended) {
         outcome = std::move(progress_->outcome);
         if (!outcome) { // the node has stopped the effect, because `--drain` is over
             outcome = StepOutcome{Error(AskError{AskError::NodeLost{}})};
         }
     } else if (timeout_->has_ended()) {
-        outcome = StepOutcome{Error(AskError{AskError::Timeout{}})};
+        progress_->cancel();
+        wake(*runner_.cell);
+        timeout_.emplace(grain_.cell(), cleanup_time(grain_.runtime()));
     }
     if (outcome && outcome->error.is_some()) {
         span_.fail(outcome->error->name().view());
@@ -145,13 +168,14 @@ void EffectAttempt::start(StoredWorkflow const& workflow)
     Duration const timeout = bounded_time(workflow.step.timeout_ms);
     timeout_.emplace(grain_.cell(), timeout);
     ReplySlot* const mark = new StepMark(workflow.step_id());
-    mark->deadline = runtime.instant_after(timeout);
+    mark->deadline = runtime.instant_after(timeout + cleanup_time(runtime));
 
     Cell& cell = open_cell(runtime);
     cell.idleness.store(in_background, std::memory_order_relaxed);
     cell.owner.store(Owner::function, std::memory_order_relaxed);
     cell.request = reinterpret_cast<std::uintptr_t>(mark);
     cold_state_of(cell).acts_for = address_of(grain_.cell());
+    cell.cold_state->task = progress_;
     cell.cold_state->strand = grain_.cell().cold_state->strand; // for the variables of modules
     cell.body = new EffectBody(grain_.cell(), std::move(effect_), progress_, std::move(context));
     runner_ = address_of(cell);
