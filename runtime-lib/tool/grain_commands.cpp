@@ -18,6 +18,7 @@
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
+#include "workflow_diff.hpp"
 
 namespace janus::tool {
 
@@ -195,6 +196,12 @@ int set(Command const& command)
     StoreRow const found = command.store.read(key);
     std::string const& layout = found.layout;
     schema = command.store.schema_of(words[0], found);
+    if (std::string const& name = words[words.size() - 2];
+        is_workflow(schema) && (name == "status" || name == "step" || name == "error")) {
+        throw Problem(fmt::format("`{}` only shows where the workflow is; send it `Cancel`, or "
+                                  "terminate it on the dashboard",
+                                  name));
+    }
     Type type = schema.state();
     std::vector<std::uint32_t> path;
     std::istringstream names(words[words.size() - 2] + '.');

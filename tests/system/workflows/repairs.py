@@ -44,6 +44,8 @@ first.kill()
 
 refusal = attempt(*STATE, "restore", "flows.dump", "repairs.Flow", "order").stderr
 expect("waits at the step 'take'" in refusal, f"the restore has said: {refusal}")
+refusal = attempt(*STATE, "set", "repairs.Flow", "restored", "status", '"Done"').stderr
+expect("only shows where the workflow is" in refusal, f"the change has said: {refusal}")
 run(*STATE, "restore", "flows.dump", "repairs.Flow", "restored")
 run(*STATE, "rm", "repairs.Flow", "removed")
 
