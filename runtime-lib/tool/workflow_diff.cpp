@@ -252,7 +252,8 @@ private:
             "frame." + name,
             is_written
                 ? "is read after a step at which running instances have not set it; make it an "
-                  "option, set it after the step, or write @was if it was renamed"
+                  "option, set it after the step or inside its closure, or write @was if it was "
+                  "renamed"
                 : "is missing in running instances, because the loop, function or deferred block "
                   "around a step has changed; keep its form and names, or retire the step"};
     }
