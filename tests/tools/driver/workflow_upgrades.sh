@@ -79,4 +79,28 @@ rehearse panicky
 expect_report 1 'is stuck at the step "cooling off"'
 rehearse greedy
 expect_report 1 'after the pending posts, `total`'
+
+# The old version cannot replace a value that has a field of the new one.
+mkdir plain rated
+cat >plain/quotes.jan <<'TEXT'
+struct Quote { price: i64 }
+
+grain Order implements Workflow[i64, i64] do
+    on_run(price) do
+        var quotes := [Quote { price: price }]
+        step.sleep("wait", 3.seconds)?
+        quotes = [Quote { price: price + 1 }]
+        step.sleep("again", 3.seconds)?
+        return quotes.len
+    end
+end
+
+test "an order ends" do
+    Order().ask(.Start { input: 1 })?
+    _ = Order().ask(.Result, timeout: 1.minutes)?
+end
+TEXT
+sed 's/price: i64 }/price: i64, rating: i64 = 0 }/' plain/quotes.jan >rated/quotes.jan
+run test --upgrade-from plain --seeds 10 rated/quotes.jan
+expect_report 1 'is stuck at the step .* only another version'
 finish

@@ -236,11 +236,14 @@ private:
     {
         std::string_view const step = workflow.step.name.view();
         std::string_view const reason = workflow.stuck->reason.view();
-        // Each check of a stored position or frame has these words in its text.
-        bool const is_stranded = reason.find("this version") != reason.npos;
+        // Each check of a stored position or frame has the words "this version" in its text.
+        DefectKind const kind =
+            reason.find(refused_change_reason) != reason.npos ? DefectKind::refused_change
+            : reason.find("this version") != reason.npos      ? DefectKind::stranded_workflow
+                                                              : DefectKind::stuck_workflow;
         Defect defect = grain.defect(
-            is_stranded ? DefectKind::stranded_workflow : DefectKind::stuck_workflow,
-            fmt::format("{} is stuck at the step \"{}\": {}", grain.title(), step, reason), step);
+            kind, fmt::format("{} is stuck at the step \"{}\": {}", grain.title(), step, reason),
+            step);
         defect.place += step.empty() ? "" : fmt::format(".{}", step);
         report(std::move(defect));
     }
