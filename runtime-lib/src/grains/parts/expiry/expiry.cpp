@@ -69,6 +69,12 @@ public:
     {
         state().must_write |= state().row.stored_at.is_some() && !state().is_erased() &&
                               expiry_time(grain_, now()) > deadline();
+        // Only a row has an expiry time, so a grain whose state is all in a replica needs one too.
+        if (expires(grain_.type()) && state().row.stored_at.is_none() && !state().is_erased() &&
+            grain_.parts.any(&GrainPart::has_unwritten_changes)) {
+            state().unstored_values = UnstoredValues::seen;
+            state().must_write = true;
+        }
     }
 
     void on_read() override
