@@ -195,12 +195,8 @@ private:
     Actor const* enclosing_actor() const
     {
         for (std::uint32_t at = word_; at-- > 0;) {
-            if (tokens_.kind(at) == TokenKind::word_actor ||
-                tokens_.kind(at) == TokenKind::word_grain) {
-                Reference const* const name = at_.index().reference_at(tokens_.span(at + 1).begin);
-                if (name && name->is_definition && target_as<Actor>(name->target)) {
-                    return target_as<Actor>(name->target);
-                }
+            if (Actor const* const actor = actor_declared_at(at_, tokens_, at)) {
+                return actor;
             }
         }
         return nullptr;

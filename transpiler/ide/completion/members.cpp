@@ -82,6 +82,8 @@ private:
     {
         if (tokens_.text(dot_ - 1) == "self" && visible_.region.actor) {
             add_own_members(*visible_.region.actor);
+        } else if (tokens_.kind(dot_ - 1) == TokenKind::integer) {
+            add_value_members(environment_.scalar(TypeKind::i64));
         } else if (follows_name() && !tokens_.is_dot(dot_ - 2)) {
             for (Candidate const& before : meanings_of(at_, tokens_, dot_ - 1)) {
                 if (Local const* const local = before.as<Local>(); local && local->type) {
@@ -124,7 +126,11 @@ private:
     /// Handles a dot in the arguments of an annotation, as in `@persist(.turn)`.
     bool add_annotation_words()
     {
-        std::uint32_t const name = tokens_.enclosing(dot_) - 1;
+        std::uint32_t opener = tokens_.enclosing(dot_);
+        if (tokens_.kind(opener) == TokenKind::square_open) {
+            opener = tokens_.enclosing(opener);
+        }
+        std::uint32_t const name = opener - 1;
         if (tokens_.kind(name - 1) != TokenKind::at || tokens_.is_word(dot_ - 1) ||
             tokens_.kind(dot_ - 1) == TokenKind::integer) {
             return false;
@@ -134,7 +140,22 @@ private:
                 add_words(annotation.words, Kind::case_, found_);
             }
         }
+        if (tokens_.text(name) == "expose") {
+            add_messages_of_next_grain();
+        }
         return true;
+    }
+
+    void add_messages_of_next_grain()
+    {
+        for (std::uint32_t at = dot_; at < tokens_.size(); ++at) {
+            if (Actor const* const grain = actor_declared_at(at_, tokens_, at)) {
+                for (TypeRef const protocol : grain->protocols) {
+                    add_cases(protocol, found_);
+                }
+                return;
+            }
+        }
     }
 
     /// Handles a dot after a name that is neither a value nor a type, such as an actor or a module.
@@ -415,6 +436,16 @@ void add_cases(TypeRef type, Candidates& candidates)
             add_cases(part, candidates);
         }
     }
+}
+
+Actor const* actor_declared_at(Cursor const& at, Tokens const& tokens, std::uint32_t keyword)
+{
+    if (tokens.kind(keyword) != TokenKind::word_actor &&
+        tokens.kind(keyword) != TokenKind::word_grain) {
+        return nullptr;
+    }
+    Reference const* const name = at.index().reference_at(tokens.span(keyword + 1).begin);
+    return name && name->is_definition ? target_as<Actor>(name->target) : nullptr;
 }
 
 Candidates meanings_of(Cursor const& at, Tokens const& tokens, std::uint32_t word)

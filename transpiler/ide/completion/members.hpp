@@ -13,6 +13,10 @@ namespace janus::ide {
 /// a result or a choice of protocols.
 void add_cases(semantics::TypeRef type, Candidates& candidates);
 
+/// Returns the actor whose declaration has its `actor` or `grain` at this token, or null.
+[[nodiscard]] semantics::Actor const* actor_declared_at(Cursor const& at, Tokens const& tokens,
+                                                        std::uint32_t keyword);
+
 /// Returns what the word at this token stands for, followed by its other overloads.
 [[nodiscard]] Candidates meanings_of(Cursor const& at, Tokens const& tokens, std::uint32_t word);
 

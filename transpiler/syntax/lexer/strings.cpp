@@ -102,6 +102,10 @@ void Lexer::end_hole()
     }
     if (peek() == '}') {
         ++at_;
+    } else if (restart_.known && restart_.at == interpolation_start_.at &&
+               !strings_end_with_line_) {
+        // The hole was left open on an earlier line, and this colon belongs to the code after it.
+        return unterminated_string(holes_.back().begin);
     }
     lex_interpolation(begin, TokenKind::interpolation_middle, TokenKind::interpolation_end);
 }

@@ -152,6 +152,7 @@ private:
     [[nodiscard]] bool lacks_member(std::uint32_t dot) const;
     [[nodiscard]] bool is_unpaired(std::uint32_t opener) const;
     [[nodiscard]] bool lacks_arrow() const;
+    [[nodiscard]] bool lacks_else(std::uint32_t opener) const;
     [[nodiscard]] bool head_takes_next_line() const;
     [[nodiscard]] bool is_unfinished() const;
     [[nodiscard]] bool ends_here(std::uint32_t opener, bool is_line_unfinished) const;
@@ -293,6 +294,20 @@ bool LineCompleter::lacks_arrow() const
            !is_among(kind(first_), {T::at, T::word_after, T::word_case});
 }
 
+/// Returns whether the token opens the only branch of an `if` that the line assigns.
+bool LineCompleter::lacks_else(std::uint32_t opener) const
+{
+    if (kind(opener) != T::keyword_do || line_has({T::keyword_else})) {
+        return false;
+    }
+    for (std::uint32_t token = opener; token-- > first_ + 1 && kind(token) != T::keyword_do;) {
+        if (kind(token) == T::keyword_if) {
+            return is_among(kind(token - 1), {T::equal, T::walrus});
+        }
+    }
+    return false;
+}
+
 /// Returns whether a head such as `if n >` takes the next statement for its missing operand.
 bool LineCompleter::head_takes_next_line() const
 {
@@ -365,6 +380,9 @@ void LineCompleter::close(bool is_line_unfinished)
         if (begins_head(kind(opener)) && is_line_unfinished) {
             add_block(opener);
         } else if (!begins_head(kind(opener)) && ends_here(opener, is_line_unfinished)) {
+            if (is_line_unfinished && lacks_else(opener)) {
+                add({T::keyword_else, T::identifier});
+            }
             add({closer_of(kind(opener))});
         } else {
             return;
@@ -405,7 +423,11 @@ void LineCompleter::finish_statement()
     T const opener = closer == T::brace_close ? T::brace_open : T::keyword_do;
     bool const is_in_list = !open_.empty() && is_list_opener(kind(open_.back()));
     if (lacks_arrow() && !is_in_list) {
-        return add({T::fat_arrow, has_block ? opener : T::identifier});
+        add({T::fat_arrow});
+        if (has_block || !has_body) {
+            add({has_block ? opener : T::identifier});
+        }
+        return;
     }
     if (kind(first_) == T::keyword_let && !is_in_list && !line_has({T::equal, T::walrus})) {
         return add({T::equal, T::identifier});
