@@ -36,6 +36,7 @@ export async function play(baseUrl: string, observer: Middleware): Promise<void>
   const order = { path: { owner: "ann", number: 1 } };
   await api.POST("/Order/{owner}/{number}/Start", { params: order, body: { input: "tea" } });
   await api.POST("/Order/{owner}/{number}/Approve", { params: order, body: {} });
+  await api.POST("/Order/{owner}/{number}/ToJSON", { params: order, body: {} });
   await api.POST("/Order/{owner}/{number}/Cancel", { params: order, body: {} });
   assert.notEqual((await api.GET("/Order/{owner}/{number}/Track", { params: order })).data?.status, "New");
 }
