@@ -352,8 +352,9 @@ private:
                 made_.secret_key.emplace_back(part->is_secret ? "true" : "false");
             }
         }
-        // Reminders are stored with the state, even if there is no other state.
-        made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder);
+        // Reminders and the expiry time are stored with the state, even if there is no other state.
+        made_.durable = made_.durable || actor_.has_hook(ast::HookKind::on_reminder) ||
+                        has_expiring_session(actor_);
         post_traits();
         if (actor_.row) {
             made_.view = view();

@@ -443,11 +443,16 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 
 } // namespace
 
+bool has_expiring_session(Actor const& actor)
+{
+    return actor.options.expiry_ms && std::ranges::any_of(actor.state, is_session_field);
+}
+
 bool stores_something(Actor const& actor)
 {
     return actor.grain && actor.options.persist != Persist::never &&
            (actor.has_hook(ast::HookKind::on_reminder) || actor.needs_row_for_posts() ||
-            !SchemaWriter().fields(actor.state, {}).empty());
+            has_expiring_session(actor) || !SchemaWriter().fields(actor.state, {}).empty());
 }
 
 std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name)

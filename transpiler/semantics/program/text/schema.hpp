@@ -39,6 +39,9 @@ inline bool is_session_field(Field const& field)
     return field.mutable_ && field.tag == MemoryTag::session_replicated;
 }
 
+/// Returns whether the grain has a session that expires, for which it needs a row with the time.
+bool has_expiring_session(Actor const& actor);
+
 /// Returns whether the actor is a grain that has rows in the store.
 bool stores_something(Actor const& actor);
 
