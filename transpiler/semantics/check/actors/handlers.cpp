@@ -116,7 +116,7 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
         body.state().acknowledgement = acknowledgement;
     }
     if (syntax.guard) {
-        made.guard = body.check_as(syntax.guard, environment_.scalar(TypeKind::boolean));
+        made.guard = body.guard(syntax.guard);
     }
     made.body = body.effect_block(*syntax.body);
     body.state().scopes.pop();

@@ -27,6 +27,11 @@ void BodyChecker::function_body(Function& function, ast::Block const& body)
     parts_.function_bodies.function_body(function, body);
 }
 
+Expr* BodyChecker::guard(ast::Expr const* syntax)
+{
+    return parts_.statements.guard(syntax);
+}
+
 Expr* BodyChecker::effect_block(ast::Block const& block)
 {
     return parts_.function_bodies.effect_block(block);

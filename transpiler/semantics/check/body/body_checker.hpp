@@ -35,6 +35,7 @@ public:
 
     /// Checks the body of a function. If the function's result type is null, it is inferred.
     void function_body(Function& function, ast::Block const& body);
+    Expr* guard(ast::Expr const* syntax);
     /// Checks a block whose value is not used, such as an arm, a hook or a test.
     Expr* effect_block(ast::Block const& block);
     Expr* message_block(ast::Block const& block);

@@ -68,6 +68,12 @@ private:
 
 } // namespace
 
+Expr* Statements::guard(ast::Expr const* syntax)
+{
+    BlockRecorder const recorder{body_, syntax->span, {}};
+    return parts_.operators.boolean(syntax);
+}
+
 Expr* Statements::block(ast::Block const& syntax, Want want, TypeRef expected)
 {
     return block_of({syntax.statements.begin(), syntax.statements.end()}, syntax.span, want,

@@ -133,7 +133,7 @@ Expr* Branches::match(ast::Match const& expression, Want want, TypeRef expected)
         parts_.borrowed.bind(arm.pattern, *made->value);
         body_.has_cancelled_arm = around;
         if (syntax.guard) {
-            arm.guard = parts_.operators.boolean(syntax.guard);
+            arm.guard = parts_.statements.guard(syntax.guard);
         }
         TypeRef const hint =
             expected || arms.empty() ? expected : parts_.literals.known_type(arms.front().body);

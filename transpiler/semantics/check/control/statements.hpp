@@ -11,6 +11,8 @@ class Statements : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
+    /// Checks the guard of an arm, in which the names of its pattern are visible.
+    Expr* guard(ast::Expr const* syntax);
     Expr* block(ast::Block const& syntax, Want want, TypeRef expected);
     Expr* block_of(std::vector<ast::Stmt const*> const& statements, Span span, Want want,
                    TypeRef expected);

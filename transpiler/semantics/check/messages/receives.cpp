@@ -191,7 +191,7 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
         body_.acknowledgement = own;
     }
     if (syntax.guard) {
-        made.guard = parts_.operators.boolean(syntax.guard);
+        made.guard = parts_.statements.guard(syntax.guard);
     }
     made.body = parts_.statements.block(*syntax.body, want, nullptr);
     body_.acknowledgement = outer;
