@@ -1,6 +1,6 @@
 #include <janus/files.hpp>
 
-#include <iostream>
+#include <cstdio>
 #include <string>
 #include <utility>
 
@@ -283,7 +283,12 @@ Task<Option<String>> next_line()
         static detail::Lock one_reader;
         detail::LockGuard const guard(one_reader);
         std::string line;
-        if (!std::getline(std::cin, line)) {
+        // With glibc 2.41, `exit` waits for the lock of a stream, so a reader must not hold it.
+        int byte = 0;
+        while ((byte = getc_unlocked(stdin)) != EOF && byte != '\n') {
+            line += static_cast<char>(byte);
+        }
+        if (byte == EOF && line.empty()) {
             return none;
         }
         if (line.ends_with('\r')) {
