@@ -443,11 +443,6 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 
 } // namespace
 
-bool has_expiring_session(Actor const& actor)
-{
-    return actor.options.expiry_ms && std::ranges::any_of(actor.state, is_session_field);
-}
-
 bool stores_something(Actor const& actor)
 {
     return actor.grain && actor.options.persist != Persist::never &&

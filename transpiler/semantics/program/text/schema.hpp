@@ -40,7 +40,10 @@ inline bool is_session_field(Field const& field)
 }
 
 /// Returns whether the grain has a session that expires, for which it needs a row with the time.
-bool has_expiring_session(Actor const& actor);
+inline bool has_expiring_session(Actor const& actor)
+{
+    return actor.options.expiry_ms && std::ranges::any_of(actor.state, is_session_field);
+}
 
 /// Returns whether the actor is a grain that has rows in the store.
 bool stores_something(Actor const& actor);
