@@ -202,7 +202,9 @@ bool is_c_macro(std::string_view name)
 {
     static SortedNames const names{c_macro_names()};
     bool const is_of_library = name.starts_with("JANUS_") || name.starts_with("BOOST_");
-    return names.contains(name) || (is_of_library && !name.ends_with('_'));
+    bool const is_system_call = name.starts_with("SYS_") && name.size() > 4 &&
+                                std::isupper(static_cast<unsigned char>(name[4])) == 0;
+    return names.contains(name) || ((is_of_library || is_system_call) && !name.ends_with('_'));
 }
 
 std::string spell_segment(std::string_view segment)
