@@ -122,7 +122,7 @@ test_citus() { # SCENARIO...
 
 command_test() {
     local presets="" others="" all="" status=0 name
-    packages+=(python3)
+    packages+=(python3 git)
     case "$*" in
     "")
         set_up
