@@ -396,8 +396,10 @@ TEST_CASE("a room refuses non-members, waits in handlers and dead-letters unknow
     Lines lines;
     janus::Seams seams;
     seams.log = &lines;
-    janus::ActorSystem system{workers(2), seams};
-    REQUIRE(system.run(&chat_program) == "not_a_member, ok, Unhandled");
+    { // The caller gets its error before the line is logged, so the workers must have ended.
+        janus::ActorSystem system{workers(2), seams};
+        REQUIRE(system.run(&chat_program) == "not_a_member, ok, Unhandled");
+    }
     REQUIRE(lines.text() == "dead letter: ChatRoom got ChatMsg.history");
 }
 
