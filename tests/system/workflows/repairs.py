@@ -68,7 +68,7 @@ tell(third, "cancel torn", "cancel mangled")
 expect_outcomes(third, purchase="Err.*NodeLost")
 expect_outcomes(third, parent2="Err.*Cancelled", parent3="Err.*ActorDead", parent4="Err.*Cancelled")
 
-# A child that has not started yet is no child that was removed.
+# A child that has not started yet must not be taken for a removed one.
 wait_until(lambda: not run(*STATE, "outbox", "ls"), "the parents have repeated their joins")
 tell(third, "start unborn order")
 expect_outcomes(third, early="Ok.*done")
