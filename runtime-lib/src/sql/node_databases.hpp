@@ -49,8 +49,8 @@ private:
     struct Entry {
         std::shared_ptr<SqlPool> pool;
         std::uint64_t last_use = 0; // a value of `use_count_`
-        std::optional<StoreKind> kind =
-            {}; // empty for the program's views, which no pledge forbids
+        // This is empty for the program's views, which no pledge forbids.
+        std::optional<StoreKind> kind = {};
     };
 
     std::shared_ptr<SqlPool> make_pool(SqlTarget const& target);

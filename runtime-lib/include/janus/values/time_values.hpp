@@ -113,6 +113,11 @@ constexpr Duration days(std::int64_t count, detail::Place where = detail::Place:
     return seconds(multiply(count, 86'400, where), where);
 }
 
+namespace detail {
+// The runtime limits its waits to a century, so that adding one to a clock cannot overflow.
+inline constexpr Duration max_timer_delay = days(36'500);
+} // namespace detail
+
 /// Scales a duration. The result is truncated to whole nanoseconds; P002 if it does not fit.
 template <Number T>
 constexpr Duration multiply(Duration time, T factor, detail::Place where = detail::Place::current())

@@ -8,9 +8,6 @@
 
 namespace janus::detail {
 
-// A longer wait could overflow the clock's count of nanoseconds.
-constexpr Duration max_wait = days(36'500);
-
 void Timer::wake_cell(WheelEntry& entry) noexcept
 {
     auto& timer = static_cast<Timer&>(entry);
@@ -32,7 +29,7 @@ std::int64_t due_after(Cell const& cell, Duration time) noexcept
 {
     // Round up, because part of the current millisecond has passed and a wait must never end early.
     std::int64_t const end =
-        cell.runtime->elapsed_nanoseconds() + std::min(time, max_wait).nanoseconds();
+        cell.runtime->elapsed_nanoseconds() + std::min(time, max_timer_delay).nanoseconds();
     return (end + 999'999) / 1'000'000;
 }
 

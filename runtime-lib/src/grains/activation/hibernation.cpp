@@ -20,9 +20,8 @@ bool has_work_in_progress(HiddenField const& field)
 // The state must have pending work.
 Duration time_until_work(GrainContext const& grain, GrainState const& state)
 {
-    constexpr Duration max_delay = days(36'500); // more could overflow the runtime's clock
     return milliseconds(
-        std::min(state.due_time() - wall_milliseconds(grain.cell()), max_delay.millis()));
+        std::min(state.due_time() - wall_milliseconds(grain.cell()), max_timer_delay.millis()));
 }
 
 } // namespace

@@ -46,7 +46,7 @@ InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, b
         slot_->deadline = caller->deadline;
     } else {
         slot_->is_post = true;
-        slot_->deadline = now_milliseconds(cell) + days(36'500).millis();
+        slot_->deadline = now_milliseconds(cell) + max_timer_delay.millis();
     }
 
     envelope->generation = cell.generation.load(std::memory_order_relaxed);

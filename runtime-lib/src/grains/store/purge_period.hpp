@@ -20,7 +20,7 @@ public:
     static constexpr Duration minimum = seconds(1);
 
     PurgePeriod(Clock& clock, Duration configured)
-        : clock_(clock), configured_(std::clamp(configured, minimum, maximum))
+        : clock_(clock), configured_(std::clamp(configured, minimum, max_timer_delay))
     {}
 
     /// Returns the time since 1970.
@@ -38,8 +38,6 @@ private:
     // Nodes write their commits of up to two minutes back after a failover, and must not bring back
     // a deleted row. Half of the period is reserved for the differences between clocks.
     static constexpr Duration min_with_standby = minutes(10);
-    // This keeps sums of times from overflowing.
-    static constexpr Duration maximum = days(36'500);
 
     Clock& clock_;
     Duration const configured_;

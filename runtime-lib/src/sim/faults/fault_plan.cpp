@@ -29,7 +29,7 @@ std::optional<std::uint64_t> take_plan_number(std::string_view& text, std::strin
 // Parses a text such as `120ms:4711`.
 std::optional<ScheduledFault> parse_scheduled_fault(FaultKind const& kind, std::string_view text)
 {
-    constexpr auto max_time = static_cast<std::uint64_t>(days(36'500).millis());
+    constexpr auto max_time = static_cast<std::uint64_t>(max_timer_delay.millis());
     std::optional<std::uint64_t> const time = take_plan_number(text, "ms:");
     std::optional<std::uint64_t> const seed = take_plan_number(text, "");
     if (!time || *time > max_time || !seed || !text.empty() || kind.inject == nullptr) {

@@ -58,11 +58,9 @@ concept HasDeactivationHook =
 template <class T>
 concept HasReturnHook = requires { typename actor_traits<T>::returned; };
 
-// Limits a time to a century, so that adding it to the runtime's clock cannot overflow.
 constexpr Duration bounded_time(std::int64_t count_ms)
 {
-    constexpr Duration century = days(36'500);
-    return count_ms < century.millis() ? milliseconds(count_ms) : century;
+    return count_ms < max_timer_delay.millis() ? milliseconds(count_ms) : max_timer_delay;
 }
 
 template <class T> constexpr Duration idle_timeout_of()

@@ -34,7 +34,7 @@ public:
     /// Makes the alarm fire after `delay`, but not during a backoff.
     void set(Duration delay)
     {
-        delay = std::min(std::max(delay, backoff_end_ - grain_.now()), max_delay);
+        delay = std::min(std::max(delay, backoff_end_ - grain_.now()), max_timer_delay);
         due_ = grain_.now() + delay + milliseconds(1); // `now` is rounded down
         resumed_from_.reset();
         countdown_.reset();
@@ -51,8 +51,6 @@ public:
     bool has_fired() const { return !countdown_ || countdown_->has_ended(); }
 
 private:
-    static constexpr Duration max_delay = days(36'500); // more could overflow the runtime's clock
-
     GrainContext const& grain_;
     // A transient failure is retried soon, and a permanent one costs one log entry per minute.
     RetryBackoff backoff_{seconds(1), minutes(1)};

@@ -11,13 +11,6 @@
 
 namespace janus::detail {
 
-namespace {
-
-// A longer wait is armed in parts, so that it cannot overflow the runtime's clock.
-constexpr Duration max_timer_delay = days(36'500);
-
-} // namespace
-
 void ReminderTimer::Pause::extend(std::int64_t now)
 {
     until = now + backoff.next_without_jitter().millis();
