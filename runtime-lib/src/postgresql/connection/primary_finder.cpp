@@ -131,7 +131,7 @@ void advance_probes(std::vector<HostProbe>& probes, std::string const& url,
     for (HostProbe const& probe : probes) {
         events.push_back(probe.awaited_event());
     }
-    ::poll(events.data(), events.size(), static_cast<int>(max_wait.millis()));
+    ::poll(events.data(), static_cast<nfds_t>(events.size()), static_cast<int>(max_wait.millis()));
     for (std::size_t i = 0; i < probes.size(); ++i) {
         probes[i].advance(url, limits, events[i].revents != 0);
     }
