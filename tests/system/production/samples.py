@@ -29,12 +29,18 @@ class Panel:
 
 
 PANELS = [
-    Panel("Resident memory (MiB)", [f"{name}_memory_mib" for name in NODES], noise=2),
+    Panel("Anonymous memory (MiB)", [f"{name}_memory_mib" for name in NODES], noise=1),
     Panel("Open descriptors", [f"{name}_descriptors" for name in NODES], noise=5),
     Panel("Size of the store (MiB)", ["store_mib"], noise=2),
     Panel("Rows of grains", ["store_rows"], noise=100),
     Panel("Finished orders per second", ["orders_per_second"], noise=float("inf")),
 ]
+
+
+def anonymous_mib(process):
+    """Leaves out the pages of the executable and its libraries, which the kernel evicts at will."""
+    _, resident, mapped, *_ = map(int, Path(f"/proc/{process.pid}/statm").read_text().split())
+    return round((resident - mapped) * os.sysconf("SC_PAGE_SIZE") / 2**20, 1)
 
 
 class Sampler:
@@ -89,7 +95,7 @@ class Sampler:
     def _measure(self, row):
         for name, node in self._deployment.nodes.items():
             with contextlib.suppress(OSError):
-                descriptors, memory = len(os.listdir(f"/proc/{node.pid}/fd")), node.memory_mib()
+                descriptors, memory = len(os.listdir(f"/proc/{node.pid}/fd")), anonymous_mib(node)
                 if memory > 0:
                     row.update({f"{name}_descriptors": descriptors, f"{name}_memory_mib": memory})
         with contextlib.suppress(Failure):
