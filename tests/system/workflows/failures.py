@@ -164,8 +164,25 @@ def lost_commits():
     expect(left != right and right.endswith("right"), f"the ids are {left} and {right}")
 
 
+def restarted_after_restore():
+    """An empty store stands for a backup that was made before the workflow started."""
+
+    def id_in(store, name, way):
+        service = Service(store)
+        service.get(f"start/{name}/{way}")
+        return service.get(f"result/{name}")
+
+    Path("invoice").touch()
+    Path("receipt").touch()
+    lost = id_in("lost", "invoice", "once")
+    expect_equal(id_in("restored", "invoice", "once"), lost)
+    others = [id_in("other_key", "receipt", "once"), id_in("other_input", "invoice", "twice")]
+    runs = {id.rsplit("-", 2)[0] for id in [lost, *others]}
+    expect_equal(len(runs), 3)
+
+
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
-checks += [compensation_ends_process, drain, cluster, lost_commits]
+checks += [compensation_ends_process, drain, cluster, lost_commits, restarted_after_restore]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

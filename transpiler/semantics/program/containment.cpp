@@ -91,7 +91,7 @@ bool may_contain(TypeRef whole, TypeRef part)
     return any_part(whole, [part](TypeRef type) { return may_be_same(type, part); });
 }
 
-bool holds_secret(Local const* parameter)
+bool has_secret_field(TypeRef type)
 {
     auto const any_is_secret = [](auto const& owner) {
         return std::ranges::any_of(owner.fields, &Field::is_secret);
@@ -102,8 +102,12 @@ bool holds_secret(Local const* parameter)
                    : part->kind == TypeKind::variants &&
                          std::ranges::any_of(part->variants->cases, any_is_secret);
     };
-    return parameter->is_secret ||
-           ContainmentSearch(declares_one, true).finds(parameter->type, false);
+    return ContainmentSearch(declares_one, true).finds(type, false);
+}
+
+bool holds_secret(Local const* parameter)
+{
+    return parameter->is_secret || has_secret_field(parameter->type);
 }
 
 bool reaches_secret_key(TypeRef message)

@@ -20,7 +20,10 @@ bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate);
 /// Returns whether a value of the type `whole` may be, or have a part, of the type `part`.
 bool may_contain(TypeRef whole, TypeRef part);
 
-/// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
+/// Returns whether the type has a `@secret` field at any depth.
+bool has_secret_field(TypeRef type);
+
+/// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field.
 bool holds_secret(Local const* parameter);
 
 /// Returns whether a grain whose key holds a secret receives messages of this type.

@@ -110,6 +110,7 @@ struct WorkflowType : PartCode {
     void (*send_result)(ReplySlot* request, void const* result);
     void (*ask_again)(Address grain, ReplySlot* request);
     std::span<std::string_view const> condition_steps; ///< The names of its `step.until`s.
+    bool derives_step_ids; ///< The ids may be a hash of the key and the input.
 };
 
 /// Returns null unless the type has `on_run`.
@@ -170,16 +171,14 @@ struct PartCodeOf<T> {
         return input.is_some() ? &input : nullptr;
     }
 
-    static constexpr WorkflowType type{{WorkflowType::part_name},
-                                       wire_type<In>,
-                                       wire_type<Out>,
-                                       &fields,
-                                       &resume,
-                                       &send_result,
-                                       &ask_again,
-                                       condition_steps()};
-    static constexpr PartCode const* table = &type;
-};
+    static constexpr WorkflowType type{
+        {WorkflowType::part_name}, wire_type<In>, wire_type<Out>, &fields, &resume, &send_result,
+        &ask_again, condition_steps(), requires {actor_traits<T>::derives_step_ids;
+}
+}; // namespace janus::detail
+static constexpr PartCode const* table = &type;
+}
+;
 
 // These return the `Option` in the running grain, and panic unless its content has that type.
 void* workflow_input_field(WireType const& type);

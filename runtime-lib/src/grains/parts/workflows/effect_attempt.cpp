@@ -167,7 +167,7 @@ void EffectAttempt::start(StoredWorkflow const& workflow)
     }
     Duration const timeout = bounded_time(workflow.step.timeout_ms);
     timeout_.emplace(grain_.cell(), timeout);
-    ReplySlot* const mark = new StepMark(workflow.step_id());
+    ReplySlot* const mark = new StepMark(workflow.effect_id());
     mark->deadline = runtime.instant_after(timeout + cleanup_time(runtime));
 
     Cell& cell = open_cell(runtime);

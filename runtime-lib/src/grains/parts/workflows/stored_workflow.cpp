@@ -83,6 +83,13 @@ String StoredWorkflow::step_id() const
     return String(fmt::format("{:x}{:016x}-{}-{}", started_at, run, counter, step.name.view()));
 }
 
+String StoredWorkflow::effect_id() const
+{
+    return run_name.is_empty()
+               ? step_id()
+               : String(fmt::format("{}-{}-{}", run_name.view(), counter, step.name.view()));
+}
+
 void StoredWorkflow::leave_step(std::int64_t now)
 {
     StoredStep const left = std::exchange(step, {});

@@ -93,6 +93,7 @@ struct StoredWorkflow {
     Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
     Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
     std::int64_t ignored_cancellations = 0; ///< How often a loop has repeated since `Cancel`.
+    String run_name;                        ///< See `name_of_run`.
 
     bool has_ended() const { return ended_at != 0; }
     bool is_live() const { return started_at != 0 && !has_ended(); }
@@ -107,7 +108,10 @@ struct StoredWorkflow {
     String error_text() const;
     /// Returns when the workflow needs its grain to be active, or 0 for never.
     std::int64_t due_time() const;
+    /// Identifies the present step among those of all runs, even lost ones.
     String step_id() const;
+    /// Returns `step.id()`, which a run that repeats a lost one shares with it if it has a name.
+    String effect_id() const;
     /// Moves the present step to the history.
     void leave_step(std::int64_t now);
     /// Returns the history, the oldest step first. The strings point into this object.
@@ -127,6 +131,7 @@ struct StoredWorkflow {
         archive& stored_field("history", history, "#10");
         archive& stored_field("trace", trace, "#11");
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
+        archive& stored_field("run_name", run_name, "#13");
     }
 };
 

@@ -8,6 +8,7 @@
 #include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
+#include "parts/workflows/run_name.hpp"
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
@@ -100,7 +101,7 @@ bool WorkflowInstance::has_full_outbox() const
     return posts != nullptr && posts->is_full(grain_.type());
 }
 
-void WorkflowInstance::start()
+void WorkflowInstance::start(Bytes const& input)
 {
     if (stored().status() != WorkflowStatus::New) {
         return;
@@ -108,6 +109,8 @@ void WorkflowInstance::start()
     StoredWorkflow& workflow = field_.edit();
     workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
     workflow.run = grain_.runtime().random().next();
+    workflow.run_name =
+        name_of_run(grain_.type(), grain_.key(), input, milliseconds(workflow.started_at));
     workflow.step.phase = StepPhase::ended;
     if (grain_.runtime().spans != nullptr) {
         SpanContext span = current_span().value_or(grain_.runtime().spans->new_trace());

@@ -24,7 +24,7 @@ schema::json::object present_step_json(StoredWorkflow const& workflow)
     String const error = step.outcome.error.is_some() ? step.outcome.error->name() : String();
     schema::json::object described = step_json({step.name.view(), step.kind, step.is_deferred,
                                                 step.entered_at, 0, step.attempts, error.view()});
-    described["id"] = workflow.step_id().view();
+    described["id"] = workflow.effect_id().view();
     described["max_attempts"] = step.max_attempts;
     bool const has_deadline = step.phase == StepPhase::waiting && step.kind != StepKind::join;
     if ((workflow.is_paused() || has_deadline) && workflow.due_time() != 0) {
