@@ -20,7 +20,7 @@ struct ResumePoint {
     Type type;
     bool is_retired;
     NameSet has, needs, optional, next, forward, marks, exits;
-    std::vector<std::string> loops;
+    std::vector<std::string> loops, iterables;
     std::vector<std::size_t> changes;
 };
 
@@ -30,6 +30,20 @@ using LoopShape = std::pair<std::string, NameSet>;
 inline std::string step_of_mark(std::string const& mark)
 {
     return mark.substr(mark.find(' ') + 1);
+}
+
+// The variables of two loops do not show a swap if they are `_`, or have stayed where they were.
+inline bool has_swapped_loops(ResumePoint const& before, ResumePoint const& now)
+{
+    NameSet removed;
+    NameSet added;
+    for (std::size_t at = 0; at < std::min(before.iterables.size(), now.iterables.size()); ++at) {
+        if (before.iterables[at] != now.iterables[at]) {
+            removed.insert(before.iterables[at]);
+            added.insert(now.iterables[at]);
+        }
+    }
+    return std::ranges::find_first_of(removed, added) != removed.end();
 }
 
 inline Type frame_type(Schema const& schema)
@@ -151,6 +165,7 @@ private:
                            facts.contains("retired"), names("has"), names("needs"),
                            names("optional"), names("next"), names("forward"), names("marks"),
                            names("exits"), list_in<std::string>(facts, "loops"),
+                           list_in<std::string>(facts, "iterables"),
                            list_in<std::size_t>(facts, "changes")});
         }
         return all;

@@ -137,7 +137,7 @@ private:
         if (auto const reordered = reordered_.find(step->name); reordered != reordered_.end()) {
             found.insert(reordered->second);
         }
-        if (old != nullptr && !keeps_loops(*old, *step)) {
+        if (old != nullptr && (!keeps_loops(*old, *step) || has_swapped_loops(*old, *step))) {
             found.insert({step->name,
                           "is in loops that were merged, split, swapped or removed, so an instance "
                           "could repeat or skip iterations; retire the old loop, and give the "

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "semantics/program/text/expression_dump.hpp"
+
 namespace janus::semantics::workflow {
 
 State* Flow::add_state(std::string name, Variable* extra)
@@ -128,17 +130,20 @@ void Flow::declare(Local* local)
     made.stored_name = local->stored_as.empty() ? made.name : qualified(local->stored_as);
 }
 
-std::vector<std::string> Flow::describe_loops() const
+void Flow::describe_loops(Step& step) const
 {
-    std::vector<std::string> texts;
     for (Loop const* const loop : enclosing<Loop const*>()) {
-        std::string const kind =
-            loop->statement->kind == StmtKind::for_
-                ? "for." + name_of_loop(as<For>(*loop->statement), texts.size() + 1)
-                : "while";
-        texts.push_back(kind + ' ' + machine.steps[loop->first_step].name);
+        std::string kind = "while";
+        if (loop->statement->kind == StmtKind::for_) {
+            For const& header = as<For>(*loop->statement);
+            kind = "for." + name_of_loop(header, step.loops.size() + 1);
+            step.iterables.push_back(dump_expression(header.iterable, 0));
+        }
+        step.loops.push_back(kind + ' ' + machine.steps[loop->first_step].name);
     }
-    return texts;
+    if (step.iterables.size() < 2) {
+        step.iterables.clear();
+    }
 }
 
 Loop const* Flow::find_loop(Stmt const* statement) const

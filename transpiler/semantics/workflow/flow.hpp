@@ -78,8 +78,8 @@ public:
     [[nodiscard]] Routine& routine() const { return *enclosing<Routine*>().back(); }
     /// Returns the loop in the current routine, or null.
     [[nodiscard]] Loop const* find_loop(Stmt const* statement) const;
-    /// Returns `WorkflowPlace::loops` for the step that was added last.
-    [[nodiscard]] std::vector<std::string> describe_loops() const;
+    /// Fills in `loops` and `iterables` of the step that was added last.
+    void describe_loops(Step& step) const;
 
     Machine& machine;
     Nodes& nodes;

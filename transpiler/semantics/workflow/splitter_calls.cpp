@@ -421,7 +421,7 @@ Expr* Splitter::split_step(Call& call)
     step.state->is_step = true;
     step.cleanup = nodes_.block({});
     machine_.steps.push_back(step);
-    machine_.steps.back().loops = flow_.describe_loops();
+    flow_.describe_loops(machine_.steps.back());
 
     append_plain(flow_, nodes_.statement(enter_step(call, step)));
     flow_.append(step.cleanup);
