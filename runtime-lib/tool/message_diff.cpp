@@ -68,6 +68,28 @@ void MessageComparison::compare_grain(std::string const& grain, Type const& befo
     }
 }
 
+// A type that is only removed is harmless, because no pattern can name it any more.
+void MessageComparison::compare_errors(Type const& before, Type const& now)
+{
+    auto const known = std::ssize(found_);
+    std::vector<Member const*> const added = members_only_in(now, before);
+    for (Member const& old : before.members()) {
+        if (Member const* const same = member_with(now, old.tag)) {
+            compare(old.name, old.type, same->type);
+        } else if (!added.empty()) {
+            error(
+                old.name,
+                fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match "
+                            "no pattern; if it was renamed or moved, write @name(\"{}\"), or else "
+                            "make the two changes in separate deployments",
+                            added.front()->name, old.name));
+        }
+    }
+    found_.erase(std::remove_if(found_.begin() + known, found_.end(),
+                                [](Difference const& one) { return !one.loses_data; }),
+                 found_.end());
+}
+
 MessageComparison::Unmatched MessageComparison::compare_protocols(Type const& before,
                                                                   Type const& now)
 {

@@ -22,6 +22,8 @@ public:
 
     // Compares the protocols of one grain, and all types that they can reach.
     void compare_grain(std::string const& grain, Type const& before, Type const& now);
+    // Compares the error types that an `Error` can hold, and reports only errors.
+    void compare_errors(Type const& before, Type const& now);
 
 private:
     // The names of the protocols that only one of the two versions has.

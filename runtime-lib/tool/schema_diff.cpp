@@ -187,6 +187,7 @@ std::vector<Difference> differences(json::array const& older, json::array const&
 {
     std::vector<Difference> all;
     MessageComparison messages(all);
+    std::optional<std::pair<Schema, Schema>> with_errors;
     for (json::value const& old : older) {
         Schema const before{old};
         auto const same = std::ranges::find_if(newer, [&](json::value const& one) {
@@ -205,6 +206,9 @@ std::vector<Difference> differences(json::array const& older, json::array const&
         if (before.has_session()) {
             compare_sessions(before, now, all);
         }
+        if (before.has_errors() && now.has_errors()) {
+            with_errors.emplace(before, now);
+        }
         if (before.has_messages() && now.has_messages()) {
             messages.compare_grain(now.name(), before.messages(), now.messages());
         } else {
@@ -212,6 +216,10 @@ std::vector<Difference> differences(json::array const& older, json::array const&
                            "its messages were not compared, because an earlier Janus saved the "
                            "schema; save it again with `janusc schema show`"});
         }
+    }
+    // This comes last, so that an error type that a message names has its notes.
+    if (with_errors) {
+        messages.compare_errors(with_errors->first.errors(), with_errors->second.errors());
     }
     compare_apis(older, newer, all);
     return all;

@@ -77,6 +77,52 @@ cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
 unsafe "both: $loops" 's/(a in xs)( do for )(b in ys)/\3\2\1/'
 unsafe "each: $loops" '/"both"/s/ end$//; /"each"/s/for a in xs do//'
+unsafe "both: $loops" 's/(a in )xs( do for b in )ys/\1ys\2xs/'
+
+sed -i '/"both"/{s/a in xs/_ in 0..<2/; s/b in ys/_ in 0..<3/; s/(a + b)/1/}' released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe "both: $loops" 's/(0..<2)( do for _ in )(0..<3)/\3\2\1/'
+safe '^$' 's/0..<3/0..<4/'
+
+# An error is stored while the deferred block runs, and matched afterwards.
+cat >released.jan <<'END'
+error Payment { Declined { code: i64 }, Expired }
+error Unused { Never }
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(input) do
+        errdefer do step.sleep("undo", 1.days)? end
+        fail Payment.Declined { code: input } when input > 0
+    end
+end
+END
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+renamed() { verdict 1 "error: order.Payment$1" "$2"; }
+renamed ': is gone, and `order.Charge` is new.*@name\("order.Payment"\)' 's/Payment/Charge/'
+renamed '.Declined: is gone, and `Refused` is new' 's/Declined/Refused/'
+renamed '.Declined.code: is gone, and `reason` is new' 's/code:/reason:/'
+renamed '.Declined.bank: is new and has no default' \
+    's/i64 \}/i64, bank: i64 }/; s/code: input/&, bank: 1/'
+safe '^$' 's/Payment/Charge/; 1i @name("order.Payment")'
+safe '^$' 's/Declined/Refused/; 1s/Refused/@was("Declined") &/'
+safe '^$' '/Unused/d; s/, Expired//'
+safe '^$' 's/Expired/&, Stolen/; $a error Other { Rare }'
+
+# The same holds for any grain with an `Error` in a field or in a message.
+for grain in 'var last: ?Error; receive do | Pay => do end end' \
+    'receive do | Pay => do end | Note => do end end'; do
+    note=", Note { error: Error }"
+    [[ $grain == *Note* ]] || note=""
+    cat >released.jan <<END
+error Payment { Expired }
+message TillMsg { Pay$note }
+grain Till implements TillMsg do $grain end
+END
+    cp released.jan order.jan
+    "$janusc" schema show order.jan >old.json
+    renamed ': is gone' 's/Payment/Charge/'
+done
 
 cat >released.jan <<'END'
 func quote(count: i64) -> !i64 do

@@ -7,7 +7,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "semantics/program/text/schema.hpp"
+#include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {

@@ -7,7 +7,7 @@
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/text/schema.hpp"
+#include "semantics/program/text/stored_names.hpp"
 
 #include <algorithm>
 #include <map>

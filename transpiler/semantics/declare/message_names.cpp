@@ -1,7 +1,7 @@
 #include "semantics/declare/message_names.hpp"
 
 #include "semantics/declare/stored_names.hpp"
-#include "semantics/program/text/schema.hpp"
+#include "semantics/program/text/stored_names.hpp"
 
 #include <fmt/format.h>
 

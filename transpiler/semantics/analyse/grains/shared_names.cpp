@@ -1,6 +1,6 @@
 #include "semantics/analyse/grains/shared_names.hpp"
 
-#include "semantics/program/text/schema.hpp"
+#include "semantics/program/text/stored_names.hpp"
 
 #include <fmt/format.h>
 

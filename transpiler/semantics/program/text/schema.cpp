@@ -2,14 +2,15 @@
 
 #include "diagnostics/render.hpp"
 #include "semantics/program/containment.hpp"
+#include "semantics/program/posts.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/text/stored_spelling.hpp"
+#include "semantics/program/text/workflow_schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"
 #include "semantics/program/walk.hpp"
 
-#include "semantics/program/posts.hpp"
-#include "semantics/program/text/workflow_schema.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -39,11 +40,6 @@ std::string stored_member(std::string_view name, std::string const& type,
     return formed(name, stored_as.empty() ? Texts{type} : Texts{type, json_string(stored_as)});
 }
 
-std::string declared_name(Entity const& entity)
-{
-    return (entity.module ? entity.module->path + "." : "") + std::string(entity.name);
-}
-
 class SchemaWriter {
 public:
     /// Maps the type parameters in scope to the schemas of their arguments.
@@ -51,6 +47,7 @@ public:
 
     std::map<std::string, std::string> declared;
     bool marks_defaults = false; // only messages depend on which fields have defaults
+    bool has_open_error = false; // some described type can hold any error
 
     std::string type(TypeRef written, Bound const& bound)
     {
@@ -84,6 +81,7 @@ public:
         case TypeKind::one_of:
             return one_of(written, bound);
         case TypeKind::open_error:
+            has_open_error = true;
             return R"(["struct", ["name", "String"], ["text", "String"]])";
         case TypeKind::extern_type: // as `janus::Serialized` stores it
             return R"(["struct", ["archive", "Bytes"]])";
@@ -109,6 +107,20 @@ public:
             protocols.push_back(protocol(message, bound));
         }
         return formed("actor", protocols);
+    }
+
+    /// Describes the error types that keep their identity inside an `Error`, as the cases of a
+    /// union.
+    std::string errors(Program const& program)
+    {
+        Texts cases;
+        for (Variants const& one : program.variants) {
+            if (one.kind == VariantsKind::error && one.module && !one.builtin &&
+                !why_error_stays_local(one)) {
+                cases.push_back(formed(stored_name_of_error(one), {named(one, {})}));
+            }
+        }
+        return formed("union", cases);
     }
 
     template <class Fields> Texts fields(Fields const& all, Bound const& bound)
@@ -401,6 +413,15 @@ std::string work_of(Program const& program, Actor const& grain)
     return json_array(work);
 }
 
+/// Returns the member `errors`, followed by a comma, or nothing if neither the grain's fields nor
+/// the types that the writer has described can hold any error. The steps of a workflow always can.
+std::string errors_member(Program const& program, Actor const& grain, SchemaWriter& writer)
+{
+    writer.fields(grain.state, {});
+    bool const holds_errors = writer.has_open_error || grain.workflow;
+    return holds_errors ? fmt::format("\n  \"errors\": {},", writer.errors(program)) : "";
+}
+
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
                          std::string more)
@@ -450,12 +471,6 @@ bool stores_something(Actor const& actor)
             has_expiring_session(actor) || !SchemaWriter().fields(actor.state, {}).empty());
 }
 
-std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name)
-{
-    auto const field = std::ranges::find(grain.state, name, &Field::name);
-    return field == grain.state.end() || field->stored_as.empty() ? name : field->stored_as;
-}
-
 std::string schema_of(Program const& program, Actor const& grain)
 {
     if (!stores_something(grain) && SchemaWriter().fields(grain.state, {}).empty() &&
@@ -475,26 +490,8 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain)
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
-                            places_member("edited", grain.edited));
-}
-
-std::vector<std::string> wire_names_of(Variants const& message)
-{
-    std::string declared = declared_name(message);
-    std::ranges::replace(declared, '/', '.');
-    Texts names{message.stored_name.empty() ? declared : std::string(message.stored_name)};
-    names.insert(names.end(), message.former_names.begin(), message.former_names.end());
-    return names;
-}
-
-std::string stored_name_of_error(Variants const& error)
-{
-    if (!error.stored_name.empty()) {
-        return std::string(error.stored_name);
-    }
-    std::string name = fmt::format("{}.{}{}", error.module->path, error.prefix, error.name);
-    std::ranges::replace(name, '/', '.');
-    return name;
+                            places_member("edited", grain.edited) +
+                            errors_member(program, grain, writer));
 }
 
 } // namespace janus::semantics

@@ -9,6 +9,7 @@
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               workflow: {steps: [place…], deferred: [place…]},
+//!               errors: ["union", [stored name, type]…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
 //!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
 //!               writes: [stored name…]}
@@ -48,9 +49,6 @@ inline bool has_expiring_session(Actor const& actor)
 /// Returns whether the actor is a grain that has rows in the store.
 bool stores_something(Actor const& actor);
 
-/// Returns the name under which `old.name` is looked up in a schema migration of the grain.
-std::string_view stored_name_of_old_field(Actor const& grain, std::string_view name);
-
 /// Returns the schema that is compiled into a program, which has neither `stores` nor `messages`.
 /// The program keeps it in its store unless it is `unpublished`. Returns an empty string for a
 /// grain that has nothing to store, transfer or replicate.
@@ -59,12 +57,5 @@ std::string schema_of(Program const& program, Actor const& grain);
 /// Returns the whole schema of a grain, which includes every type that its messages can reach.
 /// It has the member `session` only if the grain has session fields.
 std::string schema_with_messages_of(Program const& program, Actor const& grain);
-
-/// Returns the present and the former names by which nodes identify a message type.
-std::vector<std::string> wire_names_of(Variants const& message);
-
-/// Returns the name that identifies an error type of the program inside an `Error` or an
-/// `AskError`.
-std::string stored_name_of_error(Variants const& error);
 
 } // namespace janus::semantics
