@@ -167,18 +167,13 @@ def lost_commits():
 def restarted_after_restore():
     """An empty store stands for a backup that was made before the workflow started."""
 
-    def id_in(store, name, way):
-        service = Service(store)
-        service.get(f"start/{name}/{way}")
-        return service.get(f"result/{name}")
+    def ids_in(store, name, items, *words):
+        return Service(store, *words).get(f"pay/{name}/{items}").split()
 
-    Path("invoice").touch()
-    Path("receipt").touch()
-    lost = id_in("lost", "invoice", "once")
-    expect_equal(id_in("restored", "invoice", "once"), lost)
-    others = [id_in("other_key", "receipt", "once"), id_in("other_input", "invoice", "twice")]
-    runs = {id.rsplit("-", 2)[0] for id in [lost, *others]}
-    expect_equal(len(runs), 3)
+    lost = ids_in("lost", "invoice", "tea,jam")
+    expect_equal(ids_in("restored", "invoice", "jam,tea", "lenient"), lost)
+    others = ids_in("other_key", "receipt", "tea,jam") + ids_in("other_input", "invoice", "tea,ham")
+    expect_equal(len({*lost, *others}), 6)
 
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]

@@ -406,7 +406,7 @@ private:
         }
         // `erase()` lets a key run again at any time, and a hash would let others guess a secret.
         made_.derives_step_ids =
-            !actor_.storage && !has_secret_field(actor_.workflow->protocol->arguments[0]);
+            !actor_.storage && !may_hold_secret(actor_.workflow->protocol->arguments[0]);
         for (WorkflowPlace const& step : actor_.workflow->steps) {
             if (step.kind == "until") {
                 made_.condition_steps.push_back(step.name);

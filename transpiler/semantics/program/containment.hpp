@@ -20,11 +20,11 @@ bool any_part(TypeRef type, std::function<bool(TypeRef)> const& predicate);
 /// Returns whether a value of the type `whole` may be, or have a part, of the type `part`.
 bool may_contain(TypeRef whole, TypeRef part);
 
-/// Returns whether the type has a `@secret` field at any depth.
-bool has_secret_field(TypeRef type);
-
-/// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field.
+/// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
 bool holds_secret(Local const* parameter);
+
+/// Returns whether the encoding of a value may contain a secret, also in an `Error` or a reference.
+bool may_hold_secret(TypeRef type);
 
 /// Returns whether a grain whose key holds a secret receives messages of this type.
 bool reaches_secret_key(TypeRef message);

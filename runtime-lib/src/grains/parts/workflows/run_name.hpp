@@ -10,6 +10,6 @@ namespace janus::detail {
 /// Returns a name-based UUID (RFC 9562, version 5) for a run that starts at the wall time `now`.
 /// Runs that follow each other after an expiry get different names. The result is empty if the type
 /// does not allow such names.
-String name_of_run(GrainType const& type, std::string_view key, Bytes const& input, Duration now);
+String name_of_run(GrainActivation const& grain, void const* input, Duration now);
 
 } // namespace janus::detail

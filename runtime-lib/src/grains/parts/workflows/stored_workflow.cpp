@@ -83,11 +83,13 @@ String StoredWorkflow::step_id() const
     return String(fmt::format("{:x}{:016x}-{}-{}", started_at, run, counter, step.name.view()));
 }
 
+// Unlike `counter`, the count does not depend on how often other steps have run.
 String StoredWorkflow::effect_id() const
 {
-    return run_name.is_empty()
-               ? step_id()
-               : String(fmt::format("{}-{}-{}", run_name.view(), counter, step.name.view()));
+    Option<std::int64_t> const count = effect_counts.get(step.name);
+    return count.is_some()
+               ? String(fmt::format("{}-{}-{}", run_name.view(), *count, step.name.view()))
+               : step_id();
 }
 
 void StoredWorkflow::leave_step(std::int64_t now)

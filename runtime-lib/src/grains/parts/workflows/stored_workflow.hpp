@@ -92,8 +92,9 @@ struct StoredWorkflow {
     HashMap<GrainId, String> joiners; ///< The ids of the steps that wait for the result.
     Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
     Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
-    std::int64_t ignored_cancellations = 0; ///< How often a loop has repeated since `Cancel`.
-    String run_name;                        ///< See `name_of_run`.
+    std::int64_t ignored_cancellations = 0;      ///< How often a loop has repeated since `Cancel`.
+    String run_name;                             ///< See `name_of_run`.
+    HashMap<String, std::int64_t> effect_counts; ///< How often a named run has entered each effect.
 
     bool has_ended() const { return ended_at != 0; }
     bool is_live() const { return started_at != 0 && !has_ended(); }
@@ -132,6 +133,7 @@ struct StoredWorkflow {
         archive& stored_field("trace", trace, "#11");
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
         archive& stored_field("run_name", run_name, "#13");
+        archive& stored_field("effect_counts", effect_counts, "#14");
     }
 };
 

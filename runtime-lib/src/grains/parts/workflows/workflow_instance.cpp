@@ -101,7 +101,7 @@ bool WorkflowInstance::has_full_outbox() const
     return posts != nullptr && posts->is_full(grain_.type());
 }
 
-void WorkflowInstance::start(Bytes const& input)
+void WorkflowInstance::start(void const* input)
 {
     if (stored().status() != WorkflowStatus::New) {
         return;
@@ -109,8 +109,7 @@ void WorkflowInstance::start(Bytes const& input)
     StoredWorkflow& workflow = field_.edit();
     workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
     workflow.run = grain_.runtime().random().next();
-    workflow.run_name =
-        name_of_run(grain_.type(), grain_.key(), input, milliseconds(workflow.started_at));
+    workflow.run_name = name_of_run(grain_, input, milliseconds(workflow.started_at));
     workflow.step.phase = StepPhase::ended;
     if (grain_.runtime().spans != nullptr) {
         SpanContext span = current_span().value_or(grain_.runtime().spans->new_trace());
@@ -255,6 +254,10 @@ bool WorkflowInstance::enter(StoredStep step)
     workflow.leave_step(step.entered_at);
     workflow.step = std::move(step);
     ++workflow.counter;
+    if (workflow.step.kind == StepKind::run && !workflow.run_name.is_empty()) {
+        String const& name = workflow.step.name;
+        workflow.effect_counts.set(name, workflow.effect_counts.get(name).unwrap_or(0) + 1);
+    }
     add_to_history(grain_.cell(), [&] {
         return fmt::format("enters the step \"{}\"", workflow.step.name.view());
     });
@@ -351,6 +354,7 @@ void WorkflowInstance::finish(Option<Error> error)
     workflow.ended_at = now();
     workflow.leave_step(workflow.ended_at);
     workflow.error = std::move(error);
+    workflow.effect_counts = {};
     WorkflowStatus const status = workflow.status();
     count(status == WorkflowStatus::Done     ? "done"
           : status == WorkflowStatus::Failed ? "failed"

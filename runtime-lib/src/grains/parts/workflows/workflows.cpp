@@ -172,14 +172,12 @@ void* workflow_output_field(WireType const& type)
 void start_workflow(void const* input, std::function<void()> assign)
 {
     ActiveWorkflow& active = own_workflow_part().active();
-    StepOutcome const encoded =
-        encode_outcome(input, workflow_type_of(own_activation().type())->input);
-    if (encoded.error.is_some()) {
+    if (encode_outcome(input, workflow_type_of(own_activation().type())->input).error.is_some()) {
         return refuse_start(message_too_large());
     }
     assign();
     active.assign_input = std::move(assign);
-    active.instance.start(encoded.value);
+    active.instance.start(input);
     active.instance.update_columns();
 }
 
