@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
 
 #include "commands.hpp"
@@ -20,7 +21,7 @@ struct ResumePoint {
     Type type;
     bool is_retired;
     NameSet has, needs, optional, next, forward, marks, exits;
-    std::vector<std::string> loops, iterables;
+    std::vector<std::string> loops, headers;
     std::vector<std::size_t> changes;
 };
 
@@ -32,18 +33,19 @@ inline std::string step_of_mark(std::string const& mark)
     return mark.substr(mark.find(' ') + 1);
 }
 
-// The variables of two loops do not show a swap if they are `_`, or have stayed where they were.
-inline bool has_swapped_loops(ResumePoint const& before, ResumePoint const& now)
+// A `while` or a `for _` has no variable that would show a swap, and a swap may come with an edit.
+// It takes two changed headers to hide one. A further loop explains only a shift.
+inline bool may_have_swapped_loops(ResumePoint const& before, ResumePoint const& now)
 {
-    NameSet removed;
-    NameSet added;
-    for (std::size_t at = 0; at < std::min(before.iterables.size(), now.iterables.size()); ++at) {
-        if (before.iterables[at] != now.iterables[at]) {
-            removed.insert(before.iterables[at]);
-            added.insert(now.iterables[at]);
-        }
+    if (before.headers.size() == now.headers.size()) {
+        return std::inner_product(before.headers.begin(), before.headers.end(), now.headers.begin(),
+                                  0, std::plus(), std::not_equal_to()) > 1;
     }
-    return std::ranges::find_first_of(removed, added) != removed.end();
+    auto kept = before.headers.begin();
+    for (std::string const& header : now.headers) {
+        kept += kept != before.headers.end() && *kept == header ? 1 : 0;
+    }
+    return kept != before.headers.end();
 }
 
 inline Type frame_type(Schema const& schema)
@@ -165,7 +167,7 @@ private:
                            facts.contains("retired"), names("has"), names("needs"),
                            names("optional"), names("next"), names("forward"), names("marks"),
                            names("exits"), list_in<std::string>(facts, "loops"),
-                           list_in<std::string>(facts, "iterables"),
+                           list_in<std::string>(facts, "headers"),
                            list_in<std::size_t>(facts, "changes")});
         }
         return all;

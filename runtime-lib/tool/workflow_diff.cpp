@@ -137,11 +137,15 @@ private:
         if (auto const reordered = reordered_.find(step->name); reordered != reordered_.end()) {
             found.insert(reordered->second);
         }
-        if (old != nullptr && (!keeps_loops(*old, *step) || has_swapped_loops(*old, *step))) {
+        if (old != nullptr && !keeps_loops(*old, *step)) {
             found.insert({step->name,
                           "is in loops that were merged, split, swapped or removed, so an instance "
                           "could repeat or skip iterations; retire the old loop, and give the "
                           "steps of the new one new names"});
+        } else if (old != nullptr && may_have_swapped_loops(*old, *step)) {
+            found.insert({step->name,
+                          "is in nested loops that may have been swapped, because several have "
+                          "changed; change one loop in each release, or retire them"});
         }
         for (std::string const& name : step->needs) {
             if (!instance.defined.contains(name)) {

@@ -28,8 +28,8 @@ struct WorkflowPlace {
     /// The loops around a step, the outermost first. Each entry is `while` or `for.VARIABLE`, a
     /// space, and the first step in the loop.
     Names loops = {};
-    /// What each `for` among these loops iterates over. It is empty unless there are several.
-    Names iterables = {};
+    /// The condition or the iterable of each of these loops. It is empty unless there are several.
+    Names headers = {};
     /// The positions in `Workflow::changes` that can follow a step before any of `forward`.
     std::vector<std::size_t> changes = {};
 };

@@ -137,12 +137,14 @@ void Flow::describe_loops(Step& step) const
         if (loop->statement->kind == StmtKind::for_) {
             For const& header = as<For>(*loop->statement);
             kind = "for." + name_of_loop(header, step.loops.size() + 1);
-            step.iterables.push_back(dump_expression(header.iterable, 0));
+            step.headers.push_back(dump_expression(header.iterable, 0));
+        } else {
+            step.headers.push_back(dump_expression(as<While>(*loop->statement).condition, 0));
         }
         step.loops.push_back(kind + ' ' + machine.steps[loop->first_step].name);
     }
-    if (step.iterables.size() < 2) {
-        step.iterables.clear();
+    if (step.headers.size() < 2) {
+        step.headers.clear();
     }
 }
 

@@ -78,7 +78,7 @@ public:
     [[nodiscard]] Routine& routine() const { return *enclosing<Routine*>().back(); }
     /// Returns the loop in the current routine, or null.
     [[nodiscard]] Loop const* find_loop(Stmt const* statement) const;
-    /// Fills in `loops` and `iterables` of the step that was added last.
+    /// Fills in `loops` and `headers` of the step that was added last.
     void describe_loops(Step& step) const;
 
     Machine& machine;

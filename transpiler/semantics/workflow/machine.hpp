@@ -83,10 +83,10 @@ struct Step {
     State* state = nullptr;   ///< Waits for the outcome, and continues with it.
     Block* cleanup = nullptr; ///< Receives the code that clears what has left the scope.
     bool is_retired = false;
-    Deferred const* block = nullptr;         ///< The innermost deferred block around it, or null.
-    std::vector<Span> calls = {};            ///< The calls through which it was inlined.
-    std::vector<std::string> loops = {};     ///< See `WorkflowPlace::loops`.
-    std::vector<std::string> iterables = {}; ///< See `WorkflowPlace::iterables`.
+    Deferred const* block = nullptr;       ///< The innermost deferred block around it, or null.
+    std::vector<Span> calls = {};          ///< The calls through which it was inlined.
+    std::vector<std::string> loops = {};   ///< See `WorkflowPlace::loops`.
+    std::vector<std::string> headers = {}; ///< See `WorkflowPlace::headers`.
 };
 
 struct Loop {

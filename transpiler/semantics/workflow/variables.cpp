@@ -302,7 +302,7 @@ void describe_machine(Machine const& machine, Workflow& workflow)
         place.type = step.result;
         place.is_retired = step.is_retired;
         place.loops = step.loops;
-        place.iterables = step.iterables;
+        place.headers = step.headers;
         place.changes = next_changes(*step.state);
         place.next = next_steps(*step.state, Iterations::all);
         place.forward = next_steps(*step.state, Iterations::this_one);

@@ -35,7 +35,7 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
         text += list_member("marks", place.marks);
         text += list_member("exits", place.exits);
         text += list_member("loops", place.loops);
-        text += list_member("iterables", place.iterables);
+        text += list_member("headers", place.headers);
         if (!place.changes.empty()) {
             text += fmt::format(", \"changes\": [{}]", fmt::join(place.changes, ", "));
         }
