@@ -37,6 +37,34 @@ std::vector<Member const*> members_only_in(Type const& type, Type const& other)
     return found;
 }
 
+bool is_local_error(Member const& error)
+{
+    return error.type.form() == "local";
+}
+
+// Returns the error type that may have taken over from `old`. That is one that has gained a case
+// which `old` has lost, or else, if `old` is gone, any new one.
+Member const* find_heir(Member const& old, Type const& before, Type const& now)
+{
+    auto const has_case = [](Member const* error, std::string const& name) {
+        return error != nullptr && error->type.has_named_cases() &&
+               member_named(error->type, name) != nullptr;
+    };
+    Member const* const same = member_with(now, old.tag);
+    for (Member const& other : now.members()) {
+        if (old.type.has_named_cases() &&
+            std::ranges::any_of(old.type.members(), [&](Member const& one) {
+                return (same == nullptr || member_with(same->type, one.tag) == nullptr) &&
+                       has_case(&other, one.name) &&
+                       !has_case(member_with(before, other.tag), one.name);
+            })) {
+            return &other;
+        }
+    }
+    std::vector<Member const*> const added = members_only_in(now, before);
+    return same != nullptr || added.empty() ? nullptr : added.front();
+}
+
 std::string type_change(Type const& before, Type const& now)
 {
     return fmt::format("was {}, is {}", before.name(), now.name());
@@ -68,21 +96,36 @@ void MessageComparison::compare_grain(std::string const& grain, Type const& befo
     }
 }
 
-// A type that is only removed is harmless, because no pattern can name it any more.
+// A type or a case that is only removed is harmless, because no pattern can name it any more.
 void MessageComparison::compare_errors(Type const& before, Type const& now)
 {
     auto const known = std::ssize(found_);
-    std::vector<Member const*> const added = members_only_in(now, before);
     for (Member const& old : before.members()) {
-        if (Member const* const same = member_with(now, old.tag)) {
-            compare(old.name, old.type, same->type);
-        } else if (!added.empty()) {
+        Member const* const same = member_with(now, old.tag);
+        if (is_local_error(old)) {
+            continue;
+        }
+        if (same != nullptr && is_local_error(*same)) {
+            error(old.name,
+                  "can no longer be stored or sent, so an `Error` that holds it would match "
+                  "no pattern; move the case with a function to a type of its own");
+        } else if (Member const* const heir = find_heir(old, before, now);
+                   heir && same == nullptr && member_with(before, heir->tag) == nullptr) {
             error(
                 old.name,
-                fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match "
-                            "no pattern; if it was renamed or moved, write @name(\"{}\"), or else "
-                            "make the two changes in separate deployments",
-                            added.front()->name, old.name));
+                fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match no "
+                            "pattern; {}, or else make the two changes in separate deployments",
+                            heir->name,
+                            old.name.ends_with(']')
+                                ? "keep the names of its type arguments"
+                                : fmt::format("if it was renamed or moved, write @name(\"{}\")",
+                                              old.name)));
+        } else if (heir != nullptr) {
+            error(old.name, fmt::format("has lost a case to `{}`, which an `Error` that holds it "
+                                        "would not match; keep the case, and match both",
+                                        heir->name));
+        } else if (same != nullptr) {
+            compare(old.name, old.type, same->type);
         }
     }
     found_.erase(std::remove_if(found_.begin() + known, found_.end(),
@@ -199,7 +242,7 @@ void MessageComparison::compare_members(std::string const& outer, Type const& be
             error(place,
                   fmt::format("is gone, and `{}` is new; if it was renamed, write @was(\"{}\"), "
                               "or else make the two changes in separate deployments",
-                              added.front()->name, old.name));
+                              added.front()->name, old.stored_name));
         } else if (are_fields) {
             report_field(place, old, false);
         } else {

@@ -104,10 +104,10 @@ void TypeComparison::compare_members(std::string const& outer, Type const& befor
         std::string const outer_path = std::exchange(path_, fmt::format("{}{}/", path_, old.tag));
         Member const* const same = member_with(now, old.tag);
         if (!same) {
-            found.push_back(
-                {true, place,
-                 fmt::format("{}; if it was renamed, write @was(\"{}\")",
-                             are_fields ? "is no longer read" : "would be unreadable", old.name)});
+            found.push_back({true, place,
+                             fmt::format("{}; if it was renamed, write @was(\"{}\")",
+                                         are_fields ? "is no longer read" : "would be unreadable",
+                                         old.stored_name)});
             if (are_fields) {
                 unread.push_back({path_, place});
             } else {

@@ -77,13 +77,21 @@ cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
 unsafe "both: $loops" 's/(a in xs)( do for )(b in ys)/\3\2\1/'
 unsafe "each: $loops" '/"both"/s/ end$//; /"each"/s/for a in xs do//'
-unsafe "both: $loops" 's/(a in )xs( do for b in )ys/\1ys\2xs/'
+swapped='both: is in nested loops that may have been swapped'
+unsafe "$swapped" 's/(a in )xs( do for b in )ys/\1ys\2xs/'
 
 sed -i '/"both"/{s/a in xs/_ in 0..<2/; s/b in ys/_ in 0..<3/; s/(a + b)/1/}' released.jan
 cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
-unsafe "both: $loops" 's/(0..<2)( do for _ in )(0..<3)/\3\2\1/'
+unsafe "$swapped" 's/(0..<2)( do for _ in )(0..<3)/\3\2\1/'
+unsafe "$swapped" 's/(0..<2)( do for _ in )(0..<3)/0..<4\2\1/'
 safe '^$' 's/0..<3/0..<4/'
+safe '^$' '/"both"/s/step.sleep.*\?/loop do &; break end/'
+
+sed -i '/"both"/{s/for _ in 0../while xs.len /; s/for _ in 0../while ys.len /}' released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe "$swapped" 's/(xs.len <2)( do while )(ys.len <3)/\3\2\1/'
 
 # An error is stored while the deferred block runs, and matched afterwards.
 cat >released.jan <<'END'
@@ -104,25 +112,28 @@ renamed '.Declined: is gone, and `Refused` is new' 's/Declined/Refused/'
 renamed '.Declined.code: is gone, and `reason` is new' 's/code:/reason:/'
 renamed '.Declined.bank: is new and has no default' \
     's/i64 \}/i64, bank: i64 }/; s/code: input/&, bank: 1/'
+renamed ': is gone, and `order.Charge` is new' 's/Payment/Charge/; 1i error Another { Rare }'
+renamed ': has lost a case to `order.Unused`' 's/, Expired//; s/Never/&, Expired/'
+renamed ': can no longer be stored' 's/Expired/&, Later { retry: func() }/'
 safe '^$' 's/Payment/Charge/; 1i @name("order.Payment")'
 safe '^$' 's/Declined/Refused/; 1s/Refused/@was("Declined") &/'
 safe '^$' '/Unused/d; s/, Expired//'
 safe '^$' 's/Expired/&, Stolen/; $a error Other { Rare }'
 
-# The same holds for any grain with an `Error` in a field or in a message.
-for grain in 'var last: ?Error; receive do | Pay => do end end' \
-    'receive do | Pay => do end | Note => do end end'; do
-    note=", Note { error: Error }"
-    [[ $grain == *Note* ]] || note=""
-    cat >released.jan <<END
+# Any grain can refuse a call with an error, which its caller or a key then keeps.
+cat >released.jan <<'END'
+struct Card { code: i64 }
 error Payment { Expired }
-message TillMsg { Pay$note }
-grain Till implements TillMsg do $grain end
+error Refusal[T] { Of(T) }
+message TillMsg { Pay(Reply[i64]) }
+grain Till implements TillMsg do
+    receive do | Pay(reply) => reply.send(Refusal.Of(Card { code: 1 })) end
+end
 END
-    cp released.jan order.jan
-    "$janusc" schema show order.jan >old.json
-    renamed ': is gone' 's/Payment/Charge/'
-done
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+renamed ': is gone' 's/Payment/Charge/'
+verdict 1 'Refusal.order.Card.: is gone.*keep the names of its type arguments' 's/Card/Pass/g'
 
 cat >released.jan <<'END'
 func quote(count: i64) -> !i64 do

@@ -144,7 +144,7 @@ struct Schema {
     // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }
     Type messages() const { return part("messages"); }
-    // Only a grain that can store or exchange any error describes the program's error types.
+    // The error types of the program, and the arguments of generic ones, are the cases of a union.
     bool has_errors() const { return facts.as_object().contains("errors"); }
     Type errors() const { return part("errors"); }
     bool has_session() const { return facts.as_object().contains("session"); }

@@ -47,7 +47,6 @@ public:
 
     std::map<std::string, std::string> declared;
     bool marks_defaults = false; // only messages depend on which fields have defaults
-    bool has_open_error = false; // some described type can hold any error
 
     std::string type(TypeRef written, Bound const& bound)
     {
@@ -81,7 +80,6 @@ public:
         case TypeKind::one_of:
             return one_of(written, bound);
         case TypeKind::open_error:
-            has_open_error = true;
             return R"(["struct", ["name", "String"], ["text", "String"]])";
         case TypeKind::extern_type: // as `janus::Serialized` stores it
             return R"(["struct", ["archive", "Bytes"]])";
@@ -109,18 +107,25 @@ public:
         return formed("actor", protocols);
     }
 
-    /// Describes the error types that keep their identity inside an `Error`, as the cases of a
-    /// union.
-    std::string errors(Program const& program)
+    /// Returns the member `errors`, followed by a comma, or nothing if the program has none. Any
+    /// grain can refuse a call with any of them, even if none of its types is an `Error`.
+    std::string errors_member(Program const& program)
     {
         Texts cases;
         for (Variants const& one : program.variants) {
-            if (one.kind == VariantsKind::error && one.module && !one.builtin &&
-                !why_error_stays_local(one)) {
-                cases.push_back(formed(stored_name_of_error(one), {named(one, {})}));
+            if (one.kind != VariantsKind::error || !one.module || one.builtin) {
+                continue;
+            }
+            std::string const name = stored_name_of_error(one);
+            cases.push_back(
+                formed(name, {why_error_stays_local(one) ? R"("local")" : named(one, {})}));
+            for (TypeParameter const& parameter : one.generics) {
+                for (auto const& [spelling, argument] : arguments_of(program, parameter)) {
+                    cases.push_back(formed(name + '[' + spelling + ']', {type(argument, {})}));
+                }
             }
         }
-        return formed("union", cases);
+        return cases.empty() ? "" : fmt::format("\n  \"errors\": {},", formed("union", cases));
     }
 
     template <class Fields> Texts fields(Fields const& all, Bound const& bound)
@@ -317,12 +322,8 @@ std::string arguments_member(Program const& program, Actor const& grain, SchemaW
 {
     Texts parameters;
     for (TypeParameter const& parameter : grain.generics) {
-        std::map<std::string, TypeRef> sorted;
-        for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
-            sorted[stored_spelling(program, at->second)] = at->second;
-        }
         Texts arguments;
-        for (auto const& [name, type] : sorted) {
+        for (auto const& [name, type] : arguments_of(program, parameter)) {
             arguments.push_back(fmt::format("{}: {}", json_string(name), writer.type(type, {})));
         }
         parameters.push_back(
@@ -413,15 +414,6 @@ std::string work_of(Program const& program, Actor const& grain)
     return json_array(work);
 }
 
-/// Returns the member `errors`, followed by a comma, or nothing if neither the grain's fields nor
-/// the types that the writer has described can hold any error. The steps of a workflow always can.
-std::string errors_member(Program const& program, Actor const& grain, SchemaWriter& writer)
-{
-    writer.fields(grain.state, {});
-    bool const holds_errors = writer.has_open_error || grain.workflow;
-    return holds_errors ? fmt::format("\n  \"errors\": {},", writer.errors(program)) : "";
-}
-
 /// `more` holds further members of the JSON object, each followed by a comma.
 std::string grain_schema(Program const& program, Actor const& actor, SchemaWriter& writer,
                          std::string more)
@@ -490,8 +482,7 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain)
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
-                            places_member("edited", grain.edited) +
-                            errors_member(program, grain, writer));
+                            places_member("edited", grain.edited) + writer.errors_member(program));
 }
 
 } // namespace janus::semantics

@@ -69,4 +69,13 @@ std::string stored_spelling(Program const& program, TypeRef type)
     }
 }
 
+std::map<std::string, TypeRef> arguments_of(Program const& program, TypeParameter const& parameter)
+{
+    std::map<std::string, TypeRef> sorted;
+    for (auto [at, end] = program.type_arguments.equal_range(parameter.type); at != end; ++at) {
+        sorted[stored_spelling(program, at->second)] = at->second;
+    }
+    return sorted;
+}
+
 } // namespace janus::semantics
