@@ -54,3 +54,8 @@ finish() {
     [ "$failures" = 0 ]
     exit
 }
+
+# sql FILE STATEMENTS: changes an SQLite store behind the back of Janus.
+sql() {
+    python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$@"
+}

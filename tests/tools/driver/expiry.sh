@@ -39,16 +39,9 @@ TEXT
 
 # age DAYS: makes the row look as if it had been written that much earlier.
 age() {
-    run state dump --store carts.db
-    local name time row='/"type": *"cart.Cart"/'
-    for name in stored_at next_reminder; do
-        time=$(sed -n "${row}s/.*\"$name\": *\([0-9]*\).*/\1/p" output)
-        ((time == 0)) || sed -i "s/\(\"$name\": *\)$time/\1$((time - $1 * 86400000))/" output
-    done
-    mv output rows
-    rm carts.db*
-    run state restore --store carts.db rows
-    expect_code 0
+    local age=$(($1 * 86400000))
+    sql carts.db "UPDATE grains SET stored_at = stored_at - $age WHERE type = 'cart.Cart';
+        UPDATE grains SET next_reminder = next_reminder - $age WHERE next_reminder > 0"
 }
 
 short='@lifecycle(expiry: 8.days)'

@@ -13,9 +13,6 @@ expect_report() {
 }
 commit() { git -c user.name=test -c user.email=test@example.org commit -qam "$1"; }
 rehearse() { run test --upgrade-from HEAD --seeds 1 shop/bank.jan "$@"; }
-sql() {
-    python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$@"
-}
 checksums() { find .git ./*.db* -type f -exec cksum {} + | sort; }
 
 git init -q .
