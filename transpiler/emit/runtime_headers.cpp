@@ -64,6 +64,7 @@ constexpr std::array headers{
     Header{"values/loan.hpp", " CopiedLoan Loan Reference borrowed_payload place_of "},
     Header{"values/trait_objects.hpp", " LentObject changeable_dyn separated "},
     Header{"values/type_spelling.hpp", " generic_name "},
+    Header{"workflow.hpp", " workflow_ask "},
 };
 
 /// Returns the identifier after each `janus::`.
