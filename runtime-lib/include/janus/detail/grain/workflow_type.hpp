@@ -122,6 +122,9 @@ inline WorkflowType const* workflow_type_of(GrainType const& type)
 }
 
 template <class T>
+concept DerivesStepIds = requires { actor_traits<T>::derives_step_ids; };
+
+template <class T>
     requires requires { typename actor_traits<T>::workflow; }
 struct PartCodeOf<T> {
     template <std::size_t index>
@@ -171,14 +174,17 @@ struct PartCodeOf<T> {
         return input.is_some() ? &input : nullptr;
     }
 
-    static constexpr WorkflowType type{
-        {WorkflowType::part_name}, wire_type<In>, wire_type<Out>, &fields, &resume, &send_result,
-        &ask_again, condition_steps(), requires {actor_traits<T>::derives_step_ids;
-}
-}; // namespace janus::detail
-static constexpr PartCode const* table = &type;
-}
-;
+    static constexpr WorkflowType type{{WorkflowType::part_name},
+                                       wire_type<In>,
+                                       wire_type<Out>,
+                                       &fields,
+                                       &resume,
+                                       &send_result,
+                                       &ask_again,
+                                       condition_steps(),
+                                       DerivesStepIds<T>};
+    static constexpr PartCode const* table = &type;
+};
 
 // These return the `Option` in the running grain, and panic unless its content has that type.
 void* workflow_input_field(WireType const& type);
