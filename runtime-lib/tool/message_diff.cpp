@@ -44,7 +44,7 @@ bool is_local_error(Member const& error)
 
 // Returns the error type that may have taken over from `old`. That is one that has gained a case
 // which `old` has lost, or else, if `old` is gone, any new one.
-Member const* find_heir(Member const& old, Type const& before, Type const& now)
+Member const* find_successor(Member const& old, Type const& before, Type const& now)
 {
     auto const has_case = [](Member const* error, std::string const& name) {
         return error != nullptr && error->type.has_named_cases() &&
@@ -109,21 +109,21 @@ void MessageComparison::compare_errors(Type const& before, Type const& now)
             error(old.name,
                   "can no longer be stored or sent, so an `Error` that holds it would match "
                   "no pattern; move the case with a function to a type of its own");
-        } else if (Member const* const heir = find_heir(old, before, now);
-                   heir && same == nullptr && member_with(before, heir->tag) == nullptr) {
+        } else if (Member const* const successor = find_successor(old, before, now);
+                   successor && same == nullptr && member_with(before, successor->tag) == nullptr) {
             error(
                 old.name,
                 fmt::format("is gone, and `{}` is new, so an `Error` that holds it would match no "
                             "pattern; {}, or else make the two changes in separate deployments",
-                            heir->name,
+                            successor->name,
                             old.name.ends_with(']')
                                 ? "keep the names of its type arguments"
                                 : fmt::format("if it was renamed or moved, write @name(\"{}\")",
                                               old.name)));
-        } else if (heir != nullptr) {
+        } else if (successor != nullptr) {
             error(old.name, fmt::format("has lost a case to `{}`, which an `Error` that holds it "
                                         "would not match; keep the case, and match both",
-                                        heir->name));
+                                        successor->name));
         } else if (same != nullptr) {
             compare(old.name, old.type, same->type);
         }
