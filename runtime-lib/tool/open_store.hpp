@@ -54,6 +54,8 @@ public:
     // Given a row, it skips the schemas and fields that would misread that row, and prefers the
     // schemas of the row's revision.
     Schema schema_of(std::string const& type, StoreRow const& row = {});
+    // Returns the schemas of all types and versions.
+    std::span<Schema const> schemas() const { return schemas_; }
     // Returns the layout of the rows without one, which an earlier Janus has written.
     std::string infer_layout(std::string const& type, std::uint32_t revision) const;
     // Reads the schemas again. Call it after writing any.

@@ -17,6 +17,7 @@
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
+#include "workflow_diff.hpp"
 #include "workflow_repair.hpp"
 
 namespace janus::tool {
@@ -415,6 +416,11 @@ int restore(Command const& command)
                   [&](DumpPage const& page) { writer.write_diverged(page.only(is_hidden)); });
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
+    if (std::ranges::any_of(command.store.schemas(), is_workflow)) {
+        std::cerr << "janusc: warning: a workflow that was started after this dump is unknown now; "
+                     "starting it again repeats its effects with new step ids, so check first what "
+                     "other services have already done\n";
+    }
     return 0;
 }
 

@@ -7,7 +7,6 @@
 #   runs: real         do not run it in the simulator
 #   runs: simulated    run it only in the simulator, because its output depends on timing
 #   faults: none       inject no faults, for example because a deactivation would end a task
-#   time: 3h           allow so much virtual time, instead of ten minutes
 set -uo pipefail
 
 executable=$2
@@ -15,7 +14,6 @@ word=$3
 program=$4
 harness=$(dirname "$0")
 runs=$(sed -nE 's,^// runs: (.*)$,\1,p' "$program")
-time=$(sed -nE 's,^// time: (.*)$,\1,p' "$program")
 
 work=$(mktemp -d) || exit 2
 trap 'rm -rf "$work"' EXIT
@@ -30,8 +28,7 @@ fi
 for seed in 1 2 3 4 5 6 7 8; do
     faults=none
     [ $seed -gt 4 ] && ! grep -qx '// faults: none' "$program" && faults=mild
-    "$executable" "$word" --sim --seed $seed --faults $faults ${time:+--time "$time"} \
-        >"$work/all" 2>"$work/error"
+    "$executable" "$word" --sim --seed $seed --faults $faults >"$work/all" 2>"$work/error"
     code=$?
     # Drop the last line, which the simulator prints and not the program.
     sed '$d' "$work/all" >"$work/output"

@@ -123,9 +123,6 @@ std::string post_traits(cpp::Actor const& actor)
     if (!actor.workflow.empty()) {
         facts += fmt::format("using workflow = {};\n", actor.workflow);
     }
-    if (actor.derives_step_ids) {
-        facts += "static constexpr bool derives_step_ids = true;\n";
-    }
     if (!actor.condition_steps.empty()) {
         facts += names_text("condition_steps", actor.condition_steps);
     }

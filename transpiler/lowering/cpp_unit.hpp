@@ -168,7 +168,6 @@ struct Actor {
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor
-    bool derives_step_ids = false;             // from the key and the input of the workflow
     std::vector<std::string> condition_steps;  // the names of its `step.until`s
     std::vector<std::string> workflow_members; // the fields that the runtime writes
     std::string max_post_attempts;

@@ -387,7 +387,6 @@ template <> struct janus::actor_traits<order::Shipment> {
     static constexpr std::uint32_t revision = 1;
     static constexpr bool posts = true;
     using workflow = janus::Workflow<order::Parcel, janus::Unit>;
-    static constexpr bool derives_step_ids = true;
     static constexpr std::array<janus::ViewColumn, 5> columns{{
         {"order", janus::ColumnType::text, janus::ColumnRole::key},
         {"number", janus::ColumnType::integer, janus::ColumnRole::key},
@@ -410,7 +409,6 @@ template <> struct janus::actor_traits<order::Order> {
     static constexpr std::uint32_t revision = 1;
     static constexpr bool posts = true;
     using workflow = janus::Workflow<order::Cart, janus::String>;
-    static constexpr bool derives_step_ids = true;
     static constexpr std::array<std::string_view, 1> condition_steps{"approval"};
     static constexpr std::array<janus::ViewColumn, 4> columns{{
         {"id", janus::ColumnType::text, janus::ColumnRole::key},

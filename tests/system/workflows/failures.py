@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from nodes import request
-from processes import expect, expect_equal, run, wait_until
+from processes import expect, expect_equal, expect_output, run, wait_until
 from service import Service
 
 pool = ThreadPoolExecutor(20)
@@ -164,20 +164,36 @@ def lost_commits():
     expect(left != right and right.endswith("right"), f"the ids are {left} and {right}")
 
 
-def restarted_after_restore():
-    """An empty store stands for a backup that was made before the workflow started."""
+def repeated_start():
+    """The dump has a post of `Start` that is still pending."""
+    lost = Service("lost")
+    lost.get("bill/posted")
+    Path("pending.dump").write_text(lost.state("dump") + "\n")
+    Path("posted").touch()
+    ids = lost.get("ids/posted")
+    expect_equal(len(set(ids.split())), 2)
+    restore = "janusc", "state", "--store", "restored.db", "restore", "pending.dump"
+    expect_output("repeats its effects with new step ids", *restore)
+    expect_equal(Service("restored", "lenient").get("ids/posted"), ids)
 
-    def ids_in(store, name, items, *words):
-        return Service(store, *words).get(f"pay/{name}/{items}").split()
 
-    lost = ids_in("lost", "invoice", "tea,jam")
-    expect_equal(ids_in("restored", "invoice", "jam,tea", "lenient"), lost)
-    others = ids_in("other_key", "receipt", "tea,jam") + ids_in("other_input", "invoice", "tea,ham")
-    expect_equal(len({*lost, *others}), 6)
+def new_start():
+    """A provider would ignore a run that had the ids of another with the same key and input."""
+
+    def ids_in(store):
+        service = Service(store)
+        service.get("pay/asked")
+        ids = service.get("ids/asked").split()
+        service.crash()
+        service.state("rm", "service.Invoice", "asked")
+        return ids
+
+    Path("asked").touch()
+    expect_equal(len({*ids_in("shop"), *ids_in("shop"), *ids_in("other_shop")}), 6)
 
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
-checks += [compensation_ends_process, drain, cluster, lost_commits, restarted_after_restore]
+checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

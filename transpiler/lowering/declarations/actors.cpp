@@ -404,9 +404,6 @@ private:
             auto const field = std::ranges::find(actor_.state_locals, name, &Local::name);
             made_.workflow_members.push_back(module_.names.member(*field));
         }
-        // `erase()` lets a key run again at any time, and a hash would let others guess a secret.
-        made_.derives_step_ids =
-            !actor_.storage && !may_hold_secret(actor_.workflow->protocol->arguments[0]);
         for (WorkflowPlace const& step : actor_.workflow->steps) {
             if (step.kind == "until") {
                 made_.condition_steps.push_back(step.name);

@@ -91,7 +91,7 @@ bool may_contain(TypeRef whole, TypeRef part)
     return any_part(whole, [part](TypeRef type) { return may_be_same(type, part); });
 }
 
-static bool has_secret_field(TypeRef type)
+bool holds_secret(Local const* parameter)
 {
     auto const any_is_secret = [](auto const& owner) {
         return std::ranges::any_of(owner.fields, &Field::is_secret);
@@ -102,23 +102,8 @@ static bool has_secret_field(TypeRef type)
                    : part->kind == TypeKind::variants &&
                          std::ranges::any_of(part->variants->cases, any_is_secret);
     };
-    return ContainmentSearch(declares_one, true).finds(type, false);
-}
-
-bool holds_secret(Local const* parameter)
-{
-    return parameter->is_secret || has_secret_field(parameter->type);
-}
-
-bool may_hold_secret(TypeRef type)
-{
-    return has_secret_field(type) || any_part(type, [](TypeRef part) {
-               return part->kind == TypeKind::open_error ||
-                      (part->variants && part->variants->builtin &&
-                       part->variants->name == "AskError") ||
-                      (is_library_type(part, {"GrainRef"}) &&
-                       reaches_secret_key(part->arguments[0]));
-           });
+    return parameter->is_secret ||
+           ContainmentSearch(declares_one, true).finds(parameter->type, false);
 }
 
 bool reaches_secret_key(TypeRef message)

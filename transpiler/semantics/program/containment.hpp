@@ -23,9 +23,6 @@ bool may_contain(TypeRef whole, TypeRef part);
 /// Returns whether a parameter is marked `@secret`, or its type has a `@secret` field at any depth.
 bool holds_secret(Local const* parameter);
 
-/// Returns whether the encoding of a value may contain a secret, also in an `Error` or a reference.
-bool may_hold_secret(TypeRef type);
-
 /// Returns whether a grain whose key holds a secret receives messages of this type.
 bool reaches_secret_key(TypeRef message);
 

@@ -12,10 +12,10 @@
 #include "api/api_bugs.hpp"
 #include "api/part/exposed_message.hpp"
 #include "api/part/reply_quota.hpp"
-#include "delivery/fingerprint.hpp"
 #include "delivery/injected_ask.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
+#include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_calls.hpp"
 #include "quarantine/quarantine_part.hpp"
 

@@ -110,7 +110,6 @@ struct WorkflowType : PartCode {
     void (*send_result)(ReplySlot* request, void const* result);
     void (*ask_again)(Address grain, ReplySlot* request);
     std::span<std::string_view const> condition_steps; ///< The names of its `step.until`s.
-    bool derives_step_ids; ///< The ids may be a hash of the key and the input.
 };
 
 /// Returns null unless the type has `on_run`.
@@ -120,9 +119,6 @@ inline WorkflowType const* workflow_type_of(GrainType const& type)
                ? static_cast<WorkflowType const*>(type.part_code)
                : nullptr;
 }
-
-template <class T>
-concept DerivesStepIds = requires { actor_traits<T>::derives_step_ids; };
 
 template <class T>
     requires requires { typename actor_traits<T>::workflow; }
@@ -181,8 +177,7 @@ struct PartCodeOf<T> {
                                        &resume,
                                        &send_result,
                                        &ask_again,
-                                       condition_steps(),
-                                       DerivesStepIds<T>};
+                                       condition_steps()};
     static constexpr PartCode const* table = &type;
 };
 

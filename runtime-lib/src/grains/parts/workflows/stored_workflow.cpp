@@ -83,13 +83,18 @@ String StoredWorkflow::step_id() const
     return String(fmt::format("{:x}{:016x}-{}-{}", started_at, run, counter, step.name.view()));
 }
 
-// Unlike `counter`, the count does not depend on how often other steps have run.
+// Unlike `counter`, the count does not depend on how often other steps have run. Unlike `run`, the
+// post's id survives the loss of the commit of `Start`. The key and the input cannot name a run,
+// because a service would then ignore the effects of a run that is repeated on purpose.
 String StoredWorkflow::effect_id() const
 {
     Option<std::int64_t> const count = effect_counts.get(step.name);
-    return count.is_some()
-               ? String(fmt::format("{}-{}-{}", run_name.view(), *count, step.name.view()))
-               : step_id();
+    if (count.is_none()) {
+        return step_id();
+    }
+    std::string const name =
+        start_post.is_empty() ? fmt::format("{:x}-{:016x}", started_at, run) : start_post.to_std();
+    return String(fmt::format("{}-{}-{}", name, *count, step.name.view()));
 }
 
 void StoredWorkflow::leave_step(std::int64_t now)

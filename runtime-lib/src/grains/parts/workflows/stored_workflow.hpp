@@ -93,8 +93,8 @@ struct StoredWorkflow {
     Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
     Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
     std::int64_t ignored_cancellations = 0;      ///< How often a loop has repeated since `Cancel`.
-    String run_name;                             ///< See `name_of_run`.
-    HashMap<String, std::int64_t> effect_counts; ///< How often a named run has entered each effect.
+    String start_post;                           ///< The `post_id()` of `Start`, or empty.
+    HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
 
     bool has_ended() const { return ended_at != 0; }
     bool is_live() const { return started_at != 0 && !has_ended(); }
@@ -111,7 +111,7 @@ struct StoredWorkflow {
     std::int64_t due_time() const;
     /// Identifies the present step among those of all runs, even lost ones.
     String step_id() const;
-    /// Returns `step.id()`, which a run that repeats a lost one shares with it if it has a name.
+    /// Returns `step.id()`, which stays the same if lost commits make the step run again.
     String effect_id() const;
     /// Moves the present step to the history.
     void leave_step(std::int64_t now);
@@ -132,7 +132,7 @@ struct StoredWorkflow {
         archive& stored_field("history", history, "#10");
         archive& stored_field("trace", trace, "#11");
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
-        archive& stored_field("run_name", run_name, "#13");
+        archive& stored_field("start_post", start_post, "#13");
         archive& stored_field("effect_counts", effect_counts, "#14");
     }
 };

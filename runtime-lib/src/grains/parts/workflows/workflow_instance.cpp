@@ -8,7 +8,6 @@
 #include "delivery/stored_message.hpp"
 #include "message/observation/history_event.hpp"
 #include "parts/workflows/effect_attempt.hpp"
-#include "parts/workflows/run_name.hpp"
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
@@ -101,7 +100,7 @@ bool WorkflowInstance::has_full_outbox() const
     return posts != nullptr && posts->is_full(grain_.type());
 }
 
-void WorkflowInstance::start(void const* input)
+void WorkflowInstance::start()
 {
     if (stored().status() != WorkflowStatus::New) {
         return;
@@ -109,7 +108,7 @@ void WorkflowInstance::start(void const* input)
     StoredWorkflow& workflow = field_.edit();
     workflow.started_at = workflow.step.entered_at = workflow.step.due_at = now();
     workflow.run = grain_.runtime().random().next();
-    workflow.run_name = name_of_run(grain_, input, milliseconds(workflow.started_at));
+    workflow.start_post = post_id().unwrap_or(String());
     workflow.step.phase = StepPhase::ended;
     if (grain_.runtime().spans != nullptr) {
         SpanContext span = current_span().value_or(grain_.runtime().spans->new_trace());
@@ -254,7 +253,7 @@ bool WorkflowInstance::enter(StoredStep step)
     workflow.leave_step(step.entered_at);
     workflow.step = std::move(step);
     ++workflow.counter;
-    if (workflow.step.kind == StepKind::run && !workflow.run_name.is_empty()) {
+    if (workflow.step.kind == StepKind::run) {
         String const& name = workflow.step.name;
         workflow.effect_counts.set(name, workflow.effect_counts.get(name).unwrap_or(0) + 1);
     }

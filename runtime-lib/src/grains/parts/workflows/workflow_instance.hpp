@@ -29,7 +29,7 @@ public:
     bool has_full_outbox() const;
 
     // -- Messages
-    void start(void const* input);
+    void start();
     void cancel();
     /// Applies a `WorkflowCommand::Action`, and returns whether that was possible.
     bool handle_command(std::uint8_t action);

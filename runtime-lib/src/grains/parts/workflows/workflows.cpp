@@ -177,7 +177,7 @@ void start_workflow(void const* input, std::function<void()> assign)
     }
     assign();
     active.assign_input = std::move(assign);
-    active.instance.start(input);
+    active.instance.start();
     active.instance.update_columns();
 }
 

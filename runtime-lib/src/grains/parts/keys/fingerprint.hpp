@@ -12,13 +12,9 @@
 namespace janus::detail {
 
 class GrainHost;
-struct WireType;
 
 /// The message must have a wire form. The result has about eight bytes for each field of its type.
 std::string fingerprint_of(GrainHost const& host, Envelope& message);
-
-/// Returns hashes of the fields of any value with a wire form, which are the same for equal values.
-std::string hashes_of_value(GrainHost const& host, void const* value, WireType const& type);
 
 /// Says which values a field of the case may have if only the message has it.
 enum class AddedFields : bool { at_default, any };

@@ -1,4 +1,4 @@
-#include "delivery/fingerprint.hpp"
+#include "parts/keys/fingerprint.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -324,18 +324,6 @@ std::string fingerprint_of(GrainHost const& host, Envelope& message)
     }
     for (auto const& [identity, hash] : hashes.alternatives) {
         append(identity + 1, hash);
-    }
-    return bytes;
-}
-
-std::string hashes_of_value(GrainHost const& host, void const* value, WireType const& type)
-{
-    FieldHashes hashes;
-    Spelling normal{host, 1};
-    FieldHasher::add(hashes, {normal}, const_cast<void*>(value), type);
-    std::string bytes;
-    for (auto const& [identity, hash] : hashes) {
-        append_fixed(bytes, std::uint64_t{identity} << 32 | hash, 8);
     }
     return bytes;
 }
