@@ -21,7 +21,7 @@ struct ResumePoint {
     Type type;
     bool is_retired;
     NameSet has, needs, optional, next, forward, marks, exits;
-    std::vector<std::string> loops, headers;
+    std::vector<std::string> loops, headers, repeats;
     std::vector<std::size_t> changes;
 };
 
@@ -46,6 +46,21 @@ inline bool may_have_swapped_loops(ResumePoint const& before, ResumePoint const&
         kept += kept != before.headers.end() && *kept == header ? 1 : 0;
     }
     return kept != before.headers.end();
+}
+
+// However the loops end, a swap moves the change that advances the inner loop outwards, past the
+// one that advances the outer loop.
+inline bool has_swapped_changes(ResumePoint const& before, ResumePoint const& now)
+{
+    auto const is_deeper = [](ResumePoint const& step, auto const& one, auto const& other) {
+        auto const depth = std::ranges::count(step.repeats, other);
+        return depth != 0 && std::ranges::count(step.repeats, one) > depth;
+    };
+    return std::ranges::any_of(before.repeats, [&](std::string const& inner) {
+        return std::ranges::any_of(before.repeats, [&](std::string const& outer) {
+            return is_deeper(before, inner, outer) && is_deeper(now, outer, inner);
+        });
+    });
 }
 
 inline Type frame_type(Schema const& schema)
@@ -160,15 +175,15 @@ private:
                 std::vector<std::string> const found = list_in<std::string>(facts, member);
                 return NameSet(found.begin(), found.end());
             };
-            all.push_back({string_of(facts.at("name")), string_of(facts.at("kind")),
-                           facts.contains("type")
-                               ? Type(facts.at("type"), schema.facts.at("types").as_object())
-                               : Type(),
-                           facts.contains("retired"), names("has"), names("needs"),
-                           names("optional"), names("next"), names("forward"), names("marks"),
-                           names("exits"), list_in<std::string>(facts, "loops"),
-                           list_in<std::string>(facts, "headers"),
-                           list_in<std::size_t>(facts, "changes")});
+            all.push_back(
+                {string_of(facts.at("name")), string_of(facts.at("kind")),
+                 facts.contains("type")
+                     ? Type(facts.at("type"), schema.facts.at("types").as_object())
+                     : Type(),
+                 facts.contains("retired"), names("has"), names("needs"), names("optional"),
+                 names("next"), names("forward"), names("marks"), names("exits"),
+                 list_in<std::string>(facts, "loops"), list_in<std::string>(facts, "headers"),
+                 list_in<std::string>(facts, "repeats"), list_in<std::size_t>(facts, "changes")});
         }
         return all;
     }

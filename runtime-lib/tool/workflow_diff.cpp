@@ -142,7 +142,8 @@ private:
                           "is in loops that were merged, split, swapped or removed, so an instance "
                           "could repeat or skip iterations; retire the old loop, and give the "
                           "steps of the new one new names"});
-        } else if (old != nullptr && may_have_swapped_loops(*old, *step)) {
+        } else if (old != nullptr &&
+                   (may_have_swapped_loops(*old, *step) || has_swapped_changes(*old, *step))) {
             found.insert({step->name,
                           "is in nested loops that may have been swapped, because several have "
                           "changed; change one loop in each release, or retire them"});

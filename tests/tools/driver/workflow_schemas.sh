@@ -93,6 +93,33 @@ cp released.jan order.jan
 "$janusc" schema show order.jan >old.json
 unsafe "$swapped" 's/(xs.len <2)( do while )(ys.len <3)/\3\2\1/'
 
+# The loops have equal headers, and the conditions of their exits stay as they are.
+cat >released.jan <<'END'
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(input) do
+        var rows := 0
+        var seats := 0
+        loop do
+            seats = 0
+            loop do
+                step.sleep("both", 1.days)?
+                seats += 1
+                let is_last = seats > input
+                break when is_last
+            end
+            rows += 1
+            let is_done = rows > input
+            return when is_done
+        end
+    end
+end
+END
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe "$swapped" '/var/!{s/rows/seats/; t; s/seats/rows/}'
+safe '^$' 's/> input/> 2 * input/'
+safe '^$' '/rows \+= 1/d; /seats \+= 1/s/$/; rows += 1/'
+
 # An error is stored while the deferred block runs, and matched afterwards.
 cat >released.jan <<'END'
 error Payment { Declined { code: i64 }, Expired }

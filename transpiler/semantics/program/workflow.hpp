@@ -30,6 +30,9 @@ struct WorkflowPlace {
     Names loops = {};
     /// The condition or the iterable of each of these loops. It is empty unless there are several.
     Names headers = {};
+    /// The texts in `Workflow::changes`, once for each of these loops that has such a statement. It
+    /// is empty unless there are several loops.
+    Names repeats = {};
     /// The positions in `Workflow::changes` that can follow a step before any of `forward`.
     std::vector<std::size_t> changes = {};
 };

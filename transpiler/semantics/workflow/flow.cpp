@@ -21,6 +21,14 @@ State* Flow::add_state(std::string name, Variable* extra)
     return &machine.states.emplace_back(State{std::move(name), head_of(span), std::move(scope)});
 }
 
+Loop Flow::add_loop(Stmt const& statement)
+{
+    Loop const loop{&statement, add_state("next"), add_state("after loop"), machine.steps.size(),
+                    machine.changes.size()};
+    loop.next->after_loop = loop.after;
+    return loop;
+}
+
 void Flow::begin(State* state)
 {
     assert(state->code.empty());
@@ -145,6 +153,17 @@ void Flow::describe_loops(Step& step) const
     }
     if (step.headers.size() < 2) {
         step.headers.clear();
+    }
+}
+
+void Flow::describe_changes(Loop const& loop)
+{
+    auto const inside = std::span(machine.changes).subspan(loop.first_change);
+    std::set<std::string> const changes(inside.begin(), inside.end());
+    for (std::size_t at = loop.first_step; at < machine.steps.size(); ++at) {
+        if (Step& step = machine.steps[at]; step.loops.size() > 1) {
+            step.repeats.insert(step.repeats.end(), changes.begin(), changes.end());
+        }
     }
 }
 

@@ -34,6 +34,8 @@ public:
 
     /// Creates a state that has the current scope, and also `extra` if that is not null.
     State* add_state(std::string name, Variable* extra = nullptr);
+    /// Creates the states at which the statement repeats and ends.
+    Loop add_loop(Stmt const& statement);
     /// Makes the state receive the following code.
     void begin(State* state);
     /// Lets the current state verify here that the instance has the variables that it needs.
@@ -80,6 +82,8 @@ public:
     [[nodiscard]] Loop const* find_loop(Stmt const* statement) const;
     /// Fills in `loops` and `headers` of the step that was added last.
     void describe_loops(Step& step) const;
+    /// Adds to `repeats` of the steps in a loop whose body has just been split.
+    void describe_changes(Loop const& loop);
 
     Machine& machine;
     Nodes& nodes;

@@ -87,13 +87,15 @@ struct Step {
     std::vector<Span> calls = {};          ///< The calls through which it was inlined.
     std::vector<std::string> loops = {};   ///< See `WorkflowPlace::loops`.
     std::vector<std::string> headers = {}; ///< See `WorkflowPlace::headers`.
+    std::vector<std::string> repeats = {}; ///< See `WorkflowPlace::repeats`.
 };
 
 struct Loop {
     Stmt const* statement = nullptr;
     State* next = nullptr;
     State* after = nullptr;
-    std::size_t first_step = 0; ///< Its position in `Machine::steps`.
+    std::size_t first_step = 0;   ///< Its position in `Machine::steps`.
+    std::size_t first_change = 0; ///< Its position in `Machine::changes`.
 };
 
 /// A way to leave a block.

@@ -378,13 +378,13 @@ void Splitter::split_loop(Stmt& statement, std::function<void(Loop const&)> cons
     flow_.span = head_of(statement.span);
     State* const head = flow_.add_state("loop");
     std::size_t const first_step = machine_.steps.size();
-    Loop const loop{&statement, flow_.add_state("next"), flow_.add_state("after loop"), first_step};
-    loop.next->after_loop = loop.after;
+    Loop const loop = flow_.add_loop(statement);
     std::size_t const outer = flow_.depth();
     flow_.go(head);
     flow_.begin(head);
     flow_.push(&loop);
     iterate(loop);
+    flow_.describe_changes(loop);
     flow_.pop(outer);
     flow_.span = head->span;
     join_at(loop.next, first_step);

@@ -303,6 +303,7 @@ void describe_machine(Machine const& machine, Workflow& workflow)
         place.is_retired = step.is_retired;
         place.loops = step.loops;
         place.headers = step.headers;
+        place.repeats = step.repeats;
         place.changes = next_changes(*step.state);
         place.next = next_steps(*step.state, Iterations::all);
         place.forward = next_steps(*step.state, Iterations::this_one);

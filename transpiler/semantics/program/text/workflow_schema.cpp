@@ -36,6 +36,7 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
         text += list_member("exits", place.exits);
         text += list_member("loops", place.loops);
         text += list_member("headers", place.headers);
+        text += list_member("repeats", place.repeats);
         if (!place.changes.empty()) {
             text += fmt::format(", \"changes\": [{}]", fmt::join(place.changes, ", "));
         }
