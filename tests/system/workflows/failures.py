@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from nodes import request
-from processes import expect, expect_equal, expect_output, run, wait_until
+from processes import expect, expect_equal, expect_output, run, shifted_clock, wait_until
 from service import Service
 
 pool = ThreadPoolExecutor(20)
@@ -177,6 +177,23 @@ def repeated_start():
     expect_equal(Service("restored", "lenient").get("ids/posted"), ids)
 
 
+def numbers_ahead_of_clock():
+    """A clock that was once wrong makes a restored sender number its posts as it did before."""
+
+    def ids_in(store, name, **options):
+        service = Service(store, **options)
+        Path(name).touch()
+        service.get(f"bill/{name}")
+        ids = service.get(f"ids/{name}")
+        service.crash()
+        return ids
+
+    ids_in("ahead", "early", env=shifted_clock("+1h"))
+    Path("ahead.dump").write_text(run("janusc", "state", "--store", "ahead.db", "dump") + "\n")
+    run("janusc", "state", "--store", "set_back.db", "restore", "ahead.dump")
+    expect(ids_in("ahead", "ann") != ids_in("set_back", "bob"), "two invoices have the same ids")
+
+
 def new_start():
     """A provider would ignore a run that had the ids of another with the same key and input."""
 
@@ -194,6 +211,7 @@ def new_start():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
+checks += [numbers_ahead_of_clock]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

@@ -11,12 +11,12 @@ from processes import run
 class Service(Node):
     """A single process, or with `node` a member of a cluster."""
 
-    def __init__(self, store, *words, node=None, name=None):
+    def __init__(self, store, *words, node=None, name=None, env=None):
         self.store = store + ".db"
         options = ["--store", self.store, "--admin", ANY_PORT]
         if node:
             options += ["--cluster", store, "--listen", ANY_PORT]
-        env = {"JANUS_NODE": node, "TMPDIR": Path.cwd()}
+        env = {"JANUS_NODE": node, "TMPDIR": Path.cwd(), **(env or {})}
         super().__init__(name or node or store, "workflow_service", *options, *words, env=env)
 
     def get(self, path):

@@ -17,5 +17,6 @@ inline constexpr std::string_view padding = "#7";      // never read; see `bytes
 inline constexpr std::string_view span = "#8";
 inline constexpr std::string_view layout = "#9";       // see `append_value_layout`
 inline constexpr std::string_view fingerprint = "#10"; // see StoredReply
+inline constexpr std::string_view made_at = "#11";     // see `append_time_of_post`
 
 } // namespace janus::detail::wire_field

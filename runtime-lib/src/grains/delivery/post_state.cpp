@@ -8,6 +8,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "codec/baseline.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/small_posts.hpp"
 #include "values/assertion.hpp"
 
@@ -106,7 +107,12 @@ void PostState::add(StoredPost post, std::string_view sender_type, Duration wall
         stored_.sender_type = String(sender_type);
     }
     // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
-    stored_.clock = std::max(stored_.clock + 1, wall_time.nanoseconds() / 1'000);
+    std::int64_t const now = wall_time.nanoseconds() / 1'000;
+    stored_.clock = std::max(stored_.clock + 1, now);
+    constexpr std::int64_t max_lead = 100'000; // less than any restore or failover takes
+    if (stored_.clock - now > max_lead && !is_notice(post.message)) {
+        append_time_of_post(post.message, now);
+    }
     // The time changes only once a second, because a change also updates an index of the store.
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
     outbox_bytes_ += size_of(post);

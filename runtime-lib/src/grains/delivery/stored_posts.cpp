@@ -1,4 +1,5 @@
 #include "delivery/stored_posts.hpp"
+#include "codec/encoded_fields.hpp"
 #include "wire/fields.hpp"
 
 namespace janus::detail {
@@ -24,6 +25,24 @@ UnpackedReply unpack_reply(std::string_view packed)
 }
 
 } // namespace
+
+void append_time_of_post(StoredMessage& message, std::int64_t wall_microseconds)
+{
+    std::string time;
+    append_fixed(time, static_cast<std::uint64_t>(wall_microseconds), 8);
+    std::string bytes(message.bytes.view());
+    append_varint(bytes,
+                  field_tag(wire_field::made_at) << 3 | static_cast<unsigned>(WireKind::bytes));
+    append_counted(bytes, time);
+    message.bytes = Bytes(std::string_view(bytes));
+}
+
+std::uint64_t time_of_post(StoredMessage const& message)
+{
+    auto const time =
+        find_encoded_field(message.bytes.view(), field_tag(wire_field::made_at)).content;
+    return time ? ByteCursor(*time).fixed(8) : 0;
+}
 
 KeyedReply StoredReply::pack(KeyedReply reply, std::string_view fingerprint)
 {

@@ -41,6 +41,13 @@ struct StoredMessage {
     }
 };
 
+/// Adds the wall time to a post whose number is far ahead of it. A restore can make the sender use
+/// such a number again, so the time is a part of `post_id()`. It goes into the message's bytes,
+/// because an earlier Janus would refuse a row with a further field.
+void append_time_of_post(StoredMessage& message, std::int64_t wall_microseconds);
+/// Returns that time, or 0.
+std::uint64_t time_of_post(StoredMessage const& message);
+
 struct StoredPost {
     /// The value of `crashes` in a post that an operator wants to be returned.
     static constexpr std::uint32_t recalled = UINT32_MAX;

@@ -252,7 +252,7 @@ String PostReceiver::id_of_turn() const
 {
     GrainId const& sender = deliveries_.front().origin.sender;
     std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
-    return String(fmt::format("{:x}-{}", hash, chosen_->number));
+    return String(fmt::format("{:x}-{}", hash ^ time_of_post(chosen_->message), chosen_->number));
 }
 
 void PostReceiver::finish_turn(Option<AskError> outcome)
