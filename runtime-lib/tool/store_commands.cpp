@@ -417,9 +417,9 @@ int restore(Command const& command)
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     if (std::ranges::any_of(command.store.schemas(), is_workflow)) {
-        std::cerr << "janusc: warning: a workflow that was started after this dump is unknown now; "
-                     "starting it again repeats its effects with new step ids, so check first what "
-                     "other services have already done\n";
+        std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
+                     "that starts again repeats its effects with new step ids; compare it with the "
+                     "records of other services before you start the program\n";
     }
     return 0;
 }
