@@ -5,6 +5,7 @@
 #include "passwords/argon2_hash.hpp"
 #include "passwords/hash_queue.hpp"
 #include "seams/blocking_pool.hpp"
+#include "seams/real_world.hpp"
 #include "task/completion.hpp"
 
 namespace janus {
@@ -45,7 +46,7 @@ HashQueue& hash_queue()
 {
     static HashQueue* const queue = new HashQueue(
         std::clamp<std::size_t>(current_cell().runtime->workers().size() / 2, 1, max_hash_threads),
-        &run_on_blocking_pool);
+        &run_on_blocking_pool, [] { return RealClock().boot_nanoseconds(); });
     return *queue;
 }
 
