@@ -37,7 +37,7 @@ MIN_MINUTES_TO_LEVEL_OFF = 50
 def parse_arguments():
     parser = argparse.ArgumentParser(prog="./dev production", description=__doc__.split("\n")[0])
     parser.add_argument("minutes", nargs="?", type=float, default=60, help="default: 60")
-    parser.add_argument("--rate", type=int, default=10, help="checkouts a second (default 10)")
+    parser.add_argument("--rate", type=int, default=30, help="checkouts a second (default 30)")
     parser.add_argument("--unoptimised", action="store_true", help="build the example quickly")
     parser.add_argument("--keep", type=Path, required=True, metavar="FOLDER", help="for results")
     parser.add_argument("--programs", type=Path, required=True, help=argparse.SUPPRESS)

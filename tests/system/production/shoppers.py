@@ -122,6 +122,8 @@ class Shoppers:
         self._threads = []
         for product in PRICES:
             self._supply(product, 3 if product == SCARCE_PRODUCT else AMPLE_SUPPLY)
+        for buyer in self.buyers:  # hundreds of sign-ins at once would saturate a small machine
+            buyer.get("/me")
         self.start_thread(self._keep_supplying)
         for buyer in self.buyers:
             self.start_thread(self._keep_buying, buyer)
