@@ -99,8 +99,10 @@ expect_count 0 seen 'Busy.* in \(a loop\|the function\)'
 { kill -9 $! && wait $!; } 2>/dev/null
 exec 3<&-
 
-# A reader that keeps reading gets everything in order. A busy machine adds a warning.
-"${program[@]}" both 2>&1 | grep -v '^stuck: ' | cut -s -d ' ' -f 2 | tail -n 3000 >numbers
+# A reader that keeps reading gets everything in order. A busy machine adds a warning, which may
+# come between the two halves of a line.
+"${program[@]}" both 2>&1 | sed -z 's/stuck: [^\n]*\n//g' | cut -s -d ' ' -f 2 |
+    tail -n 3000 >numbers
 cmp numbers <(seq 0 2999) || fail "merged streams have lost their order"
 
 # Every line is either written or counted.
