@@ -4,6 +4,7 @@
 // value against the OpenAPI document, and tsc checks some against the generated types.
 // SEEDS=1,2,3 chooses the seeds.
 const fs = require("node:fs");
+const { isDeepStrictEqual } = require("node:util");
 const WebSocket = require("ws");
 const Ajv = require("ajv/dist/2020");
 const { assert, generate, plain, run, start } = require("./harness");
@@ -64,7 +65,7 @@ async function check(seed) {
     const view = holder[`get${at}`]();
     let value = make(), shown = [];
     await holder[`set${at}`]({ value });
-    view.subscribe((state) => state.status === "live" && shown.push(state.value));
+    view.subscribe((state) => state.status === "live" && shown.push([state.value, literal(state.value)]));
     for (let step = 0; step < CHANGES; ++step) {
       const before = value, place = `seed ${seed}, ${spelling}, from ${literal(before)}`;
       value = change(value);
@@ -73,8 +74,10 @@ async function check(seed) {
       const followed = await view.refresh();
       assert.deepEqual(followed, await view.get(), place);
       assert.deepEqual(normal(plain(followed)), normal(value), place);
-      for (const earlier of shown.splice(0)) {
-        if (!Object.is(earlier, followed)) assert.deepEqual(normal(plain(earlier)), normal(before), place);
+      for (const [earlier, text] of shown.splice(0)) {
+        assert.equal(literal(earlier), text, `${place}: a delta has changed an earlier state`);
+        // A new connection shows the new value once more.
+        if (!isDeepStrictEqual(earlier, followed)) assert.deepEqual(normal(plain(earlier)), normal(before), place);
       }
       assert(validate(await (await fetch(`${url}/Holder/Get${at}`)).json()), `${place}: ${JSON.stringify(validate.errors)}`);
       // TypeScript gives every object literal a member `constructor`, and treats `__proto__` specially.
