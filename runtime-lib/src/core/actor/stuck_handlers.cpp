@@ -160,12 +160,12 @@ void report_stuck_turn(StuckTurn const& turn)
     });
 }
 
-TurnLimits watch_waiting_handler(Cell& cell)
+bool watch_waiting_handler(Cell& cell)
 {
     Waiter const* const waiter = cell.waiter;
     if (waiter == nullptr || waiter->receives || waiter->yields || waiter->is_at_send ||
         !handler_holds_up_others(cell)) {
-        return {};
+        return false;
     }
     Duration const now = milliseconds(cell.runtime->coarse_milliseconds());
     HandlerAges& ages = cell.runtime->handler_ages;
@@ -173,7 +173,7 @@ TurnLimits watch_waiting_handler(Cell& cell)
     if (times_overdue > max_yield_requests) {
         report_waiting_function(cell, *ages.take_overdue(cell, now));
     }
-    return times_overdue > 0 ? TurnLimits{.iterations = 1} : TurnLimits{};
+    return times_overdue > 0;
 }
 
 Turn crash_for_held_messages(Cell& cell)

@@ -12,9 +12,9 @@ namespace janus::detail {
 
 /// Logs the turn soon, from the thread that writes backtraces. Any thread may call it.
 void report_stuck_turn(StuckTurn const& turn);
-/// Times the cell's handler if that has been waiting. Call it right before the cell's turn, and run
-/// the turn with the returned limits.
-TurnLimits watch_waiting_handler(Cell& cell);
+/// Times the cell's handler if that has been waiting. Returns true if the handler must yield in
+/// this turn. Call it only inside the cell's strand, where no spawner can destroy its frames.
+bool watch_waiting_handler(Cell& cell);
 /// Crashes a grain that has yielded with an overfull EffectBuffer. Call it in the cell's turn.
 Turn crash_for_held_messages(Cell& cell);
 /// Resumes a handler that has yielded or paused at a `send`, until it next suspends. Call it in the

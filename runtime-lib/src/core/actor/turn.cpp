@@ -425,6 +425,9 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
         [[unlikely]] {
         return;
     }
+    if (limits.watches_handler && watch_waiting_handler(cell)) [[unlikely]] {
+        limits.iterations = 1;
+    }
     now.cell = &cell;
     cell.in_place = nullptr;
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);

@@ -14,6 +14,7 @@ inline constexpr std::uint8_t turn_budget = 250; // messages
 
 struct TurnLimits {
     std::uint8_t messages = turn_budget;
+    bool watches_handler = false;      // see `watch_waiting_handler`
     std::uint16_t iterations = 0xffff; // the actor's own limit also applies
 };
 

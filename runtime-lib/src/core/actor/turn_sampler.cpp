@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "actor/stuck_handlers.hpp"
 #include "message/runtime.hpp"
 #include "seams/cpu_time.hpp"
 
@@ -54,7 +53,7 @@ TurnSampler::TurnSampler(Runtime& runtime, bool sees_every_turn)
 
 std::uint32_t TurnSampler::run_turn(Cell& cell) noexcept
 {
-    TurnLimits const limits = watch_waiting_handler(cell);
+    TurnLimits const limits{.watches_handler = true};
     TurnTimer::Timing const timing(timer_, cell, step_);
     TurnSamples* const for_rebalancing = runtime_.turn_samples.load(std::memory_order_acquire);
     TurnSamples* const for_dashboard = samples_for_dashboard(runtime_);

@@ -127,6 +127,24 @@ janus::Task<> fail_many(std::int64_t rounds)
     }
 }
 
+janus::Task<> yield_forever()
+{
+    for (;;) {
+        auto yielding = janus::yield();
+        co_await yielding;
+    }
+}
+
+// The tasks are scheduled when their spawner ends, so another worker may be about to run one.
+janus::Task<> leave_busy_tasks()
+{
+    for (int i = 0; i < 4; ++i) {
+        janus::spawn_sharing_task(&yield_forever);
+    }
+    auto sleeping = janus::sleep(janus::milliseconds(1));
+    co_await sleeping;
+}
+
 } // namespace
 
 TEST_CASE("a nursery waits for its tasks, and tasks can be joined twice", "[nursery]")
@@ -223,6 +241,15 @@ TEST_CASE("tasks that share variables run on one strand", "[nursery]")
     janus::ActorSystem system{two_workers()};
     for (int i = 0; i < 20; ++i) {
         REQUIRE(system.run([] { return count_in_turns(200); }) == 2'000);
+    }
+}
+
+// The sanitizers notice if a worker looks at a task before it has entered the task's strand.
+TEST_CASE("a spawner destroys tasks that another worker has picked", "[nursery]")
+{
+    janus::ActorSystem system{two_workers()};
+    for (int i = 0; i < 500; ++i) {
+        system.run(&leave_busy_tasks);
     }
 }
 
