@@ -141,18 +141,31 @@ public:
         return shapes;
     }
 
-    // Returns the entries of `changes` that can follow the step without a further iteration.
-    std::multiset<std::string> changes_after(ResumePoint const& step) const
+    // Returns the entries of `changes` that can follow the step without a further iteration, in
+    // the order of the source.
+    std::vector<std::string> changes_after(ResumePoint const& step) const
     {
         std::set<std::size_t> positions(step.changes.begin(), step.changes.end());
         for (std::string const& name : after(step.name, &ResumePoint::forward)) {
             positions.insert(find(name)->changes.begin(), find(name)->changes.end());
         }
-        std::multiset<std::string> found;
+        std::vector<std::string> found;
         for (std::size_t const position : positions) {
-            found.insert(changes.at(position));
+            found.push_back(changes.at(position));
         }
         return found;
+    }
+
+    // An inner loop may advance the outer one itself. A swap then changes only the outer header,
+    // and the order of the two changes.
+    bool has_reordered_loop(ResumePoint const& step, StepGraph const& next) const
+    {
+        ResumePoint const& successor = *next.find(step.name);
+        auto const before = changes_after(step);
+        auto const now = next.changes_after(successor);
+        return step.headers.size() == successor.headers.size() &&
+               step.headers != successor.headers && before != now &&
+               std::ranges::is_permutation(before, now);
     }
 
     std::string type_of(std::string const& variable) const

@@ -143,7 +143,8 @@ private:
                           "could repeat or skip iterations; retire the old loop, and give the "
                           "steps of the new one new names"});
         } else if (old != nullptr &&
-                   (may_have_swapped_loops(*old, *step) || has_swapped_changes(*old, *step))) {
+                   (may_have_swapped_loops(*old, *step) || has_swapped_changes(*old, *step) ||
+                    old_.has_reordered_loop(*old, new_))) {
             found.insert({step->name,
                           "is in nested loops that may have been swapped, because several have "
                           "changed; change one loop in each release, or retire them"});
@@ -190,7 +191,7 @@ private:
         auto const before = old_.changes_after(old);
         auto const now = new_.changes_after(step);
         for (std::string const& change : old_.changes) {
-            if (before.count(change) != now.count(change) &&
+            if (std::ranges::count(before, change) != std::ranges::count(now, change) &&
                 std::ranges::count(old_.changes, change) ==
                     std::ranges::count(new_.changes, change)) {
                 found.insert(
@@ -198,7 +199,10 @@ private:
                      fmt::format("a {} has moved across this step, so an instance would {} it; "
                                  "retire the step together with that statement",
                                  change,
-                                 before.count(change) < now.count(change) ? "repeat" : "skip")});
+                                 std::ranges::count(before, change) <
+                                         std::ranges::count(now, change)
+                                     ? "repeat"
+                                     : "skip")});
             }
         }
     }

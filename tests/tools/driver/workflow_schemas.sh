@@ -120,6 +120,14 @@ unsafe "$swapped" '/var/!{s/rows/seats/; t; s/seats/rows/}'
 safe '^$' 's/> input/> 2 * input/'
 safe '^$' '/rows \+= 1/d; /seats \+= 1/s/$/; rows += 1/'
 
+# The inner loop advances both counters.
+sed -i -e '0,/loop do/s//outer: while rows <= input do/' -e '/is_done\|rows += 1/d' \
+    -e 's/break when is_last/if is_last do rows += 1; continue outer end/' released.jan
+cp released.jan order.jan
+"$janusc" schema show order.jan >old.json
+unsafe "$swapped" '/var/!{s/rows/seats/; t; s/seats/rows/}'
+safe '^$' 's/<= input/< input/'
+
 # An error is stored while the deferred block runs, and matched afterwards.
 cat >released.jan <<'END'
 error Payment { Declined { code: i64 }, Expired }
