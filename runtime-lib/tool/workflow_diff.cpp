@@ -191,18 +191,15 @@ private:
         auto const before = old_.changes_after(old);
         auto const now = new_.changes_after(step);
         for (std::string const& change : old_.changes) {
-            if (std::ranges::count(before, change) != std::ranges::count(now, change) &&
-                std::ranges::count(old_.changes, change) ==
-                    std::ranges::count(new_.changes, change)) {
+            auto const gained =
+                std::ranges::count(now, change) - std::ranges::count(before, change);
+            if (gained != 0 && std::ranges::count(old_.changes, change) ==
+                                   std::ranges::count(new_.changes, change)) {
                 found.insert(
                     {step.name,
                      fmt::format("a {} has moved across this step, so an instance would {} it; "
                                  "retire the step together with that statement",
-                                 change,
-                                 std::ranges::count(before, change) <
-                                         std::ranges::count(now, change)
-                                     ? "repeat"
-                                     : "skip")});
+                                 change, gained > 0 ? "repeat" : "skip")});
             }
         }
     }
