@@ -132,7 +132,8 @@ private:
         }
         index_[at] = static_cast<std::uint32_t>(slot);
     }
-    // Removes the holes, and sizes the index so that the number of entries can double.
+    // Removes the holes. The index doubles only if that would free less than a quarter of the
+    // slots, so a table that loses entries as fast as it gains them keeps its size.
     void rebuild()
     {
         if (size_ >= unused / 4) {
@@ -152,7 +153,7 @@ private:
             leading_holes_ = 0;
         }
         std::size_t index_size = 8;
-        while (index_size < size_ * 4) {
+        while (index_size / 2 * 3 < std::size_t{size_} * 4) {
             index_size *= 2;
         }
         index_.assign(index_size, unused);

@@ -90,6 +90,22 @@ TEST_CASE("a table finds its oldest entry without passing the removed ones", "[v
     }
 }
 
+TEST_CASE("a table does not grow while new entries replace the oldest", "[values][map]")
+{
+    constexpr int live = 150;
+    janus::detail::HashTable<int, janus::detail::Itself> table;
+    std::size_t capacity_when_filled = 0;
+    for (int key = 0; key < 20 * live; ++key) {
+        table.insert(key, [key] { return key; });
+        table.remove(key - live);
+        if (key == live) {
+            capacity_when_filled = table.slots().capacity();
+        }
+    }
+    CHECK(table.size() == live);
+    CHECK(table.slots().capacity() == capacity_when_filled);
+}
+
 TEST_CASE("a product that overflows and an invalid radix panic", "[values]")
 {
     CHECK(panic_code([] { janus::range(1, 20).product(); }) == "P002");
