@@ -14,6 +14,16 @@ inline std::int64_t allocated_bytes()
     return static_cast<std::int64_t>(bytes_so_far.load());
 }
 
+// clang's AddressSanitizer has weak operators too, and the linker takes those.
+extern "C" [[gnu::weak]] int __sanitizer_install_malloc_and_free_hooks(
+    void (*on_malloc)(void const volatile*, std::size_t), void (*on_free)(void const volatile*));
+
+inline bool const has_sanitizer_hooks =
+    __sanitizer_install_malloc_and_free_hooks &&
+    __sanitizer_install_malloc_and_free_hooks(
+        [](void const volatile*, std::size_t size) { bytes_so_far += size; },
+        [](void const volatile*) {});
+
 [[gnu::weak]] void* operator new(std::size_t size, std::nothrow_t const&) noexcept
 {
     bytes_so_far += size;
