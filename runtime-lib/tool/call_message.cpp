@@ -8,6 +8,7 @@
 
 #include <janus/values/text.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "peer/frames.hpp"
 #include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
@@ -150,9 +151,7 @@ std::string plain_field(std::int64_t tag, char const* type, json::value const& v
 std::string counted_field(std::string_view name, std::string_view bytes)
 {
     std::string field;
-    detail::append_varint(field, detail::field_tag(name) << 3 |
-                                     static_cast<unsigned>(detail::WireKind::bytes));
-    detail::append_counted(field, bytes);
+    detail::append_counted_field(field, detail::field_tag(name), bytes);
     return field;
 }
 

@@ -15,8 +15,7 @@ namespace {
 
 // No field of a grain can have this name.
 constexpr std::uint32_t change_tag = field_tag("@change");
-constexpr std::uint64_t change_key =
-    std::uint64_t{change_tag} << 3 | static_cast<unsigned>(WireKind::bytes);
+constexpr std::uint64_t change_key = counted_field_key(change_tag);
 
 constexpr std::size_t max_change_header_bytes = 11; // the key, the length and `supersedes`
 

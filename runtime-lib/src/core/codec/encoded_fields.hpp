@@ -1,9 +1,10 @@
 #pragma once
-// Splits encoded records and collections into their parts, without knowing their types. The input
-// may be untrusted, and must outlive the views that are returned. Any thread may use these.
+// Splits and extends encoded records and collections, without knowing their types. The input may be
+// untrusted, and must outlive the views that are returned. Any thread may use these.
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -35,6 +36,19 @@ private:
 
 /// Returns the first field with this tag, or a part without bytes.
 EncodedPart find_encoded_field(std::string_view record, std::uint32_t tag);
+
+/// Returns the key of a field whose value has a length prefix, as a string or a record has.
+constexpr std::uint64_t counted_field_key(std::uint32_t tag)
+{
+    return std::uint64_t{tag} << 3 | static_cast<unsigned>(WireKind::bytes);
+}
+
+/// Appends such a field to a record.
+inline void append_counted_field(std::string& record, std::uint32_t tag, std::string_view content)
+{
+    append_varint(record, counted_field_key(tag));
+    append_counted(record, content);
+}
 
 /// Returns the elements in the content of a collection, up to the first damaged one.
 std::vector<EncodedPart> encoded_elements(std::string_view collection);

@@ -5,6 +5,7 @@
 
 #include <janus/detail/message/mailbox_level.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
 #include "scheduler/this_thread.hpp"
@@ -116,8 +117,7 @@ EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)
 void append_sender_span(std::string& message, SpanContext const& sender)
 {
     std::string field;
-    append_varint(field, field_tag(wire_field::span) << 3 | static_cast<unsigned>(WireKind::bytes));
-    append_counted(field, sender.to_bytes());
+    append_counted_field(field, field_tag(wire_field::span), sender.to_bytes());
     if (message.size() + field.size() <= max_message_bytes) {
         message += field;
     }

@@ -17,8 +17,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr unsigned value_layout_key =
-    field_tag(wire_field::layout) << 3 | static_cast<unsigned>(WireKind::bytes);
+constexpr std::uint32_t value_layout_tag = field_tag(wire_field::layout);
 
 LayoutForm layout_form_of(WireType const& type)
 {
@@ -210,8 +209,7 @@ std::string_view encoded_layout_of(void const* value, WireType const& type)
 void append_value_layout(std::string& bytes, void const* value, WireType const& type)
 {
     std::size_t const size = bytes.size();
-    append_varint(bytes, value_layout_key);
-    append_counted(bytes, encoded_layout_of(value, type));
+    append_counted_field(bytes, value_layout_tag, encoded_layout_of(value, type));
     if (bytes.size() > max_message_bytes) {
         bytes.resize(size);
     }
@@ -220,7 +218,7 @@ void append_value_layout(std::string& bytes, void const* value, WireType const& 
 std::string find_misread_part(std::string_view bytes, void const* value, WireType const& type)
 {
     std::string_view const written =
-        find_encoded_field(bytes, value_layout_key >> 3).content.value_or("");
+        find_encoded_field(bytes, value_layout_tag).content.value_or("");
     if (written.empty() || written == encoded_layout_of(value, type)) {
         return {};
     }

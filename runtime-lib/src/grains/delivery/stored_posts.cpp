@@ -6,8 +6,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::uint64_t fingerprint_field_key =
-    std::uint64_t{field_tag(wire_field::fingerprint)} << 3 | static_cast<unsigned>(WireKind::bytes);
+constexpr std::uint32_t fingerprint_tag = field_tag(wire_field::fingerprint);
 
 struct UnpackedReply {
     std::string_view fingerprint;
@@ -17,7 +16,7 @@ struct UnpackedReply {
 UnpackedReply unpack_reply(std::string_view packed)
 {
     ByteCursor from(packed);
-    if (from.at_end() || from.varint() != fingerprint_field_key) {
+    if (from.at_end() || from.varint() != counted_field_key(fingerprint_tag)) {
         return {{}, packed};
     }
     std::string_view const fingerprint = from.counted();
@@ -31,9 +30,7 @@ void append_time_of_post(StoredMessage& message, std::int64_t wall_microseconds)
     std::string time;
     append_fixed(time, static_cast<std::uint64_t>(wall_microseconds), 8);
     std::string bytes(message.bytes.view());
-    append_varint(bytes,
-                  field_tag(wire_field::made_at) << 3 | static_cast<unsigned>(WireKind::bytes));
-    append_counted(bytes, time);
+    append_counted_field(bytes, field_tag(wire_field::made_at), time);
     message.bytes = Bytes(std::string_view(bytes));
 }
 
@@ -49,8 +46,7 @@ KeyedReply StoredReply::pack(KeyedReply reply, std::string_view fingerprint)
     constexpr std::size_t usual_header_bytes = 8; // the key and the length of the fingerprint
     std::string bytes;
     bytes.reserve(usual_header_bytes + fingerprint.size() + reply.value.view().size());
-    append_varint(bytes, fingerprint_field_key);
-    append_counted(bytes, fingerprint);
+    append_counted_field(bytes, fingerprint_tag, fingerprint);
     bytes += reply.value.view();
     reply.value = Bytes(std::string_view(bytes));
     return reply;

@@ -10,6 +10,7 @@
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "schema/grain_key.hpp"
 
 namespace janus::schema {
@@ -85,9 +86,7 @@ std::string error_value_of(Type const& type, json::value const& record)
         refuse_mask(detail::error_value_field, *given);
         std::string const bytes = given->is_string() ? from_hexadecimal(string_of(*given)) : "";
         expect(!detail::ErrorValue::from_encoded(bytes, {}).is_empty(), type, record);
-        append_varint(field, u128{detail::field_tag(detail::error_value_field)} << 3 |
-                                 static_cast<unsigned>(WireKind::bytes));
-        detail::append_counted(field, bytes);
+        detail::append_counted_field(field, detail::field_tag(detail::error_value_field), bytes);
     }
     return field;
 }

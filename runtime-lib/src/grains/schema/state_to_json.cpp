@@ -10,6 +10,7 @@
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "schema/grain_key.hpp"
 
 namespace janus::schema {
@@ -252,8 +253,7 @@ bool may_hold_grain_ref(std::string_view bytes)
 {
     auto const has_field = [&](std::string_view name) {
         std::string key;
-        detail::append_varint(key, u128{detail::field_tag(name)} << 3 |
-                                       static_cast<unsigned>(Kind::bytes));
+        detail::append_varint(key, detail::counted_field_key(detail::field_tag(name)));
         return bytes.find(key) != std::string_view::npos;
     };
     return has_field("type") && has_field("key");

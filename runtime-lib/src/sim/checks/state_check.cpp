@@ -52,7 +52,7 @@ std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
 bool may_hold_archive(std::string_view field)
 {
     std::string key;
-    append_varint(key, u128{field_tag("archive")} << 3 | static_cast<unsigned>(WireKind::bytes));
+    append_varint(key, counted_field_key(field_tag("archive")));
     return field.find(key) != std::string_view::npos;
 }
 
