@@ -2,6 +2,8 @@
 
 #include "semantics/program/view.hpp"
 
+#include <span>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -77,9 +79,9 @@ private:
         for (auto const& [name, span] : marks.written) {
             if (std::ranges::count(allowed, name) == 0) {
                 report(span, fmt::format("`@{}` does not apply to this type here", name),
-                       allowed.size() == 0
-                           ? "remove the annotation"
-                           : fmt::format("it can have `@{}`", fmt::join(allowed, "`, `@")));
+                       allowed.size() == 0 ? "remove the annotation"
+                                           : fmt::format("it can have `@{}`",
+                                                         fmt::join(std::span(allowed), "`, `@")));
             }
         }
     }
