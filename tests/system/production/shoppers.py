@@ -22,6 +22,9 @@ SCARCE_PRODUCT = ("ann", "item0")  # it is supplied so slowly that orders find i
 AMPLE_SUPPLY = 1_000_000
 REQUEST_TIMEOUT = 7  # seconds; this is longer than the timeout of an ask
 RETRY_TIMEOUT = 90  # seconds; no fault of the drill lasts nearly as long
+# The provider fails 27% of the requests, and the delay between two refunds doubles up to a minute.
+# This many seconds allow for 15 attempts.
+ORDER_TIMEOUT = 600
 POLL_INTERVAL = 0.5  # seconds
 FINAL_STATUSES = ("Done", "Failed", "Cancelled")
 
@@ -156,7 +159,7 @@ class Shoppers:
             self.check()
             return not any(thread.is_alive() for thread in self._threads)
 
-        wait_until(has_ended, "all orders have ended", RETRY_TIMEOUT)
+        wait_until(has_ended, "all orders have ended", ORDER_TIMEOUT)
 
     def open_orders(self):
         return [f"{order.path()}: {order.progress}" for order in self.orders if not order.status]
