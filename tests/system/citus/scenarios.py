@@ -354,6 +354,25 @@ def dump(lab):
         expect(is_consistent, f"no moment had the counts {counts}")
 
 
+def dump_in_deadlock(lab):
+    """A dump tries again if Citus cancels its lock to end a deadlock."""
+    worker = lab.citus.workers[-1]
+    with Service(lab, "counters", count=1) as service:
+        Adder(service, []).add(1)
+        # Citus cancels the younger transaction, so this one must reach all workers first.
+        writer = Process(service.schema.psql(worker), "writer.log", reads_input=True)
+        writer.send("BEGIN; SELECT count(*) FROM janus_grains;")
+        writer.send("UPDATE janus_grains SET etag = etag WHERE false;", r"\warn locked")
+        writer.await_log("locked")
+        dump = Process(["janusc", "state", "dump"], "dump.log", stdout="counters.dump")
+        waiting = "SELECT count(*) > 0 FROM pg_locks WHERE NOT granted AND mode = 'ExclusiveLock'"
+        wait_until(lambda: worker.sql(waiting) == "t", "the dump waits for the writer", interval=0)
+        writer.send("LOCK janus_grains IN ROW EXCLUSIVE MODE; COMMIT;", r"\warn committed")
+        writer.await_log("committed")
+        dump.expect_exit()
+        expect("counters.Counter" in Path("counters.dump").read_text(), "the dump has no counter")
+
+
 def upgrade(lab):
     """A rehearsal reads all workers, and a query shows a renamed grain once."""
     old = (HERE / "counters.jan").read_text()
@@ -429,7 +448,8 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
-SCENARIOS += [failover, restore, paging, lookups, dump, features, wallet, rebalance, upgrade]
+SCENARIOS += [failover, restore, paging, lookups, dump, dump_in_deadlock]
+SCENARIOS += [features, wallet, rebalance, upgrade]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

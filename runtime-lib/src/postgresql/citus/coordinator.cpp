@@ -55,18 +55,47 @@ ShardMap read_shard_map(Pipeline& server)
     return map;
 }
 
-// Only the timeout of the whole statement ends a wait on a worker.
-void lock_all_shards(Pipeline& server)
+PostgresError writes_not_paused()
+{
+    return {"its writes cannot be paused for a snapshot", PostgresError::Kind::refused,
+            "A worker is silent, or a transaction holds a lock on janus_grains. "
+            "`janusc cluster doctor` names such transactions."};
+}
+
+// Begins a transaction that holds the lock, or returns false if Citus has cancelled it to end a
+// deadlock. Only the timeout of the whole statement ends a wait on a worker.
+bool try_lock_all_shards(Pipeline& server)
 try {
+    server.queue("BEGIN");
+    for (char const* const timeout :
+         {"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"}) {
+        server.queue(fmt::format("SET LOCAL {} = '3s'", timeout).c_str());
+    }
     server.queue("LOCK janus_grains IN EXCLUSIVE MODE");
     server.run();
+    return true;
 } catch (PostgresError const& error) {
-    if (constexpr std::string_view query_canceled = "57014"; error.sqlstate() != query_canceled) {
-        throw;
+    if (constexpr std::string_view deadlock = "40P01"; error.sqlstate() == deadlock) {
+        server.queue("ROLLBACK");
+        server.run();
+        return false;
     }
-    throw PostgresError("its writes cannot be paused for a snapshot", PostgresError::Kind::refused,
-                        "A worker is silent, or a transaction holds a lock on janus_grains. "
-                        "`janusc cluster doctor` names such transactions.");
+    if (constexpr std::string_view query_canceled = "57014"; error.sqlstate() == query_canceled) {
+        throw writes_not_paused();
+    }
+    throw;
+}
+
+// Citus 14.0.1 sometimes reports a deadlock between this lock and ordinary writes.
+void lock_all_shards(Pipeline& server)
+{
+    constexpr int max_attempts = 5;
+    for (int attempt = 0; attempt < max_attempts; ++attempt) {
+        if (try_lock_all_shards(server)) {
+            return;
+        }
+    }
+    throw writes_not_paused();
 }
 
 } // namespace
@@ -120,11 +149,6 @@ std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& ow
 void Coordinator::pause_writes(std::function<void()> const& take_snapshots)
 {
     with_session([&](Pipeline& server) {
-        server.queue("BEGIN");
-        for (char const* const timeout :
-             {"lock_timeout", "statement_timeout", "idle_in_transaction_session_timeout"}) {
-            server.queue(fmt::format("SET LOCAL {} = '3s'", timeout).c_str());
-        }
         lock_all_shards(server);
         take_snapshots();
         server.queue("COMMIT");
