@@ -704,7 +704,9 @@ module.exports = grammar({
     interpolated_string: $ => seq(
       '$"',
       repeat(choice(
-        token.immediate(prec(2, /([^"\\{]|\{\{)+/)),
+        // If these two were one token, a comment would win in a text such as `#{n}`.
+        token.immediate(prec(2, /[^"\\{]+/)),
+        token.immediate(prec(2, /\{\{/)),
         $.escape_sequence,
         $.interpolation,
       )),

@@ -104,6 +104,10 @@ class Grammar(unittest.TestCase):
         self.assertEqual(1, shape_of("a\n  // why\n  .b()\n  - c\n").count("_statement"))
         self.assertEqual(3, shape_of("a\n-b\n(c)\n").count("_statement"))
 
+    def test_no_comment_begins_inside_an_interpolated_string(self):
+        for text in "#{n}", "//{n}", "/*{n}*/", "{{#{n}}}":
+            self.assertNotRegex(shape_of(f'let a = $"{text}"\n'), "ERROR|MISSING|comment")
+
     def test_queries_fit_the_grammar_and_the_dialect_of_vim(self):
         for query in (WORK / "grammar/queries").iterdir():
             result = tree_sitter("query", query, ROOT / "examples/wallet/main.jan")
