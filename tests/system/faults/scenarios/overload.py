@@ -122,9 +122,10 @@ def overloaded_slow_store(lab):
         "CREATE TRIGGER slowly BEFORE INSERT OR UPDATE ON janus_grains FOR EACH ROW"
         " EXECUTE FUNCTION slowly()"
     )
-    calm = offer(lab, "a", ["/burst/calm/500/60000"], per_second=1000)
-    lab.expect(successes(calm) == 500, "a burst that could finish in time was refused")
-    capacity = 500 / calm[0][1]
+    # This measures one connection, as the overload will use. A full batch would open a second one.
+    calm = offer(lab, "a", ["/burst/calm/240/60000"], per_second=1000)
+    lab.expect(successes(calm) == 240, "a burst that could finish in time was refused")
+    capacity = 240 / calm[0][1]
     before = lab.process("a").memory_mib()
     size = round(5 * capacity / 20)
     storm = offer(lab, "a", [f"/burst/k{i}/{size}/2000" for i in range(400)], per_second=20)
