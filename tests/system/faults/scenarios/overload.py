@@ -78,18 +78,19 @@ def abandoned_calls(lab):
 
 @scenario(starts_workload=False)
 def overloaded_frozen_store(lab):
-    """For 30 s the server is frozen, and 5,000 new grains a second are called."""
+    """For 50 s the server is frozen, and 5,000 new grains a second are called."""
     memory = [lab.process("a").memory_mib()]
     lab.process("primary").freeze()
-    for part in range(3):
+    for part in range(5):
         offer(lab, "a", [f"/burst/k{part}-{i}/1000/200" for i in range(50)], per_second=5)
         memory.append(lab.process("a").memory_mib())
     lab.process("primary").resume()
     lab.mark()
     # The nodes have lost their leases, so this is the limit of the scenario `frozen_store`.
-    await_success(lab, "the server was frozen for 30 s", "/job/x/0/2000", within=6)
+    await_success(lab, "the server was frozen for 50 s", "/job/x/0/2000", within=6)
     text = "MiB before, and after each 50,000 calls: " + ", ".join(map(str, memory))
-    lab.record_figure(text, memory[-1] - memory[0] <= 40 and memory[-1] - memory[1] <= 10)
+    # The node grows once more after about 10 s, which is when requests to the store time out.
+    lab.record_figure(text, memory[-1] - memory[0] <= 40 and memory[-1] - memory[2] <= 10)
     rows = inserted_rows(lab)
     lab.expect(rows <= 100, f"{rows} rows were inserted for calls that had been abandoned")
 
