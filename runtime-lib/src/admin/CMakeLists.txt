@@ -16,3 +16,7 @@ add_custom_command(
   COMMENT "Embedding the dashboard"
   VERBATIM)
 target_sources(janus_admin PRIVATE "${embedded_dashboard}")
+# Without a target of its own, the rule would wait for the libraries that janus_admin links, and so
+# would every source of a program.
+add_custom_target(janus_dashboard_files DEPENDS "${embedded_dashboard}")
+add_dependencies(janus_admin janus_dashboard_files)

@@ -10,6 +10,7 @@ configure_project "$TEST_FOLDER/embedded" "$build" "-DJANUS_SOURCE=$JANUS_SOURCE
     "-DJANUS_JANUSC_EXECUTABLE=$STAGING/bin/janusc"
 "$CMAKE" --build "$build" --target janus_generate
 "$CMAKE" --build "$build" --target CMakeFiles/embedded.dir/embedded_janus/hello.jan.cpp.o
+expect "libraries that were built first" "" "$(find "$build" -name 'libjanus_*')"
 
 # As a subproject, Janus adds no tests, examples or install rules to the parent project.
 if grep -q "_tests:" "$build/build.ninja"; then
