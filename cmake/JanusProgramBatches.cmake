@@ -7,6 +7,7 @@ function(_janus_add_program_batch label harness number)
   set(target ${label}_${number})
   set(inclusions "")
   set(choices "")
+  janus_time_limit(timeout 120)
   foreach(program IN LISTS ARGN)
     string(REGEX REPLACE "\\.jan$" "" name "${program}")
     string(REPLACE "/" "::" space "${name}")
@@ -18,7 +19,7 @@ function(_janus_add_program_batch label harness number)
     add_test(NAME "${test}"
       COMMAND bash "${PROJECT_SOURCE_DIR}/tests/harness/${harness}" --program
               "$<TARGET_FILE:${target}>" "${name}" "${CMAKE_CURRENT_SOURCE_DIR}/${program}")
-    set_tests_properties("${test}" PROPERTIES LABELS ${label} TIMEOUT 120
+    set_tests_properties("${test}" PROPERTIES LABELS ${label} TIMEOUT ${timeout}
       ENVIRONMENT "JANUS_STORE=memory")
     if(JANUS_TEST_ALL AND NOT JANUS_SANITIZE AND harness STREQUAL "run_program.sh")
       janus_add_program_test("${label}/${name} by janusc run" ${label}

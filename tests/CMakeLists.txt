@@ -15,6 +15,15 @@ if(NOT JANUS_TEST_ALL)
     $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)
 endif()
 
+# Sets `result` to the time limit of a test that may take `seconds` in an ordinary build. Sanitizers
+# slow a test down several times.
+function(janus_time_limit result seconds)
+  if(JANUS_SANITIZE)
+    math(EXPR seconds "${seconds} * 5")
+  endif()
+  set(${result} ${seconds} PARENT_SCOPE)
+endfunction()
+
 set(folders ${JANUS_TEST_FOLDERS})
 if(NOT folders)
   set(folders unit runtime golden names ui run conformance scenarios seed oracle fuzz examples docs
@@ -54,7 +63,7 @@ function(janus_add_test_program target label)
   janus_compile_together(${target} ${sources})
   target_compile_definitions(${target} PRIVATE JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_link_libraries(${target} PRIVATE janus_test_main)
-  set(timeout 120)
+  janus_time_limit(timeout 120)
   if(CMAKE_CROSSCOMPILING_EMULATOR)
     set(timeout 1800)
   endif()

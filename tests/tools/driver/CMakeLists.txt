@@ -8,7 +8,8 @@ function(janus_add_driver_test name)
   set(test "${JANUS_TEST_PREFIX}driver/${name}")
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE:janusc>")
-  set_tests_properties("${test}" PROPERTIES LABELS driver TIMEOUT 300)
+  janus_time_limit(timeout 300)
+  set_tests_properties("${test}" PROPERTIES LABELS driver TIMEOUT ${timeout})
 endfunction()
 
 janus_add_driver_test(bad_input)
