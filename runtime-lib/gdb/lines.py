@@ -21,6 +21,9 @@ def janus_function_block(pc):
 
 def janus_promise_symbol(block):
     """Returns the promise among the variables of a function, or None if it is not a coroutine."""
+    # g++ 16 also shows the promise in the function that only creates the coroutine.
+    if any(each.name == "_Coro_frameptr" for each in block):
+        return None
     return next((each for each in block if each.name in ("_Coro_promise", "__promise")), None)
 
 
@@ -131,7 +134,7 @@ def janus_addresses(path, line):
 
 
 def janus_is_in_coroutine_body(function, address):
-    if function.cpp_name.endswith("Frame *)"):
+    if janus_promise_symbol(janus_function_block(address)).name == "_Coro_promise":
         # If g++ has only one line for a coroutine, the function that creates it has to stand in.
         return len(function.lines) > 1
     # clang copies the body into several functions, in each of which it is a nested block.
