@@ -63,7 +63,8 @@ expect_output 'Config { port: 8080, offset: -1, big: 0, ratio: 0.1, name: "shop"
 ' k 8080 ["x", "--port"]'
 
 run run shop.jan -- --help
-sed -i 's/ \[\([^] ]*\)\]/=\1/' output # newer versions of CLI11 put a default in brackets
+# Newer versions of CLI11 put a default in brackets, and break lines elsewhere.
+sed -i -z -e 's/ \[\([^] ]*\)\]/=\1/g' -e 's/\n/ /g' output
 expect_lines '--port INT=8080 the port for HTTP' '--mode Fast|Safe=Safe' '--wait TIME=30s' \
     '--cache (on unless --cache=false)' '--api-key TEXT the key of the' 'provider (required)'
 
