@@ -17,7 +17,12 @@ rand_serial = yes
 serial = serial
 default_md = sha256
 copy_extensions = copy
+x509_extensions = identifiers
 policy = policy
+# Both authorities have the same name. OpenSSL 4 no longer adds these extensions by itself.
+[identifiers]
+subjectKeyIdentifier = hash
+authorityKeyIdentifier = keyid
 [policy]
 commonName = supplied
 """
