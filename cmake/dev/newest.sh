@@ -22,8 +22,8 @@ create_environment() {
         --override-channels --channel conda-forge "$@" && echo "$*" >"$folder.packages"
 }
 
-# Copies the headers of libpq, and the system's PEGTL, cmark and Argon2, into TOOLS/headers.
-# Their own include folders cannot be used, because these also hold the headers of an older OpenSSL.
+# Copies libpq and its headers, and the system's PEGTL, cmark and Argon2, into TOOLS/headers. Their
+# own folders cannot be used, because these also hold an older OpenSSL.
 collect_headers() { # TOOLS
     local prefix="$1/headers" package
     package="$(find /usr/share /usr/lib* -maxdepth 4 -name pegtl-config.cmake -printf %h -quit \
@@ -34,6 +34,7 @@ collect_headers() { # TOOLS
         cp -p /usr/include/{cmark*,argon2}.h "$prefix/include" &&
         cp -p "$(g++ -print-file-name=libcmark.a)" "$prefix/lib" &&
         cp -p "$(g++ -print-file-name=libargon2.a)" "$prefix/lib" &&
+        cp -p "$(g++ -print-file-name=libpq.so)" "$prefix/lib" &&
         cp -p "$package"/*.cmake "$prefix${package#/usr}" &&
         cp -pR /usr/include/tao "$1"/programs/include/{libpq-fe,postgres_ext,pg_config}.h \
             "$prefix/include"
@@ -60,10 +61,11 @@ prepare_newest() {
     system_gcc="$(command -v g++)" &&
         cp -p "$("$system_gcc" -print-file-name=libbacktrace.a)" "$tools/libraries/lib" ||
         fail "test newest: the system's g++ and its libbacktrace.a are needed" 2
+    export JANUS_TEST_SYSTEM_PATH="$PATH"
     export PATH="$tools/libraries/bin:$tools/programs/bin:$PATH"
     # The tests that configure projects of their own must find the same libraries.
-    export CMAKE_PREFIX_PATH="$tools/libraries:$tools/headers"
-    # The OpenSSL and SQLite packages of conda-forge lack what `janusc build --static` needs.
+    export CMAKE_PREFIX_PATH="$tools/libraries:$tools/headers" LIBRARY_PATH="$tools/headers/lib"
+    # The OpenSSL, SQLite and RE2 packages of conda-forge have no static libraries.
     export JANUS_TEST_NO_STATIC_LIBRARIES=1
     configure_newest newest -DCMAKE_CXX_COMPILER="$tools/libraries/bin/g++" \
         -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON -DJANUS_GCC="$system_gcc" \

@@ -104,9 +104,11 @@ def earlier_janusc():
         raise Skip(f"this copy of the repository lacks the commit {EARLIER_COMMIT}")
     folder.mkdir(parents=True, exist_ok=True)
     run("tar", "-xf", archive, "-C", folder)
-    run("cmake", "-S", folder, "--preset", "dev")
+    # All builds share this folder, so `./dev test newest` must not lend it its libraries.
+    system = {"PATH": os.environ.get("JANUS_TEST_SYSTEM_PATH", os.environ["PATH"])}
+    run("cmake", "-S", folder, "--preset", "dev", env=system | {"CMAKE_PREFIX_PATH": None})
     command = ["cmake", "--build", folder / "build/dev", "--target", "janus_installed"]
-    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log")
+    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log", system)
     wait_until(lambda: not building.is_running(), "the earlier Janus is built", 3000, interval=1)
     building.expect_exit()
     return folder / "build/dev/bin/janusc"
