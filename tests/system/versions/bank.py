@@ -1,5 +1,6 @@
 """Builds versions of bank.jan, and inspects their stores."""
 
+import fcntl
 import os
 import re
 import sqlite3
@@ -94,6 +95,16 @@ def expect_report(*command, paid, accounts=10, reminded=0, notes=0, visits=0):
     )
 
 
+def build_janus(folder):
+    # All builds share this folder, so `./dev test newest` must not lend it its libraries.
+    system = {"PATH": os.environ.get("JANUS_TEST_SYSTEM_PATH", os.environ["PATH"])}
+    run("cmake", "-S", folder, "--preset", "dev", env=system | {"CMAKE_PREFIX_PATH": None})
+    command = ["cmake", "--build", folder / "build/dev", "--target", "janus_installed"]
+    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log", system)
+    wait_until(lambda: not building.is_running(), "the earlier Janus is built", 3000, interval=1)
+    building.expect_exit()
+
+
 def earlier_janusc():
     """Returns $EARLIER_JANUSC, or else builds the earlier commit in the folder `build`."""
     if "EARLIER_JANUSC" in os.environ:
@@ -103,12 +114,8 @@ def earlier_janusc():
     if attempt("git", "-C", ROOT, "archive", "-o", archive, EARLIER_COMMIT).returncode != 0:
         raise Skip(f"this copy of the repository lacks the commit {EARLIER_COMMIT}")
     folder.mkdir(parents=True, exist_ok=True)
-    run("tar", "-xf", archive, "-C", folder)
-    # All builds share this folder, so `./dev test newest` must not lend it its libraries.
-    system = {"PATH": os.environ.get("JANUS_TEST_SYSTEM_PATH", os.environ["PATH"])}
-    run("cmake", "-S", folder, "--preset", "dev", env=system | {"CMAKE_PREFIX_PATH": None})
-    command = ["cmake", "--build", folder / "build/dev", "--target", "janus_installed"]
-    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log", system)
-    wait_until(lambda: not building.is_running(), "the earlier Janus is built", 3000, interval=1)
-    building.expect_exit()
+    with open(folder / ".lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # Two tests may get here at once.
+        run("tar", "-xf", archive, "-C", folder)
+        build_janus(folder)
     return folder / "build/dev/bin/janusc"
