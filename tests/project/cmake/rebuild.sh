@@ -12,8 +12,9 @@ rm -rf "$folder"
 mkdir -p "$folder"
 cp -r "$TEST_FOLDER/rebuild/source" "$sources"
 
-# Use a private copy of the installed tree, because one case touches janusc.
-cp -r "$STAGING" "$folder/staging"
+# Use a private copy of janusc, because one case touches it.
+cp -rl "$STAGING" "$folder/staging"
+cp --remove-destination "$STAGING/bin/janusc" "$folder/staging/bin"
 configure_project "$sources" "$build" "-DJanus_ROOT=$folder/staging"
 
 # Waits for the next second. Make compares whole seconds on some file systems, so an edit must not
