@@ -14,7 +14,8 @@ configure_project "$TEST_FOLDER/consumer" "$build" "-DJanus_ROOT=$STAGING" \
 expect "program" "seats 12" "$("$(program_in "$build" program)")"
 expect "native" "lobby: hello
 said 1, seats 12, shown hello" "$("$(program_in "$build" native)")"
-"$(program_in "$build" two_libraries)" "$build/store.db"
+# Both libraries define the runtime's variables on purpose, so only different sizes are an error.
+ASAN_OPTIONS=detect_odr_violation=1 "$(program_in "$build" two_libraries)" "$build/store.db"
 
 generated="$build/chat_protocol_janus"
 for file in chat/room.jan.hpp chat/room.jan.cpp chat/room.jan.d chat/room.jan.stamp \
