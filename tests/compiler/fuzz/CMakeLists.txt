@@ -20,7 +20,8 @@ function(janus_add_fuzz_target name)
     add_test(NAME "${test}" COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/replay.sh"
       "$<TARGET_FILE:${target}>" $<IF:$<OR:$<CONFIG:Release>,$<BOOL:${JANUS_TEST_ALL}>>,1,10>)
   endif()
-  set_tests_properties("${test}" PROPERTIES LABELS fuzz TIMEOUT 900)
+  janus_time_limit(timeout 900)
+  set_tests_properties("${test}" PROPERTIES LABELS fuzz TIMEOUT ${timeout})
 endfunction()
 
 if(TARGET janus_compiler)

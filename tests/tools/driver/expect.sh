@@ -8,7 +8,8 @@ trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 2
 failures=0
 
-# The timeout in seconds. It is generous, because janusc should finish quickly on any input.
+# The timeout in seconds. It is generous, because janusc should finish quickly on any input. A
+# sanitizer build multiplies it by $LIMIT_FACTOR.
 limit=60
 
 fail() {
@@ -18,7 +19,7 @@ fail() {
 
 # run WORDS...: calls janusc; leaves its streams in `output` and `error`, its exit code in $code.
 run() {
-    timeout $limit "$janusc" "$@" >output 2>error
+    timeout $((limit * ${LIMIT_FACTOR:-1})) "$janusc" "$@" >output 2>error
     code=$?
     called="janusc $(printf '%.60s ' "$@")"
 }
