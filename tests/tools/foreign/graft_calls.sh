@@ -5,6 +5,10 @@ set -uo pipefail
 require_zig
 
 cp "$here/graft_calls.jan" "$here/values.zig" .
+# AddressSanitizer is slow to mark a gigabyte, and finds a leak without exhausting the addresses.
+if grep -q fsanitize=address "${janusc%/*}"/../lib*/janus/toolchain.txt; then
+    sed -i 's/(1 << 17) + 1/2/' values.zig
+fi
 mkdir native
 cat >native/plain.zig <<'TEXT'
 var calls: i64 = 0;
