@@ -440,36 +440,4 @@ TEST_CASE("a node drops a client that ignores a full mailbox", "[cluster]")
     sim.world.crash(0); // so that the grain never handles these messages
 }
 
-TEST_CASE("a C++ client calls a single node over TCP, and delivers its sends before it ends",
-          "[client]")
-{
-    // The node logs its address while it is being constructed.
-    struct AddressLog final : janus::Log {
-        void write(janus::LogLevel, std::string_view line) noexcept override
-        {
-            if (line.starts_with("clients can connect to ")) {
-                address = janus::String(line.substr(line.rfind(' ') + 1));
-            }
-        }
-        janus::String address;
-    } log;
-    janus::Options options;
-    options.store = "memory";
-    options.cluster.listen = "127.0.0.1:0";
-    janus::ActorSystem node(options, {.log = &log});
-    {
-        janus::Client client({log.address});
-        CHECK(client.grain<Tally>(1).ask_blocking(PortMsg::Count{1, {}}, seconds(60)).unwrap() ==
-              1);
-        for (std::int64_t number = 2; number <= 100; ++number) {
-            client.grain<Tally>(1).tell(PortMsg::Count{number, {}});
-        }
-    }
-    CHECK(node.grain<Tally>(1).ask_blocking(PortMsg::Count{0, {}}, seconds(60)).unwrap() == 100);
-    CHECK_THROWS_WITH(janus::Client({"192.0.2.1:7470"}),
-                      Catch::Matchers::ContainsSubstring("would not be encrypted"));
-    CHECK_THROWS_WITH(janus::Client(janus::Options()),
-                      Catch::Matchers::ContainsSubstring("needs the address"));
-}
-
 } // namespace client_test

@@ -45,8 +45,10 @@ bool ClientRoute::is_needed() const
 GrainRoute::Place ClientRoute::locate(bool is_wanted)
 {
     refuse_commands(is_wanted);
-    if (!try_choose_link()) {
-        return is_needed() ? Place::unknown : Place::elsewhere;
+    // This is read once. A message that arrives later must not wait for a link that nobody sought.
+    bool const needs_link = is_needed();
+    if (!try_choose_link(needs_link)) {
+        return needs_link ? Place::unknown : Place::elsewhere;
     }
     bool has_forwarded_all = true;
     if (has_message(grain_.cell())) {
@@ -59,7 +61,7 @@ GrainRoute::Place ClientRoute::locate(bool is_wanted)
 
 // Returns whether messages may be sent through `via_` now. A new link is checked again after it has
 // been counted as used, because the Connector may have released it in between.
-bool ClientRoute::try_choose_link()
+bool ClientRoute::try_choose_link(bool needs_link)
 {
     while (!via_ || should_change_link()) {
         if (via_ && !via_->is_confirmed() && !via_->link->is_lost()) {
@@ -67,7 +69,7 @@ bool ClientRoute::try_choose_link()
             return false;
         }
         via_.reset();
-        Gateways::LinkPointer link = is_needed() ? gateways_.choose(host_) : nullptr;
+        Gateways::LinkPointer link = needs_link ? gateways_.choose(host_) : nullptr;
         if (link == nullptr) {
             return false;
         }

@@ -67,7 +67,7 @@ private:
     [[noreturn]] static void never_active();
 
     bool is_needed() const;
-    bool try_choose_link();
+    bool try_choose_link(bool needs_link);
     bool should_change_link() const;
     void confirm_when_due();
     void send_locate();
