@@ -9,9 +9,7 @@ function(janus_add_driver_test name)
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE:janusc>")
   janus_time_limit(timeout 300)
-  janus_time_limit(factor 1)
-  set_tests_properties("${test}" PROPERTIES LABELS driver TIMEOUT ${timeout}
-    ENVIRONMENT_MODIFICATION "LIMIT_FACTOR=set:${factor}")
+  set_tests_properties("${test}" PROPERTIES LABELS driver TIMEOUT ${timeout})
 endfunction()
 
 janus_add_driver_test(bad_input)

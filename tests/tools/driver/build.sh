@@ -49,7 +49,7 @@ run build tally.jan -o t.db/program
 expect_code 2 "cannot write 't.db/program'"
 
 run build --static tally.jan -o empty/tally
-if grep -q 'san\.so' <(readelf -d tally) || grep -qa __asan_init tally; then
+if has_sanitizer; then
     expect_code 2 'sanitizers' 'release build'
     finish
 fi

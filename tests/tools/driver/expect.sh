@@ -8,9 +8,13 @@ trap 'rm -rf "$work"' EXIT
 cd "$work" || exit 2
 failures=0
 
+# has_sanitizer [NAME]: tells whether janusc builds programs with this sanitizer, or with any.
+has_sanitizer() { grep -qs "fsanitize=.*${1:-}" "${janusc%/*}"/../lib*/janus/toolchain.txt; }
+
 # The timeout in seconds. It is generous, because janusc should finish quickly on any input. A
-# sanitizer build multiplies it by $LIMIT_FACTOR.
+# sanitizer multiplies it, as in janus_time_limit().
 limit=60
+limit_factor=$(has_sanitizer && echo 5 || echo 1)
 
 fail() {
     echo "FAILED: $1"
@@ -19,7 +23,7 @@ fail() {
 
 # run WORDS...: calls janusc; leaves its streams in `output` and `error`, its exit code in $code.
 run() {
-    timeout $((limit * ${LIMIT_FACTOR:-1})) "$janusc" "$@" >output 2>error
+    timeout $((limit * limit_factor)) "$janusc" "$@" >output 2>error
     code=$?
     called="janusc $(printf '%.60s ' "$@")"
 }

@@ -6,7 +6,7 @@ require_zig
 
 cp "$here/graft_calls.jan" "$here/values.zig" .
 # AddressSanitizer is slow to mark a gigabyte, and finds a leak without exhausting the addresses.
-if grep -q fsanitize=address "${janusc%/*}"/../lib*/janus/toolchain.txt; then
+if has_sanitizer address; then
     sed -i 's/(1 << 17) + 1/2/' values.zig
 fi
 mkdir native
