@@ -23,13 +23,12 @@ let tokens = jwt.issuer("shop", [jwt.key(jwt.generate_key())?])
 let hash = tokens.verify(tokens.sign(crypto.hash_password("a")?))?.subject
 println(regex.compile("argon.id")?.is_match(hash), " ", crypto.verify_password("a", hash)?)
 TEXT
-if [[ -n ${JANUS_TEST_NO_STATIC_LIBRARIES:-} ]]; then
-    JANUS_CXXFLAGS=-O0 "$janusc" build all.jan -o all
+build_and_run() { # [OPTION]
+    JANUS_CXXFLAGS=-O0 "$janusc" build all.jan "$@" -o all
     expect 'true true' "$(./all)"
-    exit
-fi
-for option in '' --static; do
-    JANUS_CXXFLAGS=-O0 "$janusc" build all.jan $option -o all
-    expect 'true true' "$(./all)"
-    expect '' "$(readelf -d all | features_in)" # Both libraries are embedded.
-done
+}
+build_and_run
+[[ -z ${JANUS_TEST_NO_STATIC_LIBRARIES:-} ]] || exit 0
+expect '' "$(readelf -d all | features_in)" # Both libraries are embedded.
+build_and_run --static
+expect '' "$(readelf -d all | features_in)"
