@@ -22,8 +22,8 @@ create_environment() {
         --override-channels --channel conda-forge "$@" && echo "$*" >"$folder.packages"
 }
 
-# Copies libpq and its headers, and the system's PEGTL, cmark and Argon2, into TOOLS/headers. Their
-# own folders cannot be used, because these also hold an older OpenSSL.
+# Copies the system's PEGTL, cmark, Argon2 and libpq, and the headers of conda-forge's libpq, into
+# TOOLS/headers. Their own folders cannot be used, because these also hold an older OpenSSL.
 collect_headers() { # TOOLS
     local prefix="$1/headers" package
     package="$(find /usr/share /usr/lib* -maxdepth 4 -name pegtl-config.cmake -printf %h -quit \
