@@ -1,8 +1,11 @@
 """usage: many_nodes.py [NODES]
 
-Grows a cluster on PostgreSQL to 100 processes, kills three in ten, restarts some, and shrinks it.
+Grows a cluster on PostgreSQL to NODES processes, kills three in ten, restarts some, and shrinks it.
 No acknowledged write and no reminder may be lost. It needs an optimised build and two cores. A busy
 machine may stall and evict any node, so the test waits for results and only prints the times.
+
+NODES is 100 by default, or 72 with fewer than four cores. The probes of 100 nodes alone saturate
+two cores. Leases then keep lapsing, and the calls may not get through in time.
 
 If $EARLIER_PROGRAM names many_nodes.jan as built by a Janus that allows only 64 members, one node
 runs that program before and after the cluster is large, and the bytes that it reads are compared.
@@ -23,7 +26,8 @@ from nodes import ANY_PORT, Node, configure
 from postgresql import Server
 from processes import attempt, expect, expect_equal, wait_until
 
-SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else 100
+DEFAULT_SIZE = 100 if len(os.sched_getaffinity(0)) >= 4 else 72
+SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else DEFAULT_SIZE
 FORMER_LIMIT = min(64, SIZE)
 EARLIER = os.environ.get("EARLIER_PROGRAM")
 STEP_TIMEOUT = 900  # seconds for each step
