@@ -66,6 +66,7 @@ struct RoomCounts {
     int deactivations = 0;
     int handlers = 0;
     int views = 0;
+    bool activation_panics = false;
     std::function<void()> end_process;
 };
 inline RoomCounts room_counts;
@@ -76,7 +77,7 @@ public:
     explicit Room(String name) : owner_(std::move(name)) {}
 
     janus::Behaviour run(janus::Mailbox<RoomMsg>& inbox);
-    void on_activate() { ++room_counts.activations; }
+    void on_activate();
     void on_deactivate() { ++room_counts.deactivations; }
     void on_reminder() { board_.total += 10; }
     bool on_authorize(Caller const& caller, RoomMsg const&) const;
@@ -158,6 +159,14 @@ template <> struct janus::actor_traits<api_test::Club> : api_test::RoomTraits {
 };
 
 namespace api_test {
+
+inline void Room::on_activate()
+{
+    ++room_counts.activations;
+    if (room_counts.activation_panics) {
+        janus::panic("", "the activation panics");
+    }
+}
 
 inline janus::Behaviour Room::run(janus::Mailbox<RoomMsg>& inbox)
 {

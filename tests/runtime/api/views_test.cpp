@@ -162,6 +162,19 @@ TEST_CASE("a view is stale while its grain is unreachable", "[api]")
     CHECK(std::tuple(view.status, view.last_delta) == std::tuple("live", "{}"));
 }
 
+TEST_CASE("a view waits for a grain whose activation panics", "[api]")
+{
+    Site site(2);
+    room_counts.activation_panics = true;
+    View const& view = site.open("ann").subscribe(whole_room);
+    site.pass(seconds(20));
+    CHECK(room_counts.activations > 1);
+    CHECK(view.value.is_null());
+    room_counts.activation_panics = false;
+    site.pass(seconds(60));
+    CHECK(std::tuple(view.status, total_in(view)) == std::tuple("live", 0));
+}
+
 TEST_CASE("a view goes back if a node dies together with an asynchronous primary", "[api]")
 {
     Site site(3, {}, [](auto& settings) {
