@@ -93,12 +93,10 @@ test_ci() {
 }
 
 test_builds() { # PRESETS CTEST-ARGUMENT...
-    local status=0 built="" preset targets
+    local status=0 built="" preset
     set_up_for $1
     for preset in $1; do
-        targets=all
-        [[ "$preset" != thread ]] || targets="runtime_tests soak"
-        if build "$preset" $targets; then
+        if build "$preset"; then
             built+=" $preset"
         else
             status=1
