@@ -7,6 +7,7 @@
 #include <atomic>
 #include <csignal>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <janus/tracing.hpp>
@@ -176,6 +177,10 @@ TEST_CASE("SIGUSR1 prints the tree", "[observe]")
     system.end_on_signals();
     janus::ActorRef<ProbeMsg> const actor = system.spawn<Probe>();
     REQUIRE(actor.ask_blocking(ProbeMsg::Take{}).is_ok());
+    // The reply may arrive before the turn has ended, and until then the mailbox counts the ask.
+    while (system.tree().contains("mailbox")) {
+        std::this_thread::yield();
+    }
     ::raise(SIGUSR1);
     CHECK(errors.wait() == "Probe <1> running\n");
     system.stop();
