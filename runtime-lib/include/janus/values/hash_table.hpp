@@ -133,7 +133,7 @@ private:
         index_[at] = static_cast<std::uint32_t>(slot);
     }
     // Removes the holes. The index doubles only if that would free less than a quarter of the
-    // slots, so a table that loses entries as fast as it gains them keeps its size.
+    // slots, so a table that loses entries as fast as it gains them doubles at most once.
     void rebuild()
     {
         if (size_ >= unused / 4) {
