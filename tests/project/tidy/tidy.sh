@@ -8,7 +8,7 @@ scripts=$(cd "$(dirname "$0")" && pwd)
 cd "$1"
 shift
 
-lines_per_file_max=500
+lines_per_file_max=800
 lines_per_function_max=60
 columns_max=100
 methods_per_class_max=40

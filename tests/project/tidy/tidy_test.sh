@@ -28,7 +28,7 @@ put runtime-lib/src/core/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alig
 put build/util.cpp "$(repeat 101 x)"
 
 put transpiler/source/wide.cpp "$(repeat 101 x)"
-put transpiler/source/tall.cpp "$(repeat 500 '\n')"
+put transpiler/source/tall.cpp "$(repeat 800 '\n')"
 put transpiler/source/blank.cpp 'int x; '
 put transpiler/source/tab.cpp '\tint x;'
 put transpiler/source/long_function.cpp "void f()\n{\n$(repeat 61 'x();\n')}"
@@ -142,7 +142,7 @@ transpiler/source/many_fields.hpp:1
 transpiler/source/many_methods.hpp:1
 transpiler/source/spread_3.cpp:1
 transpiler/source/tab.cpp:1
-transpiler/source/tall.cpp:501
+transpiler/source/tall.cpp:801
 transpiler/source/todo.cpp:1
 transpiler/source/upwards.cpp:1
 transpiler/source/util.cpp:1
