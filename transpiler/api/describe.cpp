@@ -341,7 +341,7 @@ Description describe(Program& program, source::SourceSet const& sources, std::st
 {
     ServedGrains served;
     for_each_root(program, served);
-    if (served.prefixes.empty() && !program.is_whole()) {
+    if (served.prefixes.empty() && !program.is_whole) {
         for (Actor const& actor : program.actors) {
             if (!actor.exposed.empty()) {
                 served.prefixes[&actor] = "";

@@ -97,9 +97,10 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "struct Job { name: String, on_done: fn() }\n"
      "func main() do println(json.decode[Job](\"{}\").is_ok()) end\n"},
     {Code::S2031,
-     "Generic code is translated differently if a method that it calls through a bound may change\n"
-     "`self`. `janusc emit` translates each module on its own, so the module must be able to see\n"
-     "that. Write `&mut self` in the trait.",
+     "CMake and `janusc compile` translate each module without its importers. This program uses\n"
+     "a module in a way that would need other C++, for example with an impl that changes `self`\n"
+     "although the trait does not say `&mut self`. Follow the hint, or translate the modules\n"
+     "together with the option PROGRAM of `janus_add_sources`.",
      ""},
     {Code::S2032,
      "A C function can take and return numbers, `bool`, `char`, plain enums, `String`, `Bytes`\n"

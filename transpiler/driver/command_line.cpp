@@ -408,8 +408,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     options.load.emit_imports = line.command == Command::run || line.command == Command::test ||
                                 line.command == Command::build;
     options.separate_tables = options.load.emit_imports && line.mode == BuildMode::quick;
-    options.analyze.separate_modules =
-        line.command == Command::compile || line.command == Command::emit;
+    options.analyze.separate_modules = line.command == Command::compile;
     // `check` also checks the `test` blocks.
     options.analyze.tests = runs_tests || line.command == Command::check;
     options.test_main = runs_tests;

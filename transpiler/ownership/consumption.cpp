@@ -209,10 +209,11 @@ bool Consumption::can_take_by_value(Function const& function, Local const& param
     }
     // A method sees the changes that are made to its receiver under other names while it runs.
     Accesses const& summary = function.accesses;
-    if (parameter.self && (function.mutates_self || parameter.assigned ||
-                           writes_anything(summary) || summary.calls_values ||
-                           summary.resets_actor || (function.suspends && !function.only_yields) ||
-                           (summary.calls_impls && writes_anything(program_.of_impls)))) {
+    if (parameter.self &&
+        (function.mutates_self || parameter.assigned || writes_anything(summary) ||
+         summary.calls_values || summary.effects.has({EffectKind::unknown}) ||
+         summary.resets_actor || (function.suspends && !function.only_yields) ||
+         (summary.calls_impls && writes_anything(program_.of_impls)))) {
         return false;
     }
     body_of_.emplace(&parameter, function.body);

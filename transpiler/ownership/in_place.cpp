@@ -54,7 +54,7 @@ static std::optional<Append> as_append(Program const& program, EntryAccess const
     auto const read = entry_read(*append->head);
     bool const is_same_entry =
         read && is_same_expression(*read->collection, *write.collection) &&
-        is_same_expression(*read->key, *write.key) && !append->head->runs_impure_impl &&
+        is_same_expression(*read->key, *write.key) &&
         (append->head->kind == ExprKind::index ? !absent
                                                : is_empty_literal(absent ? absent : read->value));
     auto const can_precede = [&](Expr* tail) { return can_precede_lookup(program, *tail); };

@@ -157,7 +157,7 @@ Binary* as_concatenation(Expr const& node)
 
 bool is_same_expression(Expr const& left, Expr const& right)
 {
-    if (left.kind != right.kind || left.type != right.type || left.runs_impure_impl) {
+    if (left.kind != right.kind || left.type != right.type) {
         return false;
     }
     auto const equal = [&]<class Node, class T>(T Node::* member) {

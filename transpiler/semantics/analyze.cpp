@@ -8,6 +8,7 @@
 #include "semantics/analyse/grains/replaced_state.hpp"
 #include "semantics/analyse/grains/unchanged_state.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
+#include "semantics/analyse/import_assumptions.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/stack_use.hpp"
 #include "semantics/canonical/old_uses.hpp"
@@ -15,6 +16,33 @@
 #include "semantics/workflow/workflows.hpp"
 
 namespace janus::semantics {
+
+namespace {
+
+/// Returns the inputs that the translation of `root` has. None of them is to be emitted.
+std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& program,
+                                        std::vector<ModuleInput> const& all)
+{
+    std::vector<ModuleInput> seen;
+    std::vector<int> new_index;
+    for (std::size_t at = 0; at < all.size(); ++at) {
+        new_index.push_back(static_cast<int>(seen.size()));
+        if (sees(root, program.module_storage[at])) {
+            seen.push_back(all[at]);
+        }
+    }
+    for (ModuleInput& input : seen) {
+        input.to_emit = false;
+        for (ResolvedImport& import : input.imports) {
+            if (import.module >= 0) {
+                import.module = new_index[static_cast<std::size_t>(import.module)];
+            }
+        }
+    }
+    return seen;
+}
+
+} // namespace
 
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
@@ -46,6 +74,15 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         find_replaced_state(*program);
         find_varying_state(*program);
         find_shared_variables(*program, diagnostics);
+    }
+    if (options.separate_modules && !diagnostics.has_errors() &&
+        std::ranges::any_of(modules, &ModuleInput::to_emit)) {
+        auto const analyze_alone = [&](Module const& import) {
+            diagnostics::Diagnostics problems;
+            auto alone = analyze(inputs_seen_by(import, *program, modules), options, problems);
+            return problems.has_errors() ? nullptr : std::move(alone);
+        };
+        check_import_assumptions(*program, analyze_alone, diagnostics);
     }
     return program;
 }

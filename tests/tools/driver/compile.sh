@@ -21,30 +21,6 @@ printf 'out/a\\ b\\#$$.stamp: \\\n  %s/src/app.jan \\\n  %s/src/chat/room.jan\n'
 diff wanted.d out/app.d || fail "the depfile differs"
 grep -q tmp <(ls -A out) && fail "a temporary file stays behind"
 
-# A module that is translated on its own must be told that a method of its trait may change `self`.
-cat >src/service.jan <<'JAN'
-pub trait Store { func put(self) }
-pub struct Service[S] { store: S }
-impl[S: Store] Service[S] { func add(self) do self.store.put() end }
-JAN
-cat >src/memory.jan <<'JAN'
-import service
-struct Memory { count: i64 }
-impl Store for Memory { func put(self) do self.count += 1 end }
-func main() do
-    var service = Service { store: Memory { count: 0 } }
-    service.add()
-end
-JAN
-run compile src/memory.jan --module-root src --out-dir apart
-expect_code 1 'error[S2031]' 'func put(&mut self'
-sed -i 's/put(self)/put(\&mut self)/' src/service.jan
-for module in memory service; do
-    run compile src/$module.jan --module-root src --out-dir apart
-    expect_code 0
-done
-grep -qF 'add(Service<S>& self)' apart/service.jan.hpp || fail "add cannot change its receiver"
-
 # A direct call of a method needs an import of its impl.
 echo 'pub func four() -> i64 do 2.twice() end' >src/user.jan
 printf 'import user\nimpl i64 { func twice(self) -> i64 do self * 2 end }\n' >src/numbers.jan

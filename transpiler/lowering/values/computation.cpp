@@ -247,10 +247,6 @@ std::optional<Computation> analyse_iteration(Stmt& loop)
 bool is_pure(Program const& program, Function const& function)
 {
     Accesses const summary = with_indirect_calls(program, function.accesses);
-    // A library does not know the impls of the programs that use it.
-    if (summary.calls_impls && !program.is_whole()) {
-        return false;
-    }
     return function.body && !is_trait_method(function) && summary.effects.empty() &&
            !summary.waits && !summary.calls_values && !writes_anything(summary);
 }

@@ -17,4 +17,10 @@ std::optional<std::string> why_no_zero_value(TypeTable& types, TypeRef type);
 /// Returns the field defaults that creating the zero value evaluates. It may return too many.
 std::vector<Expr*> defaults_in_zero(TypeRef type);
 
+/// Returns whether the zero value of the type contains no value of its type arguments.
+inline bool starts_empty(TypeRef type)
+{
+    return type->kind == TypeKind::option || (type->structure && type->structure->builtin);
+}
+
 } // namespace janus::semantics

@@ -388,21 +388,6 @@ bool ChangingCalls::changes(SelfCall call, Visited& visited) const
     });
 }
 
-bool ChangingCalls::is_known_to_change(Function const& trait_method, Module const& module) const
-{
-    // The call may name the changing form of the method, which has no syntax of its own.
-    Trait const* const trait = trait_method.owner->bounds[0]->trait;
-    if (is_declared_changing(environment_, **std::ranges::find(trait->methods, trait_method.name,
-                                                               &Function::name))) {
-        return true;
-    }
-
-    return std::ranges::any_of(environment_.program.impls, [&](Impl const& impl) {
-        Function const* const own = impl.trait == trait ? method_of(impl, trait_method) : nullptr;
-        return own && own->mutates_self && !candidates_.contains(own) && sees(module, *own->module);
-    });
-}
-
 void ChangingCalls::add_requirements(Definition& definition) const
 {
     for (auto [found, end] = requirements_.equal_range(definition.entity); found != end; ++found) {

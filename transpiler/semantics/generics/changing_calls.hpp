@@ -30,10 +30,6 @@ public:
     /// parameters, whether it may do so. `trait` is the `Call::trait` of the call.
     bool changes(Function const& method, TypeRef receiver, TypeRef trait) const;
 
-    /// Returns whether `module` and its imports alone show that the trait's method may change
-    /// `self`.
-    bool is_known_to_change(Function const& trait_method, Module const& module) const;
-
     /// Adds the requirements of those calls in the definition whose receiver cannot be changed.
     void add_requirements(Definition& definition) const;
 

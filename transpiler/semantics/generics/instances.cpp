@@ -82,7 +82,7 @@ private:
     bool check_from(Module& root, Requirement const& first);
     bool instantiate(Pending const& use);
     void check(Module& root, Pending const& next);
-    void note_impl(Module& root, Pending const& call, Function const& method);
+    static void note_impl(Module& root, Function const& method);
     void report(Diagnostic problem, Instance const* inside);
 
     Environment& environment_;
@@ -176,35 +176,18 @@ void InstanceCheck::check(Module& root, Pending const& next)
     for (Requirement& consequence : outcome.consequences) {
         if (auto const* const use = std::get_if<need::Instance>(&consequence.need);
             use && calls_impl) {
-            note_impl(root, next, static_cast<Function const&>(*use->generic));
+            note_impl(root, static_cast<Function const&>(*use->generic));
         }
         pending_.push_back({std::move(consequence), next.inside});
     }
 }
 
 /// The C++ of `root` instantiates a call of `method`, which belongs to an impl.
-void InstanceCheck::note_impl(Module& root, Pending const& call, Function const& method)
+void InstanceCheck::note_impl(Module& root, Function const& method)
 {
     if (std::ranges::count(root.impl_modules, method.module) == 0) {
         root.impl_modules.push_back(method.module);
     }
-    auto const* const called = std::get_if<need::TraitMethod>(&call.requirement.need);
-    if (!called || !call.inside || !environment_.options.separate_modules || !method.mutates_self) {
-        return;
-    }
-    Module const& caller = *call.inside->definition->entity->module;
-    if (changing_.is_known_to_change(*called->method, caller)) {
-        return;
-    }
-    report(
-        Diagnostic{Code::S2031, call.requirement.span,
-                   fmt::format("`{}` of `{}` changes `self`, which `{}` cannot know", method.name,
-                               to_string(call.requirement.types[0]), caller.path)}
-            .note(fmt::format("`{}` is translated on its own and imports no impl that does so",
-                              caller.path))
-            .suggest(fmt::format("declare it in the trait: `func {}(&mut self, …)`", method.name))
-            .at(called->method->span, "declared here"),
-        call.inside);
 }
 
 void InstanceCheck::report(Diagnostic problem, Instance const* inside)

@@ -155,17 +155,19 @@ void FinalChecks::check(std::vector<OwnerResults*> const& owners, bool is_first)
         }
     }
     Program& program = environment_.program;
+    gather_type_arguments();
     if (is_first) {
-        find_program_facts();
+        find_indirect_accesses(program);
     } else {
-        program.of_function_values = program.of_impls = program.during_waits = {};
+        program.of_function_values = program.of_impls = program.of_foreign_code =
+            program.during_waits = {};
     }
     for (OwnerResults* const results : owners) {
         check_flow_of(*results);
     }
     // Finding these facts takes a walk of the whole program, which few programs need.
     if (!is_first && std::ranges::any_of(owners_, &OwnerResults::depends_on_program)) {
-        find_program_facts();
+        find_indirect_accesses(program);
         for (OwnerResults& results : owners_) {
             if (results.depends_on_program) {
                 check_flow_of(results);
@@ -263,7 +265,7 @@ void FinalChecks::check_flow_of(OwnerResults& results)
         uses_indirect_accesses || traces_views || sharing.uses_type_arguments;
 }
 
-void FinalChecks::find_program_facts()
+void FinalChecks::gather_type_arguments()
 {
     Program& program = environment_.program;
     program.type_arguments.clear();
@@ -275,7 +277,6 @@ void FinalChecks::find_program_facts()
             }
         }
     }
-    find_indirect_accesses(program);
 }
 
 void FinalChecks::check_program()

@@ -62,7 +62,7 @@ private:
     void check_types_of(OwnerResults& results);
     void note_requirements(OwnerResults& results, Definition definition);
     void check_flow_of(OwnerResults& results);
-    void find_program_facts();
+    void gather_type_arguments();
     void check_program();
 
     Environment& environment_;

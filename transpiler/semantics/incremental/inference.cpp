@@ -72,8 +72,9 @@ Summary EffectInference::summary_of(Function const& function) const
     made.only_yields = function.only_yields;
     made.can_yield = function.can_yield;
     made.accesses = function.accesses;
-    // No diagnostic depends on the effects, so a new `println` need not recheck all callers.
-    made.accesses.effects = {};
+    // Diagnostics depend only on this effect, so a new `println` need not recheck all callers.
+    bool const is_unknown = made.accesses.effects.has({EffectKind::unknown});
+    made.accesses.effects = is_unknown ? EffectSet{EffectKind::unknown} : EffectSet{};
     for (Local const* const parameter : function.parameters) {
         made.kept_parameters.push_back(parameter->is_kept);
     }

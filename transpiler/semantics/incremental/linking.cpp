@@ -280,6 +280,8 @@ Declarations Linker::run() &&
     warn_of_equal_overloads();
     order_modules();
     note_state_names();
+    program_.is_whole =
+        !options.separate_modules && std::ranges::any_of(program_.modules, &Module::main);
     return std::move(declarations_);
 }
 

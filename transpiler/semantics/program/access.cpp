@@ -92,6 +92,7 @@ void Accesses::add_flags(Accesses const& other)
 {
     calls_values = calls_values || other.calls_values;
     calls_impls = calls_impls || other.calls_impls;
+    calls_generic_impls = calls_generic_impls || other.calls_generic_impls;
     waits = waits || other.waits;
     resets_actor = resets_actor || other.resets_actor;
     effects.add(other.effects);

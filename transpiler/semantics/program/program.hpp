@@ -487,14 +487,13 @@ struct Program {
     std::unordered_map<std::string_view, std::string_view> library_headers;
 
     Accesses of_function_values; ///< What calling any function value may do.
-    Accesses of_impls;           ///< What any `eq`, `compare`, `hash` or `to_string` may do.
+    Accesses of_impls;           ///< What any `eq`, `compare`, `hash`, `to_string` or default does.
     Accesses during_waits;       ///< What other code may do while a function waits.
+    Accesses of_foreign_code;    ///< What C or C++ code may do by calling back into Janus.
 
-    /// Returns whether all code is known. It is not in a library, which has no `main`.
-    bool is_whole() const
-    {
-        return std::ranges::any_of(module_storage, [](Module const& one) { return one.main; });
-    }
+    /// All Janus code is known: the program has a `main`, and one run of `janusc` translates it.
+    /// Otherwise see analyse/effects/unseen_code.hpp.
+    bool is_whole = false;
 };
 
 } // namespace janus::semantics

@@ -108,6 +108,21 @@ bool overlaps(Access const& access, Path const& place, OverlapTest const& test)
     return false;
 }
 
+/// An importer may change module-level variables, anything that it passes in, and the elements of a
+/// list of which it has been given a slice.
+bool overlaps_unseen_code(Accesses const& code, Path const& place, OverlapTest const& test)
+{
+    if (place.global || begins_at_reference(place)) {
+        return (code.calls_values || code.waits) && test(place, {Access::Kind::write});
+    }
+    std::size_t steps_to_element = 0;
+    while (steps_to_element < place.steps.size() &&
+           place.steps[steps_to_element++].kind == PathStep::Kind::fixed) {
+    }
+    return code.calls_values && place.local->has_alias &&
+           test(place, {Access::Kind::write, 0, steps_to_element});
+}
+
 bool any_overlaps(Program const& program, Accesses const& code, Path const& place,
                   OverlapTest const& test)
 {
@@ -131,13 +146,12 @@ bool any_overlaps(Program const& program, Accesses const& code, Path const& plac
     if (!is_non_local(place) && !(place.local && place.local->has_alias)) {
         return false;
     }
-    // A program that uses this library may access its variables and anything that it passes in.
-    if ((code.calls_values || code.waits) && !program.is_whole() &&
-        (place.global || begins_at_reference(place)) && test(place, {Access::Kind::write})) {
+    if (!program.is_whole && overlaps_unseen_code(code, place, test)) {
         return true;
     }
     return (code.waits && overlaps_any_of(program.during_waits)) ||
            (code.calls_values && overlaps_any_of(program.of_function_values)) ||
+           (code.effects.has({EffectKind::unknown}) && overlaps_any_of(program.of_foreign_code)) ||
            (code.calls_impls && overlaps_any_of(program.of_impls));
 }
 
@@ -218,10 +232,15 @@ std::vector<Expr const*> sources_of(Expr const& value)
 
 } // namespace
 
+bool may_change(Program const& program, Accesses const& code, Path const& place)
+{
+    return any_overlaps(program, code, place, changes_place);
+}
+
 bool may_change(Program const& program, Accesses const& code, Expr const& value)
 {
     if (std::optional<Path> const path = path_of(value)) {
-        return any_overlaps(program, code, *path, changes_place);
+        return may_change(program, code, *path);
     }
     return std::ranges::any_of(sources_of(value), [&](Expr const* source) {
         return source && may_change(program, code, *source);

@@ -10,6 +10,7 @@ namespace janus::semantics {
 /// Returns whether the code may change or move the storage that a C++ expression for `value` refers
 /// to. For a slice, that is the slice itself.
 bool may_change(Program const& program, Accesses const& code, Expr const& value);
+bool may_change(Program const& program, Accesses const& code, Path const& place);
 /// Returns whether the code may change the elements that a slice views. False for other types.
 bool may_change_elements(Program const& program, Accesses const& code, Expr const& slice);
 

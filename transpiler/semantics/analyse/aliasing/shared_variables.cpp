@@ -2,8 +2,12 @@
 
 #include "semantics/analyse/aliasing/task_sharing.hpp"
 #include "semantics/analyse/effects/captures.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
@@ -18,21 +22,16 @@ namespace janus::semantics {
 
 namespace {
 
-/// Returns whether a value of this type may refer to variables of the code that created it. A type
-/// parameter may if any of its arguments may, and always in a library, where they are unknown.
+/// Returns whether a value of this type may refer to variables of the code that created it.
 bool may_alias_variables(Program& program, TypeRef type)
 {
     auto const rule = [&](ValuePart part) -> PartVerdict {
         TypeKind const kind = part.type->kind;
-        bool leads =
-            kind == TypeKind::function || kind == TypeKind::slice || kind == TypeKind::reference ||
+        if (kind == TypeKind::function || kind == TypeKind::slice || kind == TypeKind::reference ||
             kind == TypeKind::dyn || is_library_type(part.type, {"Iter"}) ||
-            (kind == TypeKind::parameter && !is_any_number(part.type) && !program.is_whole());
-        for (auto [found, end] = program.type_arguments.equal_range(part.type); found != end;
-             ++found) {
-            leads = leads || may_alias_variables(program, found->second);
-        }
-        if (leads) {
+            may_stand_for(program, part.type, [&](TypeRef argument) {
+                return may_alias_variables(program, argument);
+            })) {
             return RejectPart{};
         }
         return is_library_type(part.type, {"ActorRef", "GrainRef"}) ? PartVerdict{AcceptPart{}}
@@ -60,7 +59,8 @@ public:
 };
 
 /// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
-/// is the address of a function, an actor or `Program::of_impls`.
+/// is the address of a function or an actor. The address of a module stands for the impls of `Eq`,
+/// `Ord`, `Hash` and `Display` that it sees, and that of `Program::of_impls` for all of them.
 class SharedVariables final : public Visitor {
 public:
     explicit SharedVariables(Program& program) : program_(program) {}
@@ -82,6 +82,8 @@ private:
     void spread();
     void decide();
     void link(Piece callee) { calls_.emplace_back(callee, here_); }
+    void visit_defaults(std::vector<Expr*> values);
+    void visit_all_defaults(TypeRef type);
     void visit_zero(TypeRef type);
     void record_call(Call& call);
     bool is_shared(Closure const& closure) const;
@@ -103,6 +105,7 @@ private:
     // Default values already visited, for each piece.
     std::set<std::pair<Piece, Expr const*>> defaults_;
     Piece here_ = nullptr;
+    Module const* module_ = nullptr; // the module of `here_`
 };
 
 void SharedVariables::find_globals()
@@ -146,8 +149,12 @@ void SharedVariables::record_call(Call& call)
 
 void SharedVariables::visit(Expr*& slot)
 {
-    if (slot->runs_impure_impl) {
-        link(&program_.of_impls);
+    Accesses const own = effects_of_node(*slot);
+    if (own.calls_impls) {
+        link(own.calls_generic_impls || !module_ ? Piece{&program_.of_impls} : module_);
+    }
+    if (own.effects.has({EffectKind::runs_defaults})) {
+        visit_all_defaults(slot->type);
     }
     switch (slot->kind) {
     case ExprKind::global:
@@ -182,13 +189,36 @@ void SharedVariables::visit(Expr*& slot)
     for_each_child(*slot, *this);
 }
 
-/// Visits the defaults of the fields of `T`, which `var x: T` evaluates.
-void SharedVariables::visit_zero(TypeRef type)
+void SharedVariables::visit_defaults(std::vector<Expr*> values)
 {
-    for (Expr* value : defaults_in_zero(type)) {
+    for (Expr*& value : values) {
         if (defaults_.emplace(here_, value).second) {
             visit(value);
         }
+    }
+}
+
+/// Visits the defaults of all fields in the type, which decoding a value may evaluate.
+void SharedVariables::visit_all_defaults(TypeRef type)
+{
+    any_part(type, [this](TypeRef part) {
+        if (part->structure || part->variants) {
+            visit_defaults(part->structure ? field_defaults_of(*part->structure)
+                                           : field_defaults_of(*part->variants));
+        }
+        auto const [first, end] = program_.type_arguments.equal_range(part);
+        std::for_each(first, end, [this](auto const& use) { visit_all_defaults(use.second); });
+        return false;
+    });
+}
+
+/// Visits the defaults of the fields of `T`, which `var x: T` evaluates.
+void SharedVariables::visit_zero(TypeRef type)
+{
+    if (type->open && !starts_empty(type)) {
+        visit_all_defaults(type);
+    } else {
+        visit_defaults(defaults_in_zero(type));
     }
 }
 
@@ -214,10 +244,12 @@ void SharedVariables::collect()
 {
     for (Function& function : program_.functions) {
         if (function.kind != FunctionKind::closure) {
+            module_ = function.module;
             visit_function(function);
         }
     }
     for (Actor& actor : program_.actors) {
+        module_ = actor.module;
         here_ = &actor.state; // The code that spawns the actor computes the initial state.
         for (Field& field : actor.state) {
             if (field.initial) {
@@ -237,7 +269,13 @@ void SharedVariables::collect()
             }
             if (impl.methods[at] && is_built_in(*impl.trait)) {
                 calls_.emplace_back(impl.methods[at], &program_.of_impls);
+                calls_.emplace_back(impl.methods[at], impl.methods[at]->module);
             }
+        }
+    }
+    for (Module const* const module : program_.modules) {
+        for (Module const* const seen : imports_and_siblings(*module)) {
+            calls_.emplace_back(seen, module);
         }
     }
     for (Trait const& trait : program_.traits) {

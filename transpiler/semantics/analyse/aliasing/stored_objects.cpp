@@ -9,36 +9,10 @@
 #include <algorithm>
 #include <span>
 #include <unordered_map>
-#include <unordered_set>
 
 namespace janus::semantics {
 
 namespace {
-
-/// Finds the traits that have objects which can change.
-class ChangeableTraitFinder final : public Visitor {
-public:
-    using Visitor::visit;
-    void visit(Expr*& slot) override
-    {
-        if (slot->type && slot->type->kind == TypeKind::dyn && slot->type->trait->changes_objects) {
-            add(*slot->type->trait);
-        }
-        for_each_child(*slot, *this);
-    }
-
-    std::unordered_set<Trait const*> found;
-
-private:
-    void add(Trait const& trait)
-    {
-        if (trait.changes_objects && found.insert(&trait).second) {
-            for (TypeRef const super : trait.supertraits) {
-                add(*super->trait);
-            }
-        }
-    }
-};
 
 bool is_literal_of_parts(Expr const& value)
 {
@@ -52,9 +26,7 @@ bool is_literal_of_parts(Expr const& value)
 
 class StoreFinder final : public Visitor {
 public:
-    StoreFinder(Program const& program, std::unordered_set<Trait const*> traits)
-        : program_(program), traits_(std::move(traits))
-    {}
+    explicit StoreFinder(Program const& program) : program_(program) {}
 
     using Visitor::visit;
     void visit(Expr*& slot) override
@@ -122,22 +94,12 @@ private:
         }
     }
 
-    /// The library, and a module that is translated on its own, do not know that the value they
-    /// store holds objects, so the caller copies them.
     void visit_call(Call const& call)
     {
         Function const& callee = *call.function;
-        if (!callee.mutates_self && !is_runtime_method(callee, "Channel", "send") &&
-            !std::ranges::any_of(callee.parameters, &Local::reference)) {
-            return;
-        }
         for (std::size_t at = 0; at < call.arguments.size() && at < callee.parameters.size();
              ++at) {
-            Local const& parameter = *callee.parameters[at];
-            bool const is_generic = any_part(parameter.type, [](TypeRef part) {
-                return part->kind == TypeKind::parameter && part->bounds.empty();
-            });
-            if (is_generic && !parameter.self && !parameter.reference) {
+            if (is_copied_by_caller(callee, *callee.parameters[at])) {
                 store(call.arguments[at]);
             }
         }
@@ -145,33 +107,37 @@ private:
 
     bool holds_objects(TypeRef type) const
     {
-        auto const is_changeable = [&](TypeRef part) {
-            return part->kind == TypeKind::dyn && traits_.contains(part->trait);
-        };
         return any_part(type, [&](TypeRef part) {
             auto const [first, end] = program_.type_arguments.equal_range(part);
-            return is_changeable(part) || std::ranges::any_of(part->bounds, is_changeable) ||
+            return (part->kind == TypeKind::dyn && part->trait->changes_objects) ||
                    std::any_of(first, end,
                                [&](auto const& use) { return holds_objects(use.second); });
         });
     }
 
     Program const& program_;
-    std::unordered_set<Trait const*> traits_;
     /// The operands that locals without a name hold for a later call or assignment.
     std::unordered_map<Local const*, Expr*> held_;
 };
 
 } // namespace
 
+bool is_copied_by_caller(Function const& callee, Local const& parameter)
+{
+    bool const may_store = callee.mutates_self || is_runtime_method(callee, "Channel", "send") ||
+                           std::ranges::any_of(callee.parameters, &Local::reference);
+    return may_store && !parameter.self && !parameter.reference &&
+           any_part(parameter.type, [](TypeRef part) {
+               return part->kind == TypeKind::parameter && part->bounds.empty();
+           });
+}
+
 void find_stored_objects(Program& program)
 {
     if (std::ranges::none_of(program.traits, &Trait::changes_objects)) {
         return;
     }
-    ChangeableTraitFinder traits;
-    for_each_root(program, traits);
-    StoreFinder finder{program, std::move(traits.found)};
+    StoreFinder finder{program};
     for_each_root(program, finder);
     for (Global& global : program.globals) {
         finder.store(global.initial);

@@ -6,6 +6,10 @@
 
 namespace janus::semantics {
 
+/// Returns whether callers copy the objects in this argument. They do so because the library, and a
+/// module that is translated on its own, do not know that a generic value holds objects.
+bool is_copied_by_caller(Function const& callee, Local const& parameter);
+
 /// Sets `Expr::copies_objects`. Objects that no method changes are never copied, because sharing
 /// them cannot be observed. Call it after `find_function_accesses`.
 void find_stored_objects(Program& program);

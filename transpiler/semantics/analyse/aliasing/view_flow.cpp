@@ -1,5 +1,7 @@
 #include "semantics/analyse/aliasing/view_flow.hpp"
 
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -298,6 +300,7 @@ bool ViewTracer::apply(Expr const& operation)
 
 bool ViewTracer::apply_call(Expr const& call, Function const& callee)
 {
+    flow_.is_stored |= may_run_unseen_code(summaries_.program, effects_of_entering(callee));
     bool is_in_result = false;
     for (Function const* const function : bodies_behind(summaries_.program, callee)) {
         is_in_result =

@@ -1,6 +1,7 @@
 #include "semantics/analyse/effects/accesses.hpp"
 
 #include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
@@ -278,7 +279,7 @@ void AccessCollector::visit_call(Call& call)
                    !takes_callbacks(callee) && !holds_callbacks(call.type) &&
                    !may_contain(call.type, argument.type)) {
             // The result holds copies of elements at most.
-            bool const counts = callee.name == "len" || callee.name == "is_empty";
+            bool const counts = reads_only_length(callee);
             read(argument, counts ? Access::Kind::count : Access::Kind::look);
             if (!counts && !argument.type->arguments.empty()) {
                 path->steps.push_back({PathStep::Kind::shared, argument.type->arguments.back()});
@@ -402,10 +403,14 @@ Accesses accesses_beyond_parameters(Function const& function)
 
 Accesses with_indirect_calls(Program const& program, Accesses code)
 {
+    if (code.calls_impls) {
+        code.add(program.of_impls);
+    }
+    if (may_run_unseen_code(program, code)) {
+        code.effects.add({EffectKind::unknown});
+    }
     if (code.calls_values || code.effects.may_have({EffectKind::starts_task})) {
         code.add(program.of_function_values);
-    } else if (code.calls_impls) {
-        code.add(program.of_impls);
     }
     return code;
 }

@@ -25,8 +25,8 @@ Accesses accesses_of_body(Function const& function);
 /// Returns `Function::accesses` without the accesses through the function's parameters.
 Accesses accesses_beyond_parameters(Function const& function);
 
-/// Adds what the function values and impls that the code may call can do. Call it only after a
-/// check of the whole program.
+/// Adds what the function values and impls that the code may call can do, which is `unknown` if
+/// some of them may be unseen. Call it only after a check of the whole program.
 Accesses with_indirect_calls(Program const& program, Accesses code);
 
 /// Returns whether any of the accesses is a write.

@@ -3,8 +3,11 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/captures.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -30,7 +33,7 @@ public:
             dependents[named].push_back(current_);
         }
         if (slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference) {
-            values.emplace(slot->type, named);
+            values.emplace_back(slot->type, named);
         }
         if (slot->kind == ExprKind::call_value) {
             value_calls.push_back(&as<CallValue>(*slot));
@@ -68,7 +71,7 @@ public:
     };
     std::vector<View> views;
     std::vector<Function*> functions;
-    std::unordered_multimap<TypeRef, Function const*> values; // by their function type
+    std::vector<std::pair<TypeRef, Function const*>> values; // with their function types
     std::vector<CallValue*> value_calls;
     std::unordered_map<Function const*, std::vector<Function*>> dependents;
 
@@ -112,8 +115,7 @@ Implementations link_trait_methods(Selection const& selection, DependencyFinder&
         if (!method.owner || method.owner->kind != TypeKind::parameter) {
             continue;
         }
-        // A library does not know the implementations in the programs that use it.
-        method.accesses.calls_values = method.module && !program.is_whole();
+        method.accesses.add(accesses_of_unseen_impl(program, method));
         graph.functions.push_back(&method);
         for (auto [impl, end] = impls.equal_range(method.owner); impl != end; ++impl) {
             for (Function const* own : impl->second->methods) {
@@ -133,15 +135,15 @@ bool mark_written_arguments(Program& program, DependencyFinder const& graph)
 {
     bool has_changed = false;
     for (CallValue* call : graph.value_calls) {
-        auto const [first, end] = graph.values.equal_range(call->callee->type);
         std::vector<std::size_t> written;
         for (std::size_t at = 0; at < call->arguments.size(); ++at) {
             TypeKind const kind = call->arguments[at]->type->kind;
-            auto const writes = [at](auto const& value) {
-                return writes_through(*value.second, at);
+            auto const writes = [&](auto const& value) {
+                return may_be_same(value.first, call->callee->type) &&
+                       writes_through(*value.second, at);
             };
             if ((kind == TypeKind::slice || kind == TypeKind::dyn) &&
-                std::any_of(first, end, writes)) {
+                std::ranges::any_of(graph.values, writes)) {
                 written.push_back(at);
             }
         }
@@ -181,15 +183,6 @@ void summarise(DependencyFinder& graph, Implementations& implementations)
 bool writes_self(Function const& method)
 {
     return std::ranges::any_of(written_locals(method.accesses), &Local::self);
-}
-
-/// Returns whether the method may change its `self`, or a trait object that its `self` holds.
-bool changes_object(Function const* method)
-{
-    return std::ranges::any_of(method->accesses.places, [](Access const& access) {
-        Path const& path = access.path;
-        return access.kind == Access::Kind::write && (path.local ? path.local->self : !path.global);
-    });
 }
 
 /// Marks the locals that are changed through a slice or a trait object.
@@ -298,6 +291,26 @@ void add_concurrent(Actor& actor, Accesses& concurrent)
 
 } // namespace
 
+bool changes_object(Function const* method)
+{
+    return std::ranges::any_of(method->accesses.places, [](Access const& access) {
+        Path const& path = access.path;
+        return access.kind == Access::Kind::write && (path.local ? path.local->self : !path.global);
+    });
+}
+
+Accesses writes_of_defaults(Program const& program)
+{
+    Accesses all;
+    for (Expr* const value : field_defaults_of(program)) {
+        all.places.merge(accesses_of(*value).places);
+    }
+    std::erase_if(all.places, [](Access const& access) {
+        return access.kind != Access::Kind::write || !access.path.global;
+    });
+    return all;
+}
+
 void find_function_accesses(Selection const& selection)
 {
     Program& program = selection.program;
@@ -335,6 +348,7 @@ void find_indirect_accesses(Program& program)
     FunctionValueFinder values;
     for_each_root(program, values);
     program.of_function_values = std::move(values.found);
+    program.of_impls = writes_of_defaults(program);
     for (Function const& function : program.functions) {
         if (function.implements && is_built_in(*function.implements)) {
             program.of_impls.add(accesses_beyond_parameters(function));
@@ -344,12 +358,15 @@ void find_indirect_accesses(Program& program)
         program.of_impls.add(program.of_function_values);
     }
     program.of_function_values.add(program.of_impls);
-    program.during_waits = program.of_function_values;
+    program.during_waits = program.of_foreign_code = program.of_function_values;
     program.during_waits.add(values.of_makers);
     for (Function const& function : program.functions) {
         for (Access const& access : function.accesses.places) {
             if (access.path.global || (!access.path.local && values.has_waiting)) {
                 program.during_waits.places.insert(access);
+            }
+            if (access.path.global && access.kind == Access::Kind::write) {
+                program.of_foreign_code.places.insert(access);
             }
         }
     }
@@ -372,19 +389,22 @@ void mark_impure_impl_calls(Program& program)
         return access.path.global ? access.path.global->mutable_
                                   : access.kind == Access::Kind::write;
     };
-    if (impls.effects.is_within({EffectKind::panics, EffectKind::dispatches}) &&
-        std::ranges::none_of(impls.places, is_variable)) {
-        return;
-    }
-    class Marker final : public Visitor {
-    public:
+    struct Marker final : Visitor {
         using Visitor::visit;
         void visit(Expr*& slot) override
         {
-            slot->runs_impure_impl = effects_of_node(*slot).calls_impls;
+            Accesses const own = effects_of_node(*slot);
+            slot->runs_impure_impl =
+                own.calls_impls && (!are_all_pure || may_run_unseen_code(*checked, own));
             for_each_child(*slot, *this);
         }
+        Program const* checked = nullptr;
+        bool are_all_pure = false;
     } marker;
+    marker.checked = &program;
+    marker.are_all_pure = impls.effects.is_within({EffectKind::panics, EffectKind::dispatches}) &&
+                          std::ranges::none_of(impls.places, is_variable) &&
+                          (program.is_whole || !impls.calls_values);
     for_each_root(program, marker);
 }
 

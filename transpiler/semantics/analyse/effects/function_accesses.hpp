@@ -8,13 +8,20 @@
 
 namespace janus::semantics {
 
+/// Returns whether the method may change its `self`, or a trait object that its `self` holds.
+bool changes_object(Function const* method);
+
+/// Returns the writes to module-level variables that the defaults of fields make. Generic code and
+/// decoders run defaults without naming them.
+Accesses writes_of_defaults(Program const& program);
+
 /// Sets `Function::accesses` and `Trait::changes_objects`. Marks the variables that have aliases or
 /// are changed through them, and the methods that change `self` in this way. Call it once it is
 /// known which functions suspend.
 void find_function_accesses(Selection const& selection);
 
-/// Sets `Program::of_function_values`, `of_impls` and `during_waits`. Call it once captures are
-/// known.
+/// Sets `Program::of_function_values`, `of_impls`, `of_foreign_code` and `during_waits`. Call it
+/// once captures are known.
 void find_indirect_accesses(Program& program);
 
 /// Sets `Expr::runs_impure_impl`. Call it after `find_indirect_accesses`.

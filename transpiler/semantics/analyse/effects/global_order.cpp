@@ -159,12 +159,7 @@ void refuse_early_use_of_node(Program const& program, Global const& global,
 Accesses summary_of_unnamed_code(Program const& program)
 {
     Accesses all = program.of_function_values;
-    for (Struct const& type : program.structs) {
-        all.add(summary_of_all(field_defaults_of(type)));
-    }
-    for (Variants const& type : program.variants) {
-        all.add(summary_of_all(field_defaults_of(type)));
-    }
+    all.add(summary_of_all(field_defaults_of(program)));
     return all;
 }
 

@@ -3,6 +3,7 @@
 
 #include "semantics/analyse/effects/waits.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 
@@ -23,9 +24,59 @@ bool may_have_impls(TypeRef type)
     return is_declared || std::ranges::any_of(type->arguments, may_have_impls);
 }
 
-bool operand_may_have_impls(Expr const* operand)
+bool has_generic_part(TypeRef type)
 {
-    return operand && may_have_impls(operand->type);
+    return type->kind == TypeKind::parameter
+               ? !is_any_number(type)
+               : type->open && std::ranges::any_of(type->arguments, has_generic_part);
+}
+
+/// Records that a value of this type may be created, compared, hashed or printed.
+void add_impls_of(TypeRef type, Accesses& found)
+{
+    found.calls_impls = found.calls_impls || may_have_impls(type);
+    found.calls_generic_impls = found.calls_generic_impls || has_generic_part(type);
+}
+
+void add_impls_of(Expr const* operand, Accesses& found)
+{
+    if (operand) {
+        add_impls_of(operand->type, found);
+    }
+}
+
+TypeRef error_type_in(TypeRef type)
+{
+    return type->kind == TypeKind::result ? type->arguments[1] : type;
+}
+
+/// Adds the impls that the node calls on its operands. A call is left to `effects_of_call_node`.
+void add_impls_of_operands(Expr const& node, Accesses& found)
+{
+    if (node.kind == ExprKind::intrinsic) {
+        for (Expr const* const argument : as<IntrinsicCall>(node).arguments) {
+            add_impls_of(argument, found);
+        }
+    } else if (node.kind == ExprKind::interpolation) {
+        for (InterpolationPart const& part : as<Interpolation>(node).parts) {
+            add_impls_of(part.value, found);
+        }
+    } else if (node.kind == ExprKind::binary && as<Binary>(node).op != BinaryOp::concatenate) {
+        TypeRef const type = as<Binary>(node).left->type;
+        add_impls_of(type, found);
+        found.calls_generic_impls |= error_type_in(type)->kind == TypeKind::open_error;
+    } else if (node.kind == ExprKind::index) {
+        add_impls_of(as<Index>(node).index, found);
+    } else if (node.kind == ExprKind::map && !as<MapLiteral>(node).entries.empty()) {
+        add_impls_of(as<MapLiteral>(node).entries.front(), found);
+    } else if (node.kind == ExprKind::propagate &&
+               as<Propagate>(node).operand->type->kind == TypeKind::result) {
+        // Widening an error prints it.
+        add_impls_of(error_type_in(as<Propagate>(node).operand->type), found);
+    } else if (node.kind == ExprKind::convert &&
+               error_type_in(node.type)->kind == TypeKind::open_error) {
+        add_impls_of(error_type_in(as<Convert>(node).operand->type), found);
+    }
 }
 
 EffectSet effects_of_intrinsic(Intrinsic which)
@@ -105,7 +156,12 @@ Accesses effects_of_call_node(Call const& call)
         Expr const& argument = *call.arguments[at];
         found.calls_values = found.calls_values || holds_callbacks(argument.type) ||
                              (takes_callback(callee, at) && !named_function(argument));
-        found.calls_impls = found.calls_impls || may_have_impls(argument.type);
+        if (!reads_only_length(callee)) {
+            add_impls_of(&argument, found);
+        }
+    }
+    if (found.effects.has({EffectKind::runs_defaults})) {
+        add_impls_of(call.type, found);
     }
     return found;
 }
@@ -116,6 +172,20 @@ bool holds_callbacks(TypeRef type)
 {
     return is_library_type(type, {"Iter", "CancelToken", "Context"}) ||
            std::ranges::any_of(type->arguments, holds_callbacks);
+}
+
+bool may_hold_code(TypeRef type)
+{
+    return any_part(type, [](TypeRef part) {
+        return part->kind == TypeKind::function || part->kind == TypeKind::dyn ||
+               holds_callbacks(part);
+    });
+}
+
+bool reads_only_length(Function const& function)
+{
+    return function.kind == FunctionKind::builtin &&
+           (function.name == "len" || function.name == "is_empty");
 }
 
 Accesses effects_of_entering(Function const& function)
@@ -135,7 +205,8 @@ Accesses effects_of_entering(Function const& function)
         }
     } else if (is_trait_method(function)) {
         found.effects = {EffectKind::dispatches};
-        found.calls_impls = !function.module; // A derived method calls those of the fields.
+        // A derived method calls those of the fields.
+        found.calls_impls = found.calls_generic_impls = !function.module;
     }
     return found;
 }
@@ -154,21 +225,6 @@ Accesses effects_of_node(Expr const& node)
     }
     case ExprKind::intrinsic:
         found.effects = effects_of_intrinsic(as<IntrinsicCall>(node).intrinsic);
-        found.calls_impls =
-            std::ranges::any_of(as<IntrinsicCall>(node).arguments, operand_may_have_impls);
-        break;
-    case ExprKind::binary:
-        found.calls_impls = may_have_impls(as<Binary>(node).left->type);
-        break;
-    case ExprKind::index:
-        found.calls_impls = may_have_impls(as<Index>(node).index->type);
-        break;
-    case ExprKind::map:
-        found.calls_impls = may_have_impls(node.type);
-        break;
-    case ExprKind::interpolation:
-        found.calls_impls = std::ranges::any_of(as<Interpolation>(node).parts,
-                                                operand_may_have_impls, &InterpolationPart::value);
         break;
     case ExprKind::panic_none:
         found.effects = {EffectKind::panics};
@@ -194,7 +250,9 @@ Accesses effects_of_node(Expr const& node)
     case ExprKind::field:
     case ExprKind::tuple_element:
     case ExprKind::slice:
+    case ExprKind::index:
     case ExprKind::unary:
+    case ExprKind::binary:
     case ExprKind::and_:
     case ExprKind::or_:
     case ExprKind::convert:
@@ -204,6 +262,8 @@ Accesses effects_of_node(Expr const& node)
     case ExprKind::tuple:
     case ExprKind::list:
     case ExprKind::repeat:
+    case ExprKind::map:
+    case ExprKind::interpolation:
     case ExprKind::range:
     case ExprKind::if_:
     case ExprKind::match:
@@ -218,6 +278,7 @@ Accesses effects_of_node(Expr const& node)
     case ExprKind::continue_:
         break;
     }
+    add_impls_of_operands(node, found);
     found.waits = found.waits || waits(node);
     return found;
 }
@@ -228,8 +289,10 @@ Accesses effects_of_node(Stmt const& node)
     switch (node.kind) {
     case StmtKind::let: {
         Local const* const zero = as<Let>(node).value ? nullptr : as<Let>(node).local;
-        if (zero && (zero->type->open || !defaults_in_zero(zero->type).empty())) {
+        if (zero && !starts_empty(zero->type) &&
+            (zero->type->open || !defaults_in_zero(zero->type).empty())) {
             found.effects = {EffectKind::runs_defaults};
+            add_impls_of(zero->type, found);
         }
         break;
     }
@@ -256,7 +319,7 @@ Accesses effects_of_node(Pattern const& node)
     bool const compares = node.kind == PatternKind::literal ||
                           node.kind == PatternKind::not_literal || node.kind == PatternKind::range;
     Accesses found;
-    found.calls_impls = compares && operand_may_have_impls(as<LiteralPattern>(node).value);
+    add_impls_of(compares ? as<LiteralPattern>(node).value : nullptr, found);
     return found;
 }
 

@@ -17,4 +17,10 @@ Accesses effects_of_entering(Function const& function);
 /// Returns whether the library may run functions that a value of this type was given earlier.
 bool holds_callbacks(TypeRef type);
 
+/// Returns whether a value of this type may contain a function, a trait object or such callbacks.
+bool may_hold_code(TypeRef type);
+
+/// Returns whether the function is a method of the library that looks at no element.
+bool reads_only_length(Function const& function);
+
 } // namespace janus::semantics

@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/effects/captures.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/program/containment.hpp"
@@ -15,14 +16,6 @@
 namespace janus::semantics {
 
 namespace {
-
-bool may_hold_code(TypeRef type)
-{
-    return any_part(type, [](TypeRef part) {
-        return part->kind == TypeKind::function || part->kind == TypeKind::dyn ||
-               holds_callbacks(part);
-    });
-}
 
 /// Resolves indirect calls by rapid type analysis: a function value can run only if reached code
 /// creates it, and an impl only if reached code mentions its type.
@@ -44,11 +37,17 @@ public:
                 follow_indirect_calls();
             }
         }
+        // Only the actor's type arguments can bring unseen code to an initial value.
+        if (search_.includes_unseen_code && generic_node_ &&
+            may_run_unseen_code(search_.program, so_far_)) {
+            note(*generic_node_, {.places = {}, .effects = {EffectKind::unknown}});
+        }
         return found_;
     }
 
     void visit(Expr*& slot) override
     {
+        node_ = slot;
         note(*slot, effects_of_node(*slot));
         if (found_) {
             return;
@@ -74,6 +73,7 @@ public:
             enqueue(defaults_in_zero(type));
             if (type->open) {
                 so_far_.add_flags(effects_of_node(*slot));
+                note_type(type);
             }
         }
         for_each_child(*slot, *this);
@@ -132,8 +132,17 @@ private:
     void note_type(TypeRef type)
     {
         any_part(type, [this](TypeRef part) {
-            if (part->kind != TypeKind::parameter && seen_.insert(part).second) {
+            if (!seen_.insert(part).second) {
+                return false;
+            }
+            if (part->kind != TypeKind::parameter) {
                 types_.push_back(part);
+            } else if (search_.actor &&
+                       std::ranges::count(search_.actor->generics, part, &TypeParameter::type)) {
+                // The arguments of other type parameters are named by the reached calls.
+                generic_node_ = node_;
+                auto const [first, end] = search_.program.type_arguments.equal_range(part);
+                std::for_each(first, end, [this](auto const& use) { note_type(use.second); });
             }
             return false;
         });
@@ -147,6 +156,10 @@ private:
         auto const note_variable = [this](Expr* initial, TypeRef type) {
             if (search_.reach == Reach::inputs || may_hold_code(type)) {
                 enqueue(initialising_code(initial, type));
+                if (!initial && type && type->open && !starts_empty(type)) {
+                    so_far_.effects.add({EffectKind::runs_defaults});
+                    so_far_.calls_generic_impls = true;
+                }
             }
         };
         note_type(node.type);
@@ -210,6 +223,8 @@ private:
     CodeSearch const search_;
     std::function<bool(ReachedNode)> const& test_;
     std::optional<ReachedNode> found_;
+    Expr const* node_ = nullptr;         // the node that was reached last
+    Expr const* generic_node_ = nullptr; // a node that mentions a type parameter of the actor
     std::vector<Expr*> open_;
     std::unordered_set<void const*> seen_; // code that has been queued, and the entries of `types_`
     Accesses so_far_;                      // the flags and effects of all reached nodes
@@ -242,6 +257,18 @@ std::vector<Expr*> initialising_code(Expr* initial, TypeRef type)
     }
     // A variable that only the statements of a script use has no type.
     return type ? defaults_in_zero(type) : std::vector<Expr*>{};
+}
+
+std::vector<Expr*> field_defaults_of(Program const& program)
+{
+    std::vector<Expr*> found;
+    for (Struct const& type : program.structs) {
+        add_field_defaults(type.fields, found);
+    }
+    for (Variants const& type : program.variants) {
+        std::ranges::copy(field_defaults_of(type), std::back_inserter(found));
+    }
+    return found;
 }
 
 std::vector<Expr*> field_defaults_of(Struct const& type)

@@ -31,6 +31,9 @@ struct CodeSearch {
     Program const& program;
     Reach reach{};
     Actor const* actor = nullptr; ///< The actor whose state the code may use, or null.
+    /// Code that an importer may add counts as a node with the effect `unknown`. A diagnostic turns
+    /// this off, because the importer repeats the search with that code in view.
+    bool includes_unseen_code = true;
 };
 
 /// Returns a node that `roots` reach and that passes the test, or nothing if there is none.
@@ -41,7 +44,8 @@ std::optional<ReachedNode> find_reached(CodeSearch search, std::vector<Expr*> co
 /// in the zero value of `type`.
 std::vector<Expr*> initialising_code(Expr* initial, TypeRef type);
 
-/// Returns the defaults of the fields of a struct, or of all cases.
+/// Returns the defaults of the fields of all types, of a struct, or of all cases.
+std::vector<Expr*> field_defaults_of(Program const& program);
 std::vector<Expr*> field_defaults_of(Struct const& type);
 std::vector<Expr*> field_defaults_of(Variants const& type);
 

@@ -345,14 +345,13 @@ private:
     /// The users of a library can add members to the set, which may call any member of any set.
     void link_unknown_code(Node set)
     {
-        if (!is_whole_) {
+        if (!program_.is_whole) {
             graph_.link(set, &unknown_code_);
             graph_.link(&unknown_code_, set);
         }
     }
 
     Program& program_;
-    bool const is_whole_ = program_.is_whole();
     AddressGraph graph_;
     std::vector<CallGraph::Body> bodies_;
     std::deque<NodeSet> roots_; // the code that nothing calls, such as arms and hooks

@@ -228,7 +228,11 @@ private:
     std::optional<Violation> search(std::vector<Expr*> const& code, Test const& test) const
     {
         std::optional<Violation> found;
-        find_reached({program_, Reach::possible_calls, &grain_}, code,
+        find_reached({.program = program_,
+                      .reach = Reach::possible_calls,
+                      .actor = &grain_,
+                      .includes_unseen_code = false},
+                     code,
                      [&](ReachedNode reached) { return (found = test(reached)).has_value(); });
         return found;
     }

@@ -1,6 +1,7 @@
 #include "semantics/analyse/grains/replaced_state.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
@@ -19,6 +20,7 @@ public:
     {
         for_each_root(grain_, *this);
         code_.add(program.of_function_values);
+        runs_unseen_code_ = may_run_unseen_code(program, code_);
         for (std::size_t at = 0; at < grain_.state_locals.size(); ++at) {
             Field const& field = grain_.state[at];
             if (field.mutable_ && (!field.transient || is_session_field(field))) {
@@ -62,7 +64,7 @@ private:
         auto const is_step_to = [](Field const* field, PathStep const& step) {
             return !step.field || step.field->name == field->name;
         };
-        Writes found;
+        Writes found{.to_whole = runs_unseen_code_ && variable.has_alias};
         for (auto const& [path, kind] : code_.places) {
             if (kind != Access::Kind::write || path.global) {
                 continue;
@@ -109,6 +111,7 @@ private:
 
     Actor& grain_;
     Accesses code_;
+    bool runs_unseen_code_ = false;
 };
 
 } // namespace

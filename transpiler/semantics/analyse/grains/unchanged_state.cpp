@@ -19,6 +19,9 @@ bool is_stored(Field const& field)
 
 bool writes_field(Accesses const& code, Local const* field)
 {
+    if (field->has_alias && code.effects.has({EffectKind::unknown})) {
+        return true;
+    }
     return std::ranges::any_of(code.places, [&](Access const& access) {
         bool const is_through_view = !access.path.local && !access.path.global;
         return access.kind == Access::Kind::write &&

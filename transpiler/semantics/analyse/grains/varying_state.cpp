@@ -1,13 +1,14 @@
 #include "semantics/analyse/grains/varying_state.hpp"
 
 #include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/analyse/grains/repeatable_values.hpp"
+#include "semantics/environment/zero_value.hpp"
 #include "semantics/program/containment.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <unordered_set>
 
 namespace janus::semantics {
 
@@ -46,9 +47,7 @@ private:
     /// argument of the grain.
     bool has_opaque_zero(TypeRef type)
     {
-        bool const starts_empty =
-            type->kind == TypeKind::option || (type->structure && type->structure->builtin);
-        return !starts_empty && any_part(type, [&](TypeRef part) {
+        return !starts_empty(type) && any_part(type, [&](TypeRef part) {
             return part->kind == TypeKind::extern_type ||
                    (part->kind == TypeKind::parameter && has_varying_default(part));
         });
@@ -58,7 +57,9 @@ private:
     {
         return any_part(type, [&](TypeRef part) {
             if (part->kind == TypeKind::parameter) {
-                return any_argument_has_varying_default(part);
+                return may_stand_for(program_, part, [&](TypeRef argument) {
+                    return has_varying_default(argument);
+                });
             }
             std::vector<Expr*> const defaults =
                 part->structure  ? field_defaults_of(*part->structure)
@@ -69,21 +70,8 @@ private:
         });
     }
 
-    bool any_argument_has_varying_default(TypeRef parameter)
-    {
-        if (!open_parameters_.insert(parameter).second) {
-            return false;
-        }
-        auto const [first, last] = program_.type_arguments.equal_range(parameter);
-        bool const found = std::any_of(
-            first, last, [&](auto const& entry) { return has_varying_default(entry.second); });
-        open_parameters_.erase(parameter);
-        return found;
-    }
-
     Program const& program_;
     Actor const& grain_;
-    std::unordered_set<TypeRef> open_parameters_; // ends the search in recursive generic code
 };
 
 void warn_of_varying_constant(Program const& program, Actor const& grain, Field const& field,
