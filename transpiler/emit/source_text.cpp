@@ -133,17 +133,21 @@ std::string tables_text(cpp::Unit const& unit)
             text += wire_text(type) + settings_text(type);
         }
     }
+    auto const add_schema = [&](auto const& grain) {
+        text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
+                                                      {"grain", grain.name},
+                                                      {"name", grain.stored_name},
+                                                      {"schema", wrap_json(grain.schema)}});
+    };
     for (cpp::Actor const& actor : unit.actors) {
         if (std::string const table = grain_type_text(actor); !table.empty()) {
             text += text.empty() ? table : "\n" + table;
         }
         if (!actor.schema.empty()) {
-            text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
-                                                          {"grain", actor.name},
-                                                          {"name", actor.stored_name},
-                                                          {"schema", wrap_json(actor.schema)}});
+            add_schema(actor);
         }
     }
+    std::ranges::for_each(unit.imported_schemas, add_schema);
     return text;
 }
 

@@ -233,6 +233,13 @@ struct Test {
     std::vector<std::string> settings; // the functions that return the test's settings
 };
 
+/// The schema of an imported generic grain, with type arguments that its own module cannot see.
+struct ImportedSchema {
+    std::string name; // of the C++ variable
+    std::string stored_name;
+    std::string schema;
+};
+
 struct Unit {
     std::string module_path;                // "chat/room.jan"
     std::string name_space;                 // "chat::room"
@@ -251,6 +258,7 @@ struct Unit {
     std::vector<Function> functions;
     std::vector<Impl> impls;
     std::vector<Actor> actors;
+    std::vector<ImportedSchema> imported_schemas;
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;
     Lines opening_comments;  // at the top of the file

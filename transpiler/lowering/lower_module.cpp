@@ -10,6 +10,7 @@
 #include "lowering/declarations/supervisors.hpp"
 #include "lowering/values/operations.hpp"
 #include "semantics/environment/built_in_traits.hpp"
+#include "semantics/program/text/schema.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -68,6 +69,7 @@ public:
             function(*module.main, {});
         }
         tests();
+        imported_schemas();
         unit_.not_simulable = functions_not_simulable(module_);
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
@@ -91,6 +93,24 @@ private:
             std::vector<cpp::Stmt>& body = unit_.functions.back().body;
             body.insert(body.begin(), cpp::expression(cpp::call("janus::begin_stand_ins",
                                                                 {std::move(is_simulated)})));
+        }
+    }
+
+    void imported_schemas()
+    {
+        Program const& program = module_.program;
+        for (Actor const& actor : program.actors) {
+            if (!actor.grain || actor.generics.empty() || actor.module->to_emit ||
+                actor.module->siblings ||
+                !program.type_arguments.contains(actor.generics[0].type)) {
+                continue;
+            }
+            if (std::string schema = schema_of(program, actor); !schema.empty()) {
+                unit_.imported_schemas.push_back(
+                    {fmt::format("imported_{}_{}", unit_.imported_schemas.size() + 1,
+                                 module_.names.simple(&actor)),
+                     actor.options.stored_name, std::move(schema)});
+            }
         }
     }
 

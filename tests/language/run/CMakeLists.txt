@@ -27,16 +27,7 @@ if(JANUS_PRECOMPILES_CODE AND NOT JANUS_SANITIZE)
     CXX_COMPILER_LAUNCHER "bash;${PROJECT_SOURCE_DIR}/tests/harness/with_gcc.sh")
 endif()
 
-# One program runs both whole and with separately translated modules.
-janus_add_program_test("run/separate/as a whole" run "${folder}/separate/importer.jan")
-add_executable(run_separate)
-janus_own_target(run_separate)
-janus_share_program_header(run_separate)
-janus_add_sources(run_separate SOURCES separate/importer.jan separate/library.jan)
-add_test(NAME "${JANUS_TEST_PREFIX}run/separate/by module"
-  COMMAND bash "${PROJECT_SOURCE_DIR}/tests/harness/run_program.sh"
-          --program "$<TARGET_FILE:run_separate>" --store=memory "${folder}/separate/importer.jan")
-set_tests_properties("${JANUS_TEST_PREFIX}run/separate/by module" PROPERTIES LABELS run TIMEOUT 300)
+add_subdirectory(separate)
 
 file(GLOB mains CONFIGURE_DEPENDS "${folder}/*/main.jan")
 foreach(main IN LISTS mains)

@@ -26,7 +26,8 @@ bool is_published(std::string_view json)
 }
 
 // `arguments` is the end of a name such as `shop.Cell[i64, String]`, from the opening bracket on.
-void bind_type_arguments(schema::Schema& generic, std::string_view arguments)
+// Returns whether the schema describes all of them.
+bool bind_type_arguments(schema::Schema& generic, std::string_view arguments)
 {
     for (auto const& parameter : generic.type_arguments()) {
         arguments.remove_prefix(arguments.starts_with('[') ? 1 : 2);
@@ -36,11 +37,12 @@ void bind_type_arguments(schema::Schema& generic, std::string_view arguments)
             return arguments.starts_with(name + ", ") || arguments == name + ']';
         });
         if (found == known.end()) {
-            return; // C++ code or a separately compiled module has made this instance
+            return false;
         }
         generic.bind(parameter.key(), found->key());
         arguments.remove_prefix(found->key().size());
     }
+    return true;
 }
 
 std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
@@ -50,8 +52,11 @@ std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
         for (auto const& [name, json] : program_schemas()) {
             if (name == type->name || name == type->name.substr(0, type->name.find('['))) {
                 schema::Schema described{schema::parse(json)};
-                if (name != type->name) {
-                    bind_type_arguments(described, type->name.substr(name.size()));
+                // Each module that instantiates a generic grain has a schema with its arguments.
+                // There is none for an instance that C++ code has made.
+                if (name != type->name &&
+                    bind_type_arguments(described, type->name.substr(name.size()))) {
+                    all.erase(type);
                 }
                 all.try_emplace(type, described);
             }
