@@ -19,9 +19,10 @@ std::string virtual_call_text(cpp::ImplMethod const& method)
     for (std::size_t at = 1; at < signature.parameters.size(); ++at) {
         arguments.push_back(signature.parameters[at].name);
     }
-    return fmt::format("    {}    {{\n        return {}->{}({});\n    }}\n",
-                       signature_text(signature, false, "", 4), signature.parameters[0].name,
-                       method.target, fmt::join(arguments, ", "));
+    return fmt::format(
+        "    {}    {{\n        {} {}->{}({});\n    }}\n", signature_text(signature, false, "", 4),
+        method.form == cpp::ImplMethod::Form::virtual_call ? "return" : "co_return co_await",
+        signature.parameters[0].name, method.target, fmt::join(arguments, ", "));
 }
 
 /// A pointer needs no complete types, and its own type chooses among the overloads of the target.
@@ -51,8 +52,10 @@ std::string impl_text(cpp::Impl const& impl)
 {
     std::string text = fmt::format("{} struct {} {{\n", impl.template_head, impl.specialisation);
     for (cpp::ImplMethod const& method : impl.methods) {
-        text += method.form == cpp::ImplMethod::Form::virtual_call ? virtual_call_text(method)
-                                                                   : pointer_text(method);
+        using enum cpp::ImplMethod::Form;
+        text += method.form == virtual_call || method.form == awaited_virtual_call
+                    ? virtual_call_text(method)
+                    : pointer_text(method);
     }
     return text + "};\n";
 }

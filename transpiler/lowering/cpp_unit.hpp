@@ -104,6 +104,7 @@ struct ImplMethod {
         pointer,        // to the function `target`
         returning_unit, // like `pointer`, for a `void` function whose generic callers need a value
         virtual_call,   // of the member `target` of a `&dyn`
+        awaited_virtual_call, // like `virtual_call`, for a method that waits
     };
     Form form{};
     Function signature;

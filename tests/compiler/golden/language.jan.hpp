@@ -239,11 +239,11 @@ template <> struct janus::actor_traits<language::Act> {
 };
 
 template <class Subtrait> struct janus::Impl<language::Area, janus::Dyn<Subtrait>> {
-    static std::int32_t area(janus::Dyn<Subtrait> const& self)
+    static std::int32_t area(janus::Dyn<Subtrait> self)
     {
         return self->area_();
     }
-    static std::int32_t twice(janus::Dyn<Subtrait> const& self)
+    static std::int32_t twice(janus::Dyn<Subtrait> self)
     {
         return self->twice_();
     }

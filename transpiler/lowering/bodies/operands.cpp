@@ -59,13 +59,10 @@ bool is_lasting_receiver(Expr const& operation, Expr const& operand)
         return false;
     }
     auto const& call = as<Call>(operation);
-    // A trait object is freed when its handle is replaced, and a type parameter may stand for one.
-    bool const may_be_handle =
-        operand.type->kind == TypeKind::dyn || (operand.type->kind == TypeKind::parameter &&
-                                                written_locals(call.function->accesses).empty());
+    // A trait object is freed when its handle is replaced.
     return call.function->kind == FunctionKind::method && !call.function->is_static &&
            &operand == call.arguments[0] && is_stored(operand) && !can_move(operand) &&
-           !may_be_handle;
+           operand.type->kind != TypeKind::dyn;
 }
 
 } // namespace

@@ -86,10 +86,13 @@ cpp::Impl lower_impl_of_dyn(ModuleContext& module, Trait const& trait)
                 continue;
             }
             cpp::Function signature = signature_in_impl(module, *method, *method);
-            signature.parameters[0].type = self + " const&";
+            // The copy of the handle keeps the object alive if the method replaces the original.
+            signature.parameters[0].type = self;
             std::string target = signature.name + "_";
+            using Form = cpp::ImplMethod::Form;
             made.methods.push_back(
-                {cpp::ImplMethod::Form::virtual_call, std::move(signature), std::move(target)});
+                {method->suspends ? Form::awaited_virtual_call : Form::virtual_call,
+                 std::move(signature), std::move(target)});
         }
         return made;
     });
