@@ -68,6 +68,8 @@ func queue(jobs: &mut [&dyn Job], job: &dyn Job) do add(&mut jobs, job) end
 JAN
 expect_refusal 'holds trait objects that can change'
 expect_repair 's/; items.push(item)//'
+echo 'let adder: fn(&mut [&dyn Job], &dyn Job) = add' >>main.jan
+expect_refusal 'holds trait objects that can change'
 
 cat >library.jan <<'JAN'
 @reductions(100) func halve(mut n: i64) -> i64 do
@@ -133,5 +135,30 @@ JAN
 expect_refusal 'may refer to a grain with a secret key'
 sed -n 2p main.jan >>library.jan && sed -i 2d main.jan
 expect_repair ''
+
+mkdir library
+echo 'func size() -> i64 do 1 end' >library/cart.jan
+echo 'func cart() -> i64 do 2 end' >library.jan
+printf 'import library\nimport library.cart as inner\nlet sum = cart() + size()\n' >main.jan
+expect_refusal '`library/cart` is also the name of a module'
+expect_repair 's/cart()/basket()/'
+
+# Only an impl of an actual type argument counts, and a write through a slice does not change `self`.
+cat >library.jan <<'JAN'
+trait Hook { func fire(self) }
+func fire_once(hook: &dyn Hook) do hook.fire() end
+actor Printer[T](value: T) do receive do | _ => println(value) end end
+JAN
+cat >main.jan <<'JAN'
+import library
+var currency := "EUR"
+struct Price {}
+impl Display for Price { func to_string(self) -> String do currency end }
+func clear(numbers: []i64) do numbers[0] = 0 end
+impl Hook for Price { func fire(self) do var numbers := [1]; clear(numbers) end }
+func main() do (spawn Printer([Price {}])).send(1) end
+JAN
+expect_refusal '`Printer` shares a variable'
+expect_repair 's/\[Price {}\]/7/'
 
 finish

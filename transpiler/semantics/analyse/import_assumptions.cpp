@@ -36,6 +36,7 @@ enum class CodeProperty : std::uint8_t {
     shares_variables,
     is_remote,
     holds_secret_key,
+    is_named_like_module,
 };
 
 struct PropertyReport {
@@ -101,11 +102,29 @@ bool is_used_once(Function const& function, Local const* parameter)
     return counter.uses <= 1 && !counter.may_repeat;
 }
 
+std::set<Function const*> functions_used_as_values(Program& program)
+{
+    struct ReferenceFinder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            if (slot->kind == ExprKind::function_reference) {
+                found.insert(as<FunctionRef>(*slot).function);
+            }
+            for_each_child(*slot, *this);
+        }
+        std::set<Function const*> found;
+    } finder;
+    for_each_root(program, finder);
+    return std::move(finder.found);
+}
+
 /// Collects the properties of the modules that other runs of `janusc` translate.
 class PropertyCollector final : public Visitor {
 public:
     explicit PropertyCollector(Program& program)
-        : program_(program), of_impls_(variables_used_by_impls(program))
+        : program_(program), of_impls_(variables_used_by_impls(program)),
+          function_values_(functions_used_as_values(program))
     {}
 
     CodeProperties run() &&
@@ -132,6 +151,7 @@ private:
             if (Actor const* const actor = owner_as<Actor>(&entity)) {
                 note_actor(*actor);
             }
+            note_name(entity);
             for_each_root(Owner{&entity}, *this);
         }
     }
@@ -162,6 +182,20 @@ private:
         add(CodeProperty::protects_view, span,
             "other code may keep this slice or reference, or copy the list behind it",
             "use a list, `[T]`, instead of a slice");
+    }
+
+    /// The module "shop/cart" is a C++ namespace in that of "shop", whose own `cart` is renamed.
+    void note_name(Entity const& entity)
+    {
+        std::string const path = fmt::format("{}/{}", module_->path, entity.name);
+        if (!(function_ && function_->actor) &&
+            std::ranges::any_of(program_.modules, [&](Module const* other) {
+                return other->path.starts_with(path) &&
+                       (other->path == path || other->path[path.size()] == '/');
+            })) {
+            add(CodeProperty::is_named_like_module, entity.span,
+                fmt::format("`{}` is also the name of a module", path), "rename one of the two");
+        }
     }
 
     void note_actor(Actor const& actor)
@@ -251,12 +285,15 @@ private:
     {
         if (node.type && node.type->kind == TypeKind::dyn && node.type->trait->changes_objects) {
             auto const methods = dynamic_methods(*node.type->trait);
-            add_changing(node.span, **std::ranges::find_if(methods, changes_object));
+            add_changing(node.span, **std::ranges::find_if(methods, [&](Function const* method) {
+                             return changes_object(program_, *method);
+                         }));
         }
         Local const* const local =
             node.kind == ExprKind::local ? as<LocalRef>(node).local : nullptr;
         if (node.copies_objects &&
             !(local && function_ && std::ranges::count(function_->parameters, local) != 0 &&
+              !function_->implements && !function_values_.contains(function_) &&
               is_copied_by_caller(*function_, *local) && is_used_once(*function_, local))) {
             add(CodeProperty::copies_objects, node.span,
                 "this value holds trait objects that can change, which must be copied with it",
@@ -307,6 +344,7 @@ private:
 
     Program& program_;
     Accesses const of_impls_;
+    std::set<Function const*> const function_values_; // Their callers copy no objects.
     CodeProperties found_;
     Module const* module_ = nullptr;
     Function const* function_ = nullptr; // null in the code of other owners

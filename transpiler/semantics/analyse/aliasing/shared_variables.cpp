@@ -60,7 +60,8 @@ public:
 
 /// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
 /// is the address of a function or an actor. The address of a module stands for the impls of `Eq`,
-/// `Ord`, `Hash` and `Display` that it sees, and that of `Program::of_impls` for all of them.
+/// `Ord`, `Hash` and `Display` that it sees, a type parameter for those of its arguments, and
+/// `Program::of_impls` for all of them.
 class SharedVariables final : public Visitor {
 public:
     explicit SharedVariables(Program& program) : program_(program) {}
@@ -82,6 +83,8 @@ private:
     void spread();
     void decide();
     void link(Piece callee) { calls_.emplace_back(callee, here_); }
+    void link_generic_operands(Expr& node);
+    void link_type_arguments(Impl const& impl, Function const& method);
     void visit_defaults(std::vector<Expr*> values);
     void visit_all_defaults(TypeRef type);
     void visit_zero(TypeRef type);
@@ -151,7 +154,10 @@ void SharedVariables::visit(Expr*& slot)
 {
     Accesses const own = effects_of_node(*slot);
     if (own.calls_impls) {
-        link(own.calls_generic_impls || !module_ ? Piece{&program_.of_impls} : module_);
+        link(module_ ? Piece{module_} : &program_.of_impls);
+    }
+    if (own.calls_generic_impls) {
+        link_generic_operands(*slot);
     }
     if (own.effects.has({EffectKind::runs_defaults})) {
         visit_all_defaults(slot->type);
@@ -187,6 +193,36 @@ void SharedVariables::visit(Expr*& slot)
         break;
     }
     for_each_child(*slot, *this);
+}
+
+void SharedVariables::link_generic_operands(Expr& node)
+{
+    struct OperandTypes final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override { found.push_back(slot->type); }
+        std::vector<TypeRef> found;
+    } operands;
+    for_each_child(node, operands);
+    std::vector<TypeRef> open = std::move(operands.found);
+    open.push_back(node.type);
+    while (!open.empty()) {
+        TypeRef const type = open.back();
+        open.pop_back();
+        link(type->kind == TypeKind::open_error ? Piece{&program_.of_impls} : type);
+        open.insert(open.end(), type->arguments.begin(), type->arguments.end());
+    }
+}
+
+void SharedVariables::link_type_arguments(Impl const& impl, Function const& method)
+{
+    for (auto const& [parameter, argument] : program_.type_arguments) {
+        if (any_part(argument, [&](TypeRef part) {
+                return part->kind == TypeKind::slice || part->kind == TypeKind::open_error ||
+                       may_be_same(part, impl.type);
+            })) {
+            calls_.emplace_back(&method, parameter);
+        }
+    }
 }
 
 void SharedVariables::visit_defaults(std::vector<Expr*> values)
@@ -270,6 +306,7 @@ void SharedVariables::collect()
             if (impl.methods[at] && is_built_in(*impl.trait)) {
                 calls_.emplace_back(impl.methods[at], &program_.of_impls);
                 calls_.emplace_back(impl.methods[at], impl.methods[at]->module);
+                link_type_arguments(impl, *impl.methods[at]);
             }
         }
     }

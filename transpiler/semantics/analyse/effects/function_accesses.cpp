@@ -1,5 +1,6 @@
 #include "semantics/analyse/effects/function_accesses.hpp"
 
+#include "semantics/analyse/aliasing/view_flow.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/captures.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
@@ -291,12 +292,25 @@ void add_concurrent(Actor& actor, Accesses& concurrent)
 
 } // namespace
 
-bool changes_object(Function const* method)
+bool changes_object(Program const& program, Function const& method)
 {
-    return std::ranges::any_of(method->accesses.places, [](Access const& access) {
-        Path const& path = access.path;
-        return access.kind == Access::Kind::write && (path.local ? path.local->self : !path.global);
-    });
+    auto const writes = [](Function const& function, auto const& is_wanted) {
+        return std::ranges::any_of(function.accesses.places, [&](Access const& access) {
+            return access.kind == Access::Kind::write && is_wanted(access.path);
+        });
+    };
+    auto const is_view = [](Path const& path) { return !path.local && !path.global; };
+    auto const writes_held_view = [&](Function const* own) {
+        return writes(*own, is_view) && any_part(own->owner, [](TypeRef part) {
+                   return part->kind == TypeKind::slice || part->kind == TypeKind::dyn ||
+                          part->kind == TypeKind::parameter;
+               });
+    };
+    return writes(method, [](Path const& path) { return path.local && path.local->self; }) ||
+           (writes(method, is_view) &&
+            std::ranges::any_of(bodies_behind(program, method), [&](Function const* own) {
+                return own != &method && writes_held_view(own);
+            }));
 }
 
 Accesses writes_of_defaults(Program const& program)
@@ -321,7 +335,10 @@ void find_function_accesses(Selection const& selection)
         summarise(graph, implementations);
     } while (mark_written_arguments(program, graph));
     for (Trait& trait : program.traits) {
-        trait.changes_objects = std::ranges::any_of(dynamic_methods(trait), changes_object);
+        trait.changes_objects =
+            std::ranges::any_of(dynamic_methods(trait), [&](Function const* method) {
+                return changes_object(program, *method);
+            });
     }
     for (auto const& [type, viewed, is_reference] : graph.views) {
         std::optional<Path> const path = path_of(*viewed);

@@ -8,8 +8,9 @@
 
 namespace janus::semantics {
 
-/// Returns whether the method may change its `self`, or a trait object that its `self` holds.
-bool changes_object(Function const* method);
+/// Returns whether the trait's method may change its `self`, or what a slice or a trait object in
+/// its `self` refers to.
+bool changes_object(Program const& program, Function const& method);
 
 /// Returns the writes to module-level variables that the defaults of fields make. Generic code and
 /// decoders run defaults without naming them.
