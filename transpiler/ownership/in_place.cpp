@@ -73,15 +73,17 @@ std::optional<Append> as_append(Program const& program, Assign const& assignment
         return as_append(program, *write);
     }
     Expr const& target = *assignment.target;
-    auto const can_precede = [&](Expr* tail) {
-        return has_index(target) ? can_precede_lookup(program, *tail)
-                                 : !may_change(program, accesses_of(*tail), target);
-    };
-    std::optional<Append> const append = split_concatenation(assignment.value);
-    return append && !assignment.compound && is_same_expression(*append->head, target) &&
-                   std::ranges::all_of(append->tails, can_precede)
-               ? append
-               : std::nullopt;
+    std::optional<Append> append = split_concatenation(assignment.value);
+    if (!append || assignment.compound || !is_same_expression(*append->head, target)) {
+        return std::nullopt;
+    }
+    if (has_index(target)) {
+        auto const can_precede = [&](Expr* tail) { return can_precede_lookup(program, *tail); };
+        return std::ranges::all_of(append->tails, can_precede) ? append : std::nullopt;
+    }
+    append->restores_head = std::ranges::any_of(
+        append->tails, [&](Expr* tail) { return may_change(program, accesses_of(*tail), target); });
+    return append;
 }
 
 bool is_isolated_update(Program const& program, Expr const& call)

@@ -14,6 +14,7 @@ struct Append {
     /// The place, or a call of `get` or `get_or` for an entry that is empty if it is absent.
     semantics::Expr* head = nullptr;
     std::vector<semantics::Expr*> tails;
+    bool restores_head = false; ///< A tail may change `head`, whose earlier value counts.
 };
 /// Returns the parts of the assignment if evaluating all tails and then appending them to the place
 /// has the same effect.

@@ -23,17 +23,22 @@ void Reuse::append(ownership::Append const& parts)
     bool const may_be_viewed =
         is_list(type) && (!path.local || path.local->has_alias || path.local->self ||
                           path.local->reference || path.has(PathStep::Kind::view));
+    std::string const before =
+        parts.restores_head ? temporary("before", type, parts_.places.place(target)) : "";
     // Every tail is complete before the place changes, because a tail may read the place or panic.
     std::vector<cpp::Expr> tails;
     for (Expr* const tail : parts.tails) {
         Expr& added = single_element(*tail) ? *single_element(*tail) : *tail;
         cpp::Expr made = value(added, &added == tail ? use_pass : use_store);
-        if ((parts.tails.size() > 1 || !path.is_fixed()) && effect_of(added) != Effect::none &&
-            !is_temporary(made) && !is_void(added.type)) {
+        if ((parts.tails.size() > 1 || parts.restores_head || !path.is_fixed()) &&
+            effect_of(added) != Effect::none && !is_temporary(made) && !is_void(added.type)) {
             made = cpp::name(temporary(hint_for(added), added.type, std::move(made)));
             made = &added == tail || is_small(added.type) ? made : cpp::move(made);
         }
         tails.push_back(std::move(made));
+    }
+    if (parts.restores_head) {
+        add(cpp::assign(parts_.places.place(target), cpp::move(cpp::name(before))));
     }
     for (std::size_t at = 0; at < tails.size(); ++at) {
         auto const lookup = arguments_of(target);

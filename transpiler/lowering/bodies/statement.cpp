@@ -267,10 +267,14 @@ void Statements::assign(Stmt& statement)
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
     bool const is_call =
         made.value->kind == ExprKind::call || made.value->kind == ExprKind::interpolation;
-    if (!is_small(made.value->type) && !is_void(made.value->type) &&
-        ((!is_call && lookup_order_matters(made)) ||
-         (can_move(*made.target) &&
-          disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))))) {
+    Disturbance const disturbed =
+        can_move(*made.target)
+            ? disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))
+            : Disturbance{};
+    // The right side may hold a copy of the collection, which must end before the write.
+    if (!is_void(made.value->type) &&
+        (is_small(made.value->type) ? disturbed.moves && disturbed.shares
+                                    : disturbed || (!is_call && lookup_order_matters(made)))) {
         cpp::Expr result = value(*made.value, use_store);
         cpp::Expr early =
             cpp::name(temporary(hint_for(*made.value), made.target->type, std::move(result)));
@@ -299,11 +303,20 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
     }
     TypeRef const type = made.target->type;
     bool const reads_first = lookup_order_matters(made);
+    bool const joins = type->kind == TypeKind::structure &&
+                       (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     if (may_change(*made.value, *made.target) || (reads_first && is_small(type))) {
         cpp::Expr old = cpp::name(temporary("before", type, target));
-        return add(
-            cpp::assign(target, parts_.operators.compute(made.op, std::move(old),
-                                                         value(*made.value, use_pass), type)));
+        cpp::Expr operand = value(*made.value, use_pass);
+        if (joins && ownership::holds_storage(type)) {
+            // The target releases the storage, so that the append need not copy it.
+            operand = cpp::name(temporary(hint_for(*made.value), made.value->type, operand));
+            add(cpp::assign(target, cpp::move(std::move(old))));
+            return add(cpp::expression(is_list(type) ? cpp::method(target, "extend", {operand})
+                                                     : cpp::binary("+=", target, operand)));
+        }
+        return add(cpp::assign(
+            target, parts_.operators.compute(made.op, std::move(old), std::move(operand), type)));
     }
     if (reads_first) {
         // A copy of the old value would make each append take linear time.
@@ -311,8 +324,6 @@ void Statements::compound_assign(Assign& made, cpp::Expr const& target)
         lookup.comments.push_back("// A missing element panics before the right side runs.");
         add(std::move(lookup));
     }
-    bool const joins = type->kind == TypeKind::structure &&
-                       (made.op == BinaryOp::add || made.op == BinaryOp::concatenate);
     cpp::Expr operand = value(*made.value, use_pass);
     // The operand must be complete before the target is looked up.
     if (joins && can_move(*made.target) &&
