@@ -60,6 +60,7 @@ constexpr std::array headers{
     Header{"values/fused.hpp", " fused "},
     Header{"values/header_lines.hpp", " HeaderLines "},
     Header{"values/hoisted.hpp", " Hoisted versioned "},
+    Header{"values/if_plain.hpp", " if_plain "},
     Header{"values/indexed.hpp", " backwards enumerated zipped "},
     Header{"values/loan.hpp", " CopiedLoan Loan Reference borrowed_payload place_of "},
     Header{"values/trait_objects.hpp", " LentObject changeable_dyn separated "},

@@ -337,6 +337,9 @@ std::string json_names_fact(cpp::DataType const& type)
 std::string facts_of(cpp::DataType const& type)
 {
     std::string facts = type.error ? "static constexpr bool is_error = true;\n" : "";
+    if (type.is_plain) {
+        facts += "static constexpr bool is_plain = true;\n";
+    }
     if (type.flags) {
         facts += "static constexpr bool is_flags = true;\n";
     }

@@ -94,6 +94,7 @@ struct DataType {
     bool foreign = false;             // declared in C++, so only its `type_info` is generated
     bool has_custom_equality = false; // with `janus_equal`
     bool defers_equality = false;     // its fields can only be compared once all types are known
+    bool is_plain = false;            // holds no resource unless a type argument does
     bool is_row = false;              // queries fill in its fields through `janus_fields`
     std::optional<std::vector<Setting>> settings; // for `@settings`, one for each field
 };

@@ -32,7 +32,7 @@ static bool may_be_in_runtime(std::string const& name)
 {
     static NameSet const lower_case{"i128",     "u128",       "characters", "checked", "is_one_of",
                                     "key",      "message",    "metrics",    "numeric", "parameters",
-                                    "returned", "saturating", "workflow"};
+                                    "returned", "saturating", "workflow",   "if_plain"};
     return (name[0] >= 'A' && name[0] <= 'Z') || lower_case.contains(name);
 }
 

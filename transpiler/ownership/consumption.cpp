@@ -1,5 +1,6 @@
 #include "ownership/consumption.hpp"
 
+#include "ownership/resources.hpp"
 #include "ownership/shared_copies.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
@@ -199,7 +200,8 @@ bool Consumption::is_consumed(Local const& local)
 bool Consumption::can_take_by_value(Function const& function, Local const& parameter)
 {
     if (!function.body || !function.result || is_trait_method(function) || parameter.reference ||
-        parameter.has_alias || parameter.shared_cell || !holds_storage(parameter.type)) {
+        parameter.has_alias || parameter.shared_cell || !holds_storage(parameter.type) ||
+        !may_be_plain(parameter.type)) {
         return false;
     }
     // Copying all fields of a struct pays off only if the function builds the next such struct.

@@ -2,6 +2,7 @@
 
 #include "ownership/in_place.hpp"
 #include "ownership/liveness.hpp"
+#include "ownership/resources.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
@@ -14,9 +15,13 @@ using namespace semantics;
 
 namespace {
 
-std::string_view why_not_moved(Path const& place)
+std::string_view why_not_moved(Expr const& read)
 {
-    Local const* const local = place.local;
+    if (!may_be_plain(read.type)) {
+        return "This value may hold a resource, which a move could release early. Change it in "
+               "place, or pass it as `&mut`.";
+    }
+    Local const* const local = copied_place(read)->local;
     if (!local || local->kind > LocalKind::parameter || local->reference || local->self) {
         return "Other code can see this value after an error, so it is not moved. Change it in "
                "place, or pass it as `&mut`.";
@@ -35,13 +40,17 @@ public:
         : program_(program), consumption_(consumption), found_(found)
     {}
 
-    void search(Expr* body, std::span<Local* const> captures, bool is_repeated)
+    void search(Expr* body, std::span<Local* const> captures, bool is_repeated,
+                bool is_appending = false)
     {
         liveness_ = Liveness(*body, captures);
         is_repeated_ = is_repeated;
         for (Transfer const& transfer : consumption_.read(*body)) {
-            bool const is_moved = liveness_.finality(*transfer.read) != Finality::live ||
-                                  (transfer.pattern && liveness_.is_last(*transfer.pattern));
+            bool const is_dead = liveness_.finality(*transfer.read) != Finality::live ||
+                                 (transfer.pattern && liveness_.is_last(*transfer.pattern));
+            bool const is_moved =
+                is_dead && (is_appending || may_be_plain(transfer.pattern ? transfer.into->type
+                                                                          : transfer.read->type));
             if (!is_moved && (!transfer.into || consumption_.is_consumed(*transfer.into))) {
                 copied_.insert(transfer.read);
             }
@@ -58,7 +67,7 @@ public:
             if (closure.function->body) {
                 LoopCopyFinder(program_, consumption_, found_)
                     .search(closure.function->body, closure.captures,
-                            is_repeated_ || callbacks_.contains(slot));
+                            is_repeated_ || callbacks_.contains(slot), slot == appending_);
             }
             return;
         }
@@ -67,9 +76,10 @@ public:
         }
         // Most strings are short, so only one that is assigned to itself counts.
         if (copied_.contains(slot) && (holds_collection(slot->type) || is_target(*slot))) {
-            report(*slot, why_not_moved(*copied_place(*slot)));
+            report(*slot, why_not_moved(*slot));
         }
-        if (as_concatenation(*slot) && liveness_.finality(*slot) == Finality::after_operands) {
+        if (as_concatenation(*slot) && may_be_plain(slot->type) &&
+            liveness_.finality(*slot) == Finality::after_operands) {
             copied_.erase(as<Binary>(*slot).left);
         }
         check_rebuilding(*slot);
@@ -137,9 +147,11 @@ private:
         }
         Expr const& receiver = *call.arguments[0];
         if (call.function->name == "update" && is_map(receiver.type)) {
-            bool const is_in_place =
-                is_isolated_update(program_, call) &&
-                (liveness_.is_last(call) || is_appending_closure(*call.arguments.back()));
+            appending_ =
+                is_appending_closure(*call.arguments.back()) ? call.arguments.back() : nullptr;
+            bool const is_in_place = is_isolated_update(program_, call) &&
+                                     (appending_ || (liveness_.is_last(call) &&
+                                                     may_be_plain(receiver.type->arguments[1])));
             if (!is_in_place && holds_collection(receiver.type->arguments[1])) {
                 report(receiver, "The function gets a copy of the entry, because other code can "
                                  "see the map. Change `map[key]` in place.");
@@ -181,6 +193,7 @@ private:
     std::unordered_set<Expr const*> repeated_;  // the expressions inside loops so far
     std::unordered_set<Expr const*> callbacks_; // functions that run for each element
     Expr const* target_ = nullptr;              // of the enclosing assignment
+    Expr const* appending_ = nullptr; // the closure of the latest `update`, if it only appends
     bool is_repeated_ = false;
 };
 

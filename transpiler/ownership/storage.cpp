@@ -1,11 +1,9 @@
 #include "ownership/storage.hpp"
 
-#include "semantics/program/containment.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
-#include <set>
 
 namespace janus::ownership {
 
@@ -46,21 +44,6 @@ bool holds_part(TypeRef type, bool (*is_wanted)(TypeRef), std::vector<TypeRef>& 
     default:
         return false;
     }
-}
-
-bool may_hold_resource(Program const& program, TypeRef type, std::set<TypeRef>& parameters)
-{
-    return any_part(type, [&](TypeRef part) {
-        if (part->kind == TypeKind::parameter && parameters.insert(part).second) {
-            auto const [first, end] = program.type_arguments.equal_range(part);
-            return std::any_of(first, end, [&](auto const& argument) {
-                return may_hold_resource(program, argument.second, parameters);
-            });
-        }
-        return is_handle(part) || part->kind == TypeKind::extern_type ||
-               part->kind == TypeKind::slice || part->kind == TypeKind::function ||
-               part->kind == TypeKind::dyn;
-    });
 }
 
 struct NameCollector final : Visitor {
@@ -124,12 +107,6 @@ bool holds_storage(TypeRef type)
     };
     std::vector<TypeRef> entered;
     return holds_part(type, is_storage, entered);
-}
-
-bool can_share_parts(Program const& program, TypeRef list)
-{
-    std::set<TypeRef> parameters;
-    return is_library_type(list, {"List"}) && !may_hold_resource(program, list, parameters);
 }
 
 Call* library_method(Expr const& node, std::initializer_list<std::string_view> names)

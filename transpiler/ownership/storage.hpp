@@ -15,9 +15,6 @@ bool is_scalar(semantics::TypeRef type);
 bool holds_collection(semantics::TypeRef type);
 /// Returns whether a copy of the type may share a collection or a string with the original.
 bool holds_storage(semantics::TypeRef type);
-/// Returns whether a part of this list may keep the other elements alive, because the program
-/// cannot notice when they are destroyed. False for other types.
-bool can_share_parts(semantics::Program const& program, semantics::TypeRef list);
 
 /// Returns the call if the expression calls a method of the library with one of these names.
 semantics::Call* library_method(semantics::Expr const& node,

@@ -115,10 +115,12 @@ struct Err {
 
 template <> struct janus::type_info<clash::Message> {
     static constexpr std::string_view name = "clash.Message";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<clash::Clash2> {
     static constexpr std::string_view name = "clash.Clash2";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<clash::Clash> {
@@ -147,6 +149,7 @@ template <> struct janus::type_info<clash::Color> {
 template <> struct janus::type_info<clash::Err> {
     static constexpr std::string_view name = "clash.Err";
     static constexpr bool is_error = true;
+    static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 2> cases{"value", "Error"};
     static janus::ErrorCodec const codec;
 };

@@ -53,6 +53,7 @@ struct delete_ {
 
 template <> struct janus::type_info<names::template_> {
     static constexpr std::string_view name = "names.template";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<names::delete_> {

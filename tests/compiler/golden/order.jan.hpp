@@ -188,10 +188,12 @@ enum class OrderPosition : std::int32_t {
 
 template <> struct janus::type_info<order::Parcel> {
     static constexpr std::string_view name = "order.Parcel";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<order::Cart> {
     static constexpr std::string_view name = "order.Cart";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<order::StockMsg> {
@@ -205,20 +207,24 @@ template <> struct janus::reply_field<order::StockMsg::Reserve> {
 
 template <> struct janus::type_info<order::OrderMsg> {
     static constexpr std::string_view name = "order.OrderMsg";
+    static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
 };
 
 template <> struct janus::type_info<order::ShipmentRow> {
     static constexpr std::string_view name = "order.ShipmentRow";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<order::OrderRow> {
     static constexpr std::string_view name = "order.OrderRow";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<order::ShipmentFrame> {
     static constexpr std::string_view name = "order.ShipmentFrame";
+    static constexpr bool is_plain = true;
 };
 
 template <> struct janus::type_info<order::ShipmentPosition> {

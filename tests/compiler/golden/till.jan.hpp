@@ -94,6 +94,7 @@ struct TillMsg {
 template <> struct janus::type_info<till::PayError> {
     static constexpr std::string_view name = "till.PayError";
     static constexpr bool is_error = true;
+    static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 2> cases{"TooLittle", "Closed"};
     static janus::ErrorCodec const codec;
 };

@@ -115,6 +115,7 @@ template <> struct janus::reply_field<waiting_::BoxMsg::check> {
 template <> struct janus::type_info<waiting_::BoxError> {
     static constexpr std::string_view name = "waiting.BoxError";
     static constexpr bool is_error = true;
+    static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 2> cases{"Empty", "TooBig"};
     static janus::ErrorCodec const codec;
 };

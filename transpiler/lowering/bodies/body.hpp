@@ -19,6 +19,9 @@ public:
     {
         state_.bind(local, std::move(spelled), owned);
     }
+    /// Notes that the body only appends to this parameter, and that the result replaces it in its
+    /// map. No element is released, so the parameter is moved whatever it holds.
+    void extend_entry(semantics::Local const* entry) { state_.extended_entry = entry; }
     /// Gives the body of a closure the locals of the enclosing body, and its way to the actor.
     void inherit(std::map<semantics::Local const*, cpp::Expr> const& locals, std::string actor)
     {

@@ -146,6 +146,9 @@ std::vector<cpp::Parameter> Closures::closure_parameters(Function& function, Bod
                                      : std::string(parameter->name);
         std::string const name = used ? names_.take(hint) : std::string();
         inner.bind(parameter, cpp::name(name), is_owned);
+        if (borrows_entry) {
+            inner.extend_entry(parameter);
+        }
         parameters.push_back({type, name, false});
     }
     return parameters;

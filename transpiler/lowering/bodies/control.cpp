@@ -132,6 +132,9 @@ void ControlFlow::jump(Expr& expression)
 cpp::Expr ControlFlow::attempt(Expr& operand, std::string& name)
 {
     cpp::Expr made = value(operand, use_take);
+    if (ownership::resources_of(operand.type) == ownership::Resources::of_type_arguments) {
+        made = return_operand(std::move(made)); // A temporary copy could keep a resource alive.
+    }
     bool const held = made.kind == cpp::ExprKind::name;
     if (held && made.parts.empty()) {
         name = made.text;

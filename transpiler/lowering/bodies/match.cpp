@@ -231,7 +231,10 @@ void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage c
     copy = parts_.moves.move_bindings(moved) || copy; // A reference could point into a moved part.
     Bindings const named = with_named_cases(std::move(moved), used);
     for (auto const& [local, path] : named.locals) {
-        if (!used.uses(local)) {
+        // Even an unused name holds its resource, because the matched place may lose it.
+        bool const holds =
+            copy && ownership::resources_of(local->type) != ownership::Resources::none;
+        if (!used.uses(local) && !holds) {
             bind(local, path);
             continue;
         }
@@ -249,7 +252,8 @@ void Matches::declare_bindings(Bindings const& bindings, bool copy, LocalUsage c
                                       : small          ? " const"
                                       : copy || rvalue ? ""
                                                        : " const&";
-        add(cpp::declare(type + qualifier, name, path));
+        add(cpp::declare((used.uses(local) ? "" : "[[maybe_unused]] ") + type + qualifier, name,
+                         path));
         bind(local, cpp::name(name), (copy || rvalue || changes) && !small);
     }
 }

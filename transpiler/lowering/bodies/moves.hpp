@@ -3,8 +3,13 @@
 
 #include "lowering/bodies/part.hpp"
 #include "lowering/bodies/pattern.hpp"
+#include "ownership/resources.hpp"
 
 namespace janus::lowering {
+
+/// Returns the runtime function `janus::name`, or its form in `janus::if_plain` if type arguments
+/// decide whether the type is plain. `may_be_plain(type)` must be true.
+std::string optimisation(std::string_view name, semantics::TypeRef type);
 
 class Moves : BodyPart {
 public:
@@ -18,6 +23,8 @@ public:
     /// Returns whether the read of a place has this finality, and moving from it is worthwhile.
     bool can_take(semantics::Expr const& read,
                   ownership::Finality when = ownership::Finality::last) const;
+    /// Returns `text`, which is the dead place `read`, as a move unless it may hold a resource.
+    cpp::Expr moved(semantics::Expr const& read, cpp::Expr text) const;
     /// Returns the value for a receiver that keeps it, moved where that is possible.
     cpp::Expr taken(semantics::Expr& expression, Use use);
 
@@ -33,7 +40,7 @@ public:
     /// Adds the planned moves to the bindings, and returns whether there are any.
     bool move_bindings(Bindings& bindings) const;
 
-    /// Empties the variables that hold a dead copy.
+    /// Empties the variables that hold a dead copy, if they are plain.
     void release(ownership::SharedCopy const& copy);
     /// Empties the temporary for a matched value after its arms, if later code changes the
     /// original.
@@ -41,8 +48,11 @@ public:
                    Target const& target);
 
 private:
+    bool is_dead(semantics::Expr const& read, ownership::Finality when) const;
+    ownership::Resources resources_at_risk(semantics::Expr const& read) const;
+
     std::map<semantics::Expr const*, cpp::Expr> temporary_subjects_;
-    std::set<semantics::Local const*> moved_bindings_;
+    std::map<semantics::Local const*, ownership::Resources> moved_bindings_;
 };
 
 } // namespace janus::lowering

@@ -104,7 +104,7 @@ Operands::Lowered Operands::lower_operand(Operand const& operand, Effect later,
     // C++ could copy a receiver that is passed by value before the other operands have changed it.
     bool const is_by_value = operand.use.taken && expression.type->kind != TypeKind::dyn;
     if (is_place && is_by_value && parts_.moves.can_take(expression)) {
-        return {cpp::move(parts_.places.place(expression, later)),
+        return {parts_.moves.moved(expression, parts_.places.place(expression, later)),
                 std::min(effect_of(expression), Effect::panics), true, can_move(expression)};
     }
     if (is_place) {
@@ -151,7 +151,8 @@ bool Operands::is_left_alone(std::vector<Operand> const& wanted, std::size_t at)
 }
 
 /// Evaluates the operands that name one of `locals`, apart from the one at `except`. Returns false,
-/// and does nothing, if such an operand can only be evaluated by the operation itself.
+/// and does nothing, if such an operand can only be evaluated by the operation itself, or if
+/// its temporary could keep a resource alive.
 bool Operands::finish_reading(std::vector<Operand> const& wanted, std::vector<Lowered>& lowered,
                               std::vector<Local const*> const& locals, std::size_t except)
 {
@@ -169,8 +170,14 @@ bool Operands::finish_reading(std::vector<Operand> const& wanted, std::vector<Lo
         reads.pop_back();
     }
     for (std::size_t at = 0; at < reads.size(); ++at) {
-        if (reads[at] ||
-            (at != except && !lowered[at].is_place && lowered[at].effect != Effect::none)) {
+        reads[at] = reads[at] ||
+                    (at != except && !lowered[at].is_place && lowered[at].effect != Effect::none);
+        if (reads[at] && !ownership::may_be_plain(wanted[at].expression->type)) {
+            return false;
+        }
+    }
+    for (std::size_t at = 0; at < reads.size(); ++at) {
+        if (reads[at]) {
             keep(wanted[at], lowered[at]);
         }
     }
@@ -187,21 +194,21 @@ void Operands::unshare(std::vector<Operand> const& wanted, std::vector<Lowered>&
         if (wanted[at].use.taken && !is_temporary(lowered[at].text) &&
             parts_.moves.can_take(operand, ownership::Finality::after_operands) &&
             is_left_alone(wanted, at) && finish_reading(wanted, lowered, {root_of(operand)}, at)) {
-            lowered[at].text = cpp::move(std::move(lowered[at].text));
+            lowered[at].text = parts_.moves.moved(operand, std::move(lowered[at].text));
         }
         // In `(xs ++ [x], xs.len)`, the concatenation can come last if no operand has an effect.
         Binary const* const joined = ownership::as_concatenation(operand);
         if (joined && body_.liveness.finality(operand) == ownership::Finality::after_operands &&
-            parts_.moves.is_owned(*joined->left) && !operand.copies_objects &&
-            !is_temporary(lowered[at].text) &&
+            parts_.moves.is_owned(*joined->left) && ownership::may_be_plain(operand.type) &&
+            !operand.copies_objects && !is_temporary(lowered[at].text) &&
             std::ranges::count(lowered, Effect::any, &Lowered::effect) == 0 &&
             finish_reading(wanted, lowered, {root_of(*joined->left)}, at)) {
             cpp::Expr& head = lowered[at].text.parts.end()[-2]; // of `a + b` or `appended(a, b)`
-            head = cpp::move(std::move(head));
+            head = parts_.moves.moved(*joined->left, std::move(head));
         }
     }
     for (ownership::SharedCopy const& copy : body_.liveness.copies_at(operation)) {
-        if (body_.liveness.is_dead(copy) &&
+        if (body_.liveness.is_dead(copy) && ownership::may_be_plain(copy.value->type) &&
             finish_reading(wanted, lowered, copy.locals, wanted.size())) {
             parts_.moves.release(copy);
         }

@@ -26,9 +26,10 @@ cpp::Stmt declaration(std::string type, std::string name, cpp::Expr value)
 
 cpp::Expr return_operand(cpp::Expr value)
 {
-    bool const moved = value.kind == cpp::ExprKind::call && value.parts.size() == 2 &&
-                       value.parts[0].text == "std::move" &&
-                       value.parts[1].kind == cpp::ExprKind::name;
+    bool const moved =
+        value.kind == cpp::ExprKind::call && value.parts.size() == 2 &&
+        (value.parts[0].text == "std::move" || value.parts[0].text == "janus::if_plain::move") &&
+        value.parts[1].kind == cpp::ExprKind::name;
     return moved ? value.parts[1] : value;
 }
 

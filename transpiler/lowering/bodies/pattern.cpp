@@ -43,7 +43,8 @@ cpp::Expr all_of(std::vector<cpp::Expr> conditions)
 bool is_rest_of_list(cpp::Expr const& path)
 {
     return path.kind == cpp::ExprKind::call &&
-           (path.parts[0].text == "slice" || path.parts[0].text == "janus::rest_of");
+           (path.parts[0].text == "slice" || path.parts[0].text == "janus::rest_of" ||
+            path.parts[0].text == "janus::if_plain::rest_of");
 }
 
 void Patterns::test(Pattern& pattern, cpp::Expr const& subject, Bindings& bindings)
@@ -210,12 +211,13 @@ void Patterns::test_list(ListPattern& pattern, cpp::Expr const& subject, Binding
         return;
     }
     std::vector<cpp::Expr> bounds{number(front)};
-    if (ownership::can_share_parts(module_.program, pattern.type)) {
+    if (ownership::can_share_parts(pattern.type)) {
         bounds.insert(bounds.begin(), subject);
         if (back > 0) {
             bounds.push_back(number(back));
         }
-        bindings.locals.emplace_back(pattern.rest, cpp::call("janus::rest_of", std::move(bounds)));
+        bindings.locals.emplace_back(
+            pattern.rest, cpp::call(optimisation("rest_of", pattern.type), std::move(bounds)));
         return;
     }
     bool const view = pattern.type->kind == TypeKind::slice;

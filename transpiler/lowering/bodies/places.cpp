@@ -103,9 +103,9 @@ cpp::Expr Places::slice(Expr& expression)
         }
         bounds.push_back(std::move(end));
     }
-    if (made.base->type == made.type && ownership::can_share_parts(module_.program, made.type)) {
+    if (made.base->type == made.type && ownership::can_share_parts(made.type)) {
         bounds.insert(bounds.begin(), parts[0]);
-        return cpp::call("janus::sublist", std::move(bounds));
+        return cpp::call(optimisation("sublist", made.type), std::move(bounds));
     }
     if (expression.type->kind != TypeKind::slice) {
         return cpp::method(parts[0], "slice", std::move(bounds));

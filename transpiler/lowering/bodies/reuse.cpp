@@ -107,35 +107,42 @@ void Reuse::prepare(Call const& call)
     }
 }
 
-bool Reuse::updates_in_place(Call const& call, cpp::Expr const& function) const
+/// Calls a method of a map that moves from an entry. `may_be_plain(entry)` must be true.
+static cpp::Expr moving_method(cpp::Expr map, std::string const& name,
+                               std::vector<cpp::Expr> arguments, TypeRef entry)
 {
-    if (!ownership::is_isolated_update(module_.program, call)) {
-        return false;
+    if (ownership::resources_of(entry) == ownership::Resources::none) {
+        return cpp::method(std::move(map), name, std::move(arguments));
     }
-    TypeRef const entry = call.arguments[0]->type->arguments[1];
-    // A `janus::Function` around an appending closure would take the entry before the closure runs.
-    return is_small(entry) ||
-           (function.kind == cpp::ExprKind::lambda &&
-            borrowing_.contains(named_function(*call.arguments.back()))) ||
-           (ownership::holds_storage(entry) && body_.liveness.is_last(call) &&
-            parts_.moves.is_owned(*call.arguments[0]));
+    arguments.insert(arguments.begin(), std::move(map));
+    return cpp::call(optimisation(name, entry), std::move(arguments));
 }
 
 cpp::Expr Reuse::method(Call const& call, cpp::Expr receiver, std::string const& name,
                         std::vector<cpp::Expr> arguments) const
 {
     Expr const& self = *call.arguments[0];
-    if (name == "update" && updates_in_place(call, arguments.back())) {
-        return cpp::method(std::move(receiver), "update_in_place", std::move(arguments));
+    TypeRef const entry = is_map(self.type) ? self.type->arguments[1] : nullptr;
+    bool const can_take_entry = entry && body_.liveness.is_last(call) &&
+                                parts_.moves.is_owned(self) && ownership::may_be_plain(entry);
+    if (name == "update" && ownership::is_isolated_update(module_.program, call)) {
+        // A `janus::Function` around an appending closure would take the entry before it runs.
+        if (is_small(entry) || (arguments.back().kind == cpp::ExprKind::lambda &&
+                                borrowing_.contains(named_function(*call.arguments.back())))) {
+            return cpp::method(std::move(receiver), "update_in_place", std::move(arguments));
+        }
+        if (can_take_entry && ownership::holds_storage(entry)) {
+            return moving_method(std::move(receiver), "update_in_place", std::move(arguments),
+                                 entry);
+        }
     }
-    if (ownership::entry_read(call) && body_.liveness.is_last(call) &&
-        parts_.moves.is_owned(self)) {
-        cpp::Expr taken = cpp::method(std::move(receiver), "take_value", {arguments[0]});
+    if (can_take_entry && ownership::entry_read(call)) {
+        cpp::Expr taken = moving_method(std::move(receiver), "take_value", {arguments[0]}, entry);
         return arguments.size() == 1 ? taken : cpp::method(taken, "unwrap_or", {arguments[1]});
     }
-    if (name == "slice" && ownership::can_share_parts(module_.program, self.type)) {
+    if (name == "slice" && ownership::can_share_parts(self.type)) {
         arguments.insert(arguments.begin(), std::move(receiver));
-        return cpp::call("janus::sublist", std::move(arguments));
+        return cpp::call(optimisation("sublist", self.type), std::move(arguments));
     }
     // `items.rev().take(n)` reads only `n` elements.
     if (name == "take" && is_list(self.type) &&

@@ -31,8 +31,6 @@ public:
                      std::vector<cpp::Expr> arguments) const;
 
 private:
-    bool updates_in_place(semantics::Call const& call, cpp::Expr const& function) const;
-
     std::set<semantics::Expr const*> only_first_;
     std::set<semantics::Function const*> borrowing_;
 };

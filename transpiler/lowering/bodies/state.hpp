@@ -117,6 +117,7 @@ struct BodyState {
     // Variables.
     std::map<semantics::Local const*, cpp::Expr> locals;
     std::set<semantics::Local const*> owned;
+    semantics::Local const* extended_entry = nullptr;     // see `Body::extend_entry`
     std::set<semantics::Local const*> reply_receivers;    // locals that hold a `Reply[T].new()`
     std::unordered_set<semantics::Local const*> deferred; // locals that a `defer` uses
     NameSet temporaries;      // generated variables, whose content no other code reads

@@ -6,6 +6,7 @@
 #include "lowering/declarations/trait_objects.hpp"
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
+#include "ownership/resources.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/stored_names.hpp"
 
@@ -54,6 +55,7 @@ public:
         cpp::DataType made = start(declared, declared.generics);
         made.kind = cpp::DataKind::structure;
         made.has_custom_equality = has_custom_equality(declared.methods);
+        made.is_plain = std::ranges::all_of(declared.fields, ownership::may_be_plain, &Field::type);
         made.is_row = declared.is_row;
         if (declared.current) {
             made.settings = settings(declared);
@@ -87,6 +89,10 @@ public:
             made.codec_name = stored_name_of_error(declared);
         }
         made.former_names.assign(declared.former_names.begin(), declared.former_names.end());
+        made.is_plain =
+            !declared.payload_free && std::ranges::all_of(declared.cases, [](Case const& one) {
+                return std::ranges::all_of(one.fields, ownership::may_be_plain, &Field::type);
+            });
         made.json_tag = declared.json_tag;
         made.foreign = !declared.cpp_name.empty();
         made.has_custom_equality = has_custom_equality(declared.methods);

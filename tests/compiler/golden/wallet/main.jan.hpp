@@ -107,12 +107,14 @@ template <> struct janus::reply_field<main_::AccountMsg::Balance> {
 
 template <> struct janus::type_info<main_::WebhookMsg> {
     static constexpr std::string_view name = "main.WebhookMsg";
+    static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Notify"};
     static janus::WireMessage const wire;
 };
 
 template <> struct janus::type_info<main_::AccountRow> {
     static constexpr std::string_view name = "main.AccountRow";
+    static constexpr bool is_plain = true;
 };
 
 namespace main_ {
