@@ -126,7 +126,7 @@ void template_bodies(Writer& writer, cpp::Unit const& unit)
         }
     }
     for (cpp::Function const& function : unit.functions) {
-        if (!function.in_header) {
+        if (!function.in_header || function.maps_lines) {
             continue;
         }
         separate();
@@ -134,6 +134,23 @@ void template_bodies(Writer& writer, cpp::Unit const& unit)
             fmt::format("{}\n{}", function.template_head, signature_text(function, true, "", 0)),
             function.body, function.written);
     }
+}
+
+/// Returns the functions that have `#line` directives. They come last in the header, so that the
+/// other lines keep their numbers.
+std::string mapped_bodies(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines)
+{
+    lines.header = false;
+    lines.generated.clear();
+    Writer writer(sources, lines);
+    for (cpp::Function const& function : unit.functions) {
+        if (function.maps_lines) {
+            writer.text(
+                fmt::format("{}{}\n", writer.is_empty() ? "" : "\n", function.template_head));
+            writer.function(signature_text(function, true, "", 0), function.body, function.written);
+        }
+    }
+    return in_namespace(unit.name_space, writer.take());
 }
 
 /// If the first include of a header includes that header in turn, the inner copy must be the one
@@ -190,6 +207,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     template_bodies(writer, unit);
     std::string const bodies = writer.take();
     append(body, in_namespace(unit.name_space, bodies));
+    append(body, mapped_bodies(unit, sources, lines));
     std::string includes = runtime_includes(unit, body);
     if (!unit.foreign_declarations.empty()) {
         includes += fmt::format("\n{}\n", lines_text(unit.foreign_declarations));

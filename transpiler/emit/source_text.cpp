@@ -266,6 +266,7 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
         writer.text("\n" +
                     render("main.cpp.in", {{"program", unit.program_name}, {"main", unit.main}}));
     }
+    writer.checks(unit.checks);
     return writer.take();
 }
 

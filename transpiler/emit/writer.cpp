@@ -40,7 +40,8 @@ Part part_of(std::string_view line)
 
 Writer::Writer(source::SourceSet const& sources, LineNames const& names)
     : sources_(sources), enabled_(names.enabled), header_(names.header),
-      source_end_(directive_end(names.source)), generated_end_(directive_end(names.generated)),
+      source_end_(directive_end(names.source)),
+      generated_end_(names.generated.empty() ? "" : directive_end(names.generated)),
       path_of_(names.path_of)
 {}
 
@@ -49,6 +50,18 @@ void Writer::text(std::string_view lines)
     std::size_t const begin = text_.size();
     text_ += lines;
     count_lines(begin);
+}
+
+void Writer::checks(std::vector<lowering::cpp::Check> const& lines)
+{
+    if (!lines.empty()) {
+        text("\n// Compares the `extern` declarations with the headers.\n");
+    }
+    for (auto const& line : lines) {
+        map_begin(line.span);
+        text(line.text + "\n");
+    }
+    unmap();
 }
 
 void Writer::count_lines(std::size_t begin)
@@ -94,7 +107,7 @@ void Writer::map(source::SourceFile const& file, std::uint32_t offset)
 
 void Writer::unmap()
 {
-    if (mapped_ == 0) {
+    if (mapped_ == 0 || generated_end_.empty()) {
         return;
     }
     ++line_;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "emit/statement_text.hpp"
+#include "lowering/cpp_unit.hpp"
 #include "source/source_file.hpp"
 
 #include <cstdint>
@@ -18,7 +19,7 @@ namespace janus::emit {
 struct LineNames {
     bool enabled = true;
     std::string source;    // "/home/ann/chat/room.jan"
-    std::string generated; // "out/chat/room.jan.cpp"
+    std::string generated; // "out/chat/room.jan.cpp"; if empty, no lines are mapped back to it
     bool header = false;   // record a `MarkedLine` instead of writing `#line`
     /// Names the file of each statement, because a workflow contains code of other modules. If it
     /// is empty, all statements are from `source`.
@@ -39,6 +40,8 @@ public:
 
     /// Appends one or more lines unchanged.
     void text(std::string_view lines);
+    /// Appends lines, and maps each of them to its place in the Janus file.
+    void checks(std::vector<lowering::cpp::Check> const& lines);
     void blank() { text("\n"); }
     /// Appends a function, and then maps the following lines to the generated file again. `written`
     /// is the function in the Janus file, at whose first line coverage tools and debuggers look for

@@ -42,11 +42,18 @@ struct Function {
     std::vector<Parameter> parameters;
     std::string suffix; // " const", " const override"
     bool is_static = false;
-    bool in_header = false; // the body goes into the header, as for templates
-    bool declared = true;   // has a declaration before its definition
+    bool in_header = false;  // the body goes into the header, as for templates
+    bool maps_lines = false; // has `#line` even in the header, because C++ reports mistakes in it
+    bool declared = true;    // has a declaration before its definition
     std::vector<Stmt> body;
     std::uint32_t place = 0; // the offset in the Janus file, which orders the definitions
     source::Span written;    // from the head to `end`; empty for a generated function
+};
+
+/// A line outside of every namespace, for which the C++ compiler reports errors at `span`.
+struct Check {
+    source::Span span; // empty if the line cannot have an error
+    std::string text;
 };
 
 struct Case {
@@ -263,6 +270,7 @@ struct Unit {
     std::vector<ImportedSchema> imported_schemas;
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;
+    std::vector<Check> checks;
     Lines opening_comments;  // at the top of the file
     Lines closing_comments;  // after the last declaration
     std::string main;        // qualified name of the function `main` runs; empty: no main

@@ -1,6 +1,7 @@
 #include "lowering/lower_module.hpp"
 
 #include "lowering/declarations/actors.hpp"
+#include "lowering/declarations/cpp_functions.hpp"
 #include "lowering/declarations/data_types.hpp"
 #include "lowering/declarations/field_defaults.hpp"
 #include "lowering/declarations/foreign_functions.hpp"
@@ -70,6 +71,7 @@ public:
         }
         tests();
         imported_schemas();
+        check_cpp_types(module_, unit_);
         unit_.not_simulable = functions_not_simulable(module_);
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;

@@ -78,7 +78,7 @@ std::string ModuleContext::spell(Entity const& entity, std::span<TypeRef const> 
 
 std::string ModuleContext::spell_function(Function const& function) const
 {
-    if (!is_undeclared_c_function(function) && !is_zig_function(function)) {
+    if (!function.foreign) {
         return spell(function);
     }
     // Other arguments would make C++ consider functions such as `janus::add` too.

@@ -90,15 +90,13 @@ std::vector<Operand> Calls::arguments_of(Function const& function,
                                          std::span<Expr* const> arguments) const
 {
     bool const by_value = function.suspends || function.kind == FunctionKind::actor_method;
-    bool const foreign = function.kind == FunctionKind::extern_;
-    bool const deduced = foreign || (function.owner && !function.owner->arguments.empty()) ||
+    bool const deduced = (function.owner && !function.owner->arguments.empty()) ||
                          module_.names.is_overloaded(&function);
     std::vector<Operand> wanted;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         bool const self = i == 0 && function.owner && !function.is_static;
         bool const borrowed = borrows(function, i);
-        bool const written =
-            foreign ? is_mutable_place(*arguments[i]) : self && function.mutates_self;
+        bool const written = self && function.mutates_self;
         if (borrowed || written) {
             wanted.push_back({arguments[i], use_read, borrowed || self, true});
             continue;
@@ -176,7 +174,7 @@ cpp::Expr Calls::call(Expr& expression)
         }
     }
     bool const runtime = function.kind == FunctionKind::builtin || !function.cpp_name.empty();
-    if (runtime && !function.suspends && is_result_of_void(made.type) &&
+    if (runtime && !function.foreign && !function.suspends && is_result_of_void(made.type) &&
         function.result->kind == TypeKind::result) {
         return cpp::call(module_.spell(made.type), {call_builtin(expression)});
     }
@@ -279,6 +277,9 @@ std::string Calls::foreign_name(Function const& function, std::span<TypeRef cons
 {
     std::string name =
         function.cpp_name.empty() ? std::string(function.name) : module_.spell_function(function);
+    if (function.foreign) {
+        return name + type_arguments(types);
+    }
     if (name.ends_with("<>")) {
         name.insert(name.size() - 1, module_.spell(types[0]));
     }
@@ -364,6 +365,9 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     auto parts = in_written_order(made, builtin_operands(made));
     annotate_function_types(made, TypeKind::parameter, parts); // for the initial value of `fold`
     spread_functions(made, parts);
+    if (function.foreign) {
+        annotate_function_types(made, TypeKind::function, parts);
+    }
     if (made.in_parallel) {
         parts.push_back(cpp::name("janus::Handling::in_parallel"));
     }

@@ -22,10 +22,7 @@ static cpp::Expr real_foreign_call(ForeignCall const& call, std::vector<cpp::Exp
     work.parameters.push_back({"auto&...", "given", false});
     work.body.push_back(cpp::jump("return", cpp::call(call.callee, {cpp::name("given...")})));
     arguments.insert(arguments.begin(), cpp::lambda(std::move(work)));
-    bool const is_plain = !is_undeclared_c_function(call.function) &&
-                          std::ranges::none_of(call.function.parameters, &Local::reference);
-    return cpp::call(is_plain ? "janus::spawn_blocking_with" : "janus::call_blocking",
-                     std::move(arguments));
+    return cpp::call("janus::call_blocking", std::move(arguments));
 }
 
 /// Returns the string by which the runtime finds the stand-in of a function.

@@ -1,5 +1,6 @@
 #include "lowering/declarations/foreign_functions.hpp"
 
+#include "lowering/declarations/cpp_functions.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/literals.hpp"
 #include "semantics/program/view.hpp"
@@ -46,25 +47,24 @@ public:
 
     void call_c()
     {
-        if (!is_pointer(function_.result) &&
-            std::ranges::none_of(function_.parameters, is_pointer, &Local::type)) {
-            made_.result.insert(0, attribute());
-            made_.suffix = label(function_.cpp_name);
-            return unit_.functions.push_back(made_);
+        if (is_pointer(function_.result) ||
+            std::ranges::any_of(function_.parameters, is_pointer, &Local::type)) {
+            begin_call();
         }
-        begin_call();
         for (std::size_t at = 0; at < count(); ++at) {
             check_argument(at);
             pass_argument(at);
         }
         std::string const type = is_pointer(function_.result) ? "void*" : made_.result;
-        cpp::Expr const called = cpp::call(
-            declare(made_.name + "_in_c", function_.cpp_name, attribute() + type, c_parameters_),
-            c_arguments_);
+        cpp::Expr const called =
+            cpp::call(c_function(made_.name + "_in_c", function_.cpp_name, type, c_parameters_),
+                      c_arguments_);
         result_ = names_.make("result");
         add(is_void(function_.result) ? cpp::expression(called)
                                       : cpp::declare(type + " const", result_, called));
-        if (function_.result->kind != TypeKind::never) {
+        if (function_.result->kind == TypeKind::never) {
+            add(panic_after_return(function_));
+        } else {
             take_results();
         }
         define();
@@ -109,6 +109,45 @@ private:
         declared.parameters = std::move(parameters);
         declared.suffix = label(symbol);
         return unit_.functions.emplace_back(std::move(declared)).name;
+    }
+
+    /// Declares and checks a C symbol, and returns the `janus::CFunction` that calls it.
+    cpp::Expr c_function(std::string const& wanted, std::string_view symbol, std::string result,
+                         std::vector<cpp::Parameter> parameters)
+    {
+        std::string const name = declare(wanted, symbol, std::move(result), std::move(parameters));
+        compare_with_headers(name, symbol);
+        return cpp::call(fmt::format("janus::CFunction<{}>", name), {text(symbol)});
+    }
+
+    /// C++ looks for `::symbol` in a namespace that is used only if no header declares the symbol.
+    void compare_with_headers(std::string const& declared, std::string_view symbol)
+    {
+        auto const hides_symbol = [&](Module const* other) {
+            std::string_view const space = module_.names.name_space(other);
+            return space.substr(0, space.find(':')) == symbol;
+        };
+        if (spell_name(symbol) != symbol ||
+            std::ranges::any_of(module_.program.modules, hides_symbol)) {
+            return;
+        }
+        auto const line = [this](Span span, std::string code) {
+            unit_.checks.push_back({span, std::move(code)});
+        };
+        line({}, fmt::format("#ifndef {}", symbol));
+        line({}, fmt::format("namespace janus_undeclared {{ void {}(janus::UndeclaredInC); }}",
+                             symbol));
+        line({}, "using namespace janus_undeclared;");
+        line(
+            function_.span,
+            fmt::format(
+                "static_assert(janus::fits_c_header<decltype({0}::{1})>(JANUS_C_DECLARATION({2})),",
+                unit_.name_space, declared, symbol));
+        line({},
+             fmt::format(
+                 "    \"a header declares `{}` differently; use the types that it has there\");",
+                 symbol));
+        line({}, "#endif");
     }
 
     void define()
@@ -185,7 +224,9 @@ private:
 
     void take_results()
     {
-        add(cpp::expression(on_call("returned", {})));
+        if (!call_.empty()) {
+            add(cpp::expression(on_call("returned", {})));
+        }
         for (std::size_t at = 0; at < count(); ++at) {
             if (is_c_output(function_, at)) {
                 cpp::Expr value = converted(c_arguments_[at], local(at).type, marks_of(at));
@@ -220,8 +261,9 @@ private:
             arguments.push_back(length_of(marks));
         }
         if (!release.empty()) {
-            arguments.push_back(
-                cpp::name(declare(made_.name + "_free", release, "void", {{"void*", "object"}})));
+            arguments.push_back(cpp::method(
+                c_function(made_.name + "_free", release, "void", {{"void*", "object"}}), "pointer",
+                {}));
         }
         return on_call(method, std::move(arguments));
     }
@@ -240,9 +282,9 @@ private:
         // The symbol is called, and not its wrapper, because this call holds the locks already.
         Function const& source = *find_length_function(function_, marks.length_name);
         auto const taken = std::ssize(source.parameters);
-        return cpp::call(declare(made_.name + "_length", source.cpp_name,
-                                 module_.spell(source.result),
-                                 {c_parameters_.begin(), c_parameters_.begin() + taken}),
+        return cpp::call(c_function(made_.name + "_length", source.cpp_name,
+                                    module_.spell(source.result),
+                                    {c_parameters_.begin(), c_parameters_.begin() + taken}),
                          {c_arguments_.begin(), c_arguments_.begin() + taken});
     }
 
@@ -251,7 +293,7 @@ private:
     cpp::Unit& unit_;
     LocalNames names_;
     cpp::Function made_;
-    std::string call_;   // the variable that holds the `janus::CCall`
+    std::string call_;   // the variable that holds the `janus::CCall`, if there are pointers
     std::string result_; // the variable that holds what C has returned
     std::vector<cpp::Parameter> c_parameters_;
     std::vector<cpp::Expr> c_arguments_;
@@ -263,8 +305,9 @@ void lower_foreign_function(ModuleContext& module, Function const& function, cpp
 {
     if (is_undeclared_c_function(function)) {
         ForeignWrapper{module, function, unit}.call_c();
-    } else if (is_zig_function(function) &&
-               !function.module->graft->refusals.contains(function.name)) {
+    } else if (!is_zig_function(function)) {
+        wrap_cpp_function(module, function, unit);
+    } else if (!function.module->graft->refusals.contains(function.name)) {
         ForeignWrapper{module, function, unit}.call_zig();
     }
 }

@@ -6,7 +6,7 @@
 
 namespace janus::lowering {
 
-/// Adds what an `extern func` needs to the unit. A C++ function needs no code.
+/// Adds what an `extern func` needs to the unit.
 void lower_foreign_function(ModuleContext& module, semantics::Function const& function,
                             cpp::Unit& unit);
 

@@ -160,6 +160,10 @@ namespace {
 /// Returns the preferred name. The waiting variant of a function gets a suffix, because both exist.
 std::string wanted_name(Function const& function)
 {
+    // The header of a C++ function may use the module's namespace, or define the name as a macro.
+    if (function.foreign && !is_undeclared_c_function(function) && !is_zig_function(function)) {
+        return fmt::format("extern_{}", function.name);
+    }
     return std::string(function.name) + (function.variant_of ? "_waiting" : "");
 }
 

@@ -29,7 +29,14 @@ public:
     Foreign(std::unique_ptr<T> object) : object_(std::move(object)) {}
     Foreign(std::shared_ptr<T> object) : object_(std::move(object)) {}
 
-    operator T&() const { return *object_; }
+    /// Returns the object. Panics with P004 if there is none, as in a zero value.
+    operator T&() const
+    {
+        if (!object_) {
+            panic("P004", "this value of an `extern type` is empty; get one from a C++ function");
+        }
+        return *object_;
+    }
 
     String to_text() const { return String("extern value"); }
     friend bool operator==(Foreign const& a, Foreign const& b) { return a.object_ == b.object_; }

@@ -1,5 +1,5 @@
 #pragma once
-// Calls a `@blocking` function that takes handles or has `&mut` parameters.
+// Calls a `@blocking` function.
 
 #include <functional>
 #include <memory>

@@ -123,11 +123,4 @@ template <class F> Task<std::invoke_result_t<F&>> spawn_blocking(F function)
     }
 }
 
-// Runs `function(arguments...)` with `spawn_blocking`.
-template <class F, class... Arguments> auto spawn_blocking_with(F function, Arguments... arguments)
-{
-    return spawn_blocking(
-        [function, ... given = std::move(arguments)]() mutable { return function(given...); });
-}
-
 } // namespace janus

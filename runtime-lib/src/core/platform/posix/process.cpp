@@ -1,5 +1,6 @@
 // Clocks, memory, child processes and the machine with POSIX alone, which offers little of them.
 
+#include "platform/code_address.hpp"
 #include "platform/platform.hpp"
 
 #include <fcntl.h>
@@ -60,6 +61,11 @@ std::optional<std::set<std::string>> found_capabilities()
 }
 
 void notify_service_manager(std::string_view) {}
+
+bool may_be_code(void const*) noexcept
+{
+    return true;
+}
 
 std::string_view build_id() noexcept
 {

@@ -1,0 +1,34 @@
+#include <janus/detail/foreign/c_function.hpp>
+
+#include "platform/code_address.hpp"
+
+#include <cstdint>
+
+#include <fmt/format.h>
+
+#include <janus/values/panic.hpp>
+
+namespace janus::detail {
+
+bool is_c_function(void const* symbol) noexcept
+{
+    return platform::may_be_code(symbol);
+}
+
+// The variable may be smaller than a pointer, but an aligned word never leaves its page.
+[[gnu::no_sanitize_address]] void* function_in_c_variable(void const* variable, char const* name,
+                                                          std::source_location where)
+{
+    bool const is_aligned = reinterpret_cast<std::uintptr_t>(variable) % sizeof(void*) == 0;
+    void* const function = is_aligned ? *static_cast<void* const*>(variable) : nullptr;
+    if (!platform::may_be_code(function)) {
+        panic("P004",
+              fmt::format("error in an `extern`: the C symbol `{}` is a variable that does not "
+                          "point to a function; write a C function that uses it",
+                          name),
+              where);
+    }
+    return function;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,199 @@
+#include "lowering/declarations/cpp_functions.hpp"
+
+#include "lowering/bodies/value.hpp"
+#include "lowering/declarations/functions.hpp"
+#include "lowering/values/literals.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+namespace {
+
+/// Returns whether C++ has an implicit conversion that changes values of the type.
+bool can_be_narrowed(TypeRef type)
+{
+    return is_numeric(type) || type->kind == TypeKind::character ||
+           type->kind == TypeKind::option || type->kind == TypeKind::tuple ||
+           type->kind == TypeKind::function || type->kind == TypeKind::parameter;
+}
+
+class CppWrapper {
+public:
+    CppWrapper(ModuleContext& module, Function const& function)
+        : module_(module), function_(function), names_(names_around(module)),
+          callee_(function.cpp_name), waits_(function.suspends && !function.blocking)
+    {}
+
+    cpp::Function run()
+    {
+        declare();
+        for (std::size_t at = 0; at < arguments_.size(); ++at) {
+            check_argument(at);
+        }
+        std::vector<cpp::Expr> arguments;
+        std::ranges::transform(arguments_, std::back_inserter(arguments), cpp::name);
+        cpp::Expr const call = cpp::call(callee_, std::move(arguments));
+        check_result(waits_ ? cpp::method(call, "await_resume", {}) : call);
+        // The result is converted in the same statement, because it may refer to a temporary.
+        return_result(waits_ ? cpp::prefix("co_await ", call) : call);
+        return std::move(made_);
+    }
+
+private:
+    static cpp::Expr text(std::string_view content) { return cpp::name(lowering::quoted(content)); }
+
+    void add(cpp::Stmt statement)
+    {
+        statement.span = function_.span;
+        made_.body.push_back(std::move(statement));
+    }
+
+    void require(cpp::Expr condition, std::string const& problem)
+    {
+        add(cpp::expression(cpp::call("static_assert", {std::move(condition), text(problem)})));
+    }
+
+    void declare()
+    {
+        names_.open();
+        probe_ = names_.take("probe");
+        std::vector<std::string> const generics = type_parameters(module_, function_);
+        if (callee_.ends_with("<>") && !generics.empty()) {
+            callee_.insert(callee_.size() - 1, generics[0]);
+        }
+        made_.name = module_.names.simple(&function_);
+        made_.template_head = template_head(generics);
+        made_.in_header = made_.maps_lines = !generics.empty();
+        made_.written = function_.span;
+        made_.result = function_.blocking ? module_.spell_result(function_.result)
+                                          : result_type(module_, function_);
+        for (Local const* const parameter : function_.parameters) {
+            char const* const passing = parameter->reference                  ? "&"
+                                        : waits_ || is_small(parameter->type) ? " const"
+                                                                              : " const&";
+            arguments_.push_back(names_.take(parameter->name));
+            made_.parameters.push_back(
+                {module_.spell(parameter->type) + passing, arguments_.back(), false});
+        }
+    }
+
+    /// Returns a probe of the call, in which `form` with the probe's name replaces one argument.
+    cpp::Expr probe(std::size_t at, std::string_view form) const
+    {
+        std::vector<std::string> arguments = arguments_;
+        arguments[at] = fmt::format(fmt::runtime(form), probe_);
+        return cpp::name(
+            fmt::format("JANUS_PROBE({}, ({}), {})", probe_, fmt::join(arguments, ", "), callee_));
+    }
+
+    void check_argument(std::size_t at)
+    {
+        Local const& parameter = *function_.parameters[at];
+        std::string const type = module_.spell(parameter.type);
+        if (parameter.reference) {
+            require(cpp::call(fmt::format("janus::passes_reference<{}>", type),
+                              {probe(at, "std::move({})")}),
+                    fmt::format("`{}` may take `{}` as a copy or a constant; remove `&mut`, or "
+                                "take only a reference",
+                                callee_, parameter.name));
+        } else if (can_be_narrowed(parameter.type)) {
+            require(cpp::call(fmt::format("janus::passes_intact<{}>", type),
+                              {probe(at, "{{{}}}"), probe(at, "{}")}),
+                    fmt::format("`{}` may narrow `{}: {}`; declare the type that C++ takes",
+                                callee_, parameter.name, to_string(parameter.type)));
+        }
+    }
+
+    void check_result(cpp::Expr const& result)
+    {
+        std::string const returned = names_.make("returned");
+        add(cpp::declare("using", returned, cpp::call("decltype", {result})));
+        require(cpp::call(fmt::format("janus::returns_intact<{}, {}>",
+                                      module_.spell_result(function_.result), returned),
+                          {}),
+                is_void(function_.result)
+                    ? fmt::format(
+                          "`{}` returns an error or a task; declare the result, or add `@waits`",
+                          callee_)
+                    : fmt::format(
+                          "the result of `{}` does not fit `{}`; declare the type that C++ returns",
+                          callee_, to_string(function_.result)));
+    }
+
+    void return_result(cpp::Expr const& result)
+    {
+        if (!is_void(function_.result)) {
+            std::string const convert =
+                fmt::format("janus::extern_result<{}>", module_.spell(function_.result));
+            return add(cpp::jump(waits_ ? "co_return" : "return",
+                                 cpp::call(convert, {text(function_.name), result})));
+        }
+        add(cpp::expression(cpp::call("static_cast<void>", {result})));
+        if (function_.result->kind == TypeKind::never) {
+            add(panic_after_return(function_));
+        }
+    }
+
+    ModuleContext& module_;
+    Function const& function_;
+    LocalNames names_;
+    std::string callee_;
+    bool const waits_;
+    std::string probe_;
+    std::vector<std::string> arguments_;
+    cpp::Function made_;
+};
+
+} // namespace
+
+cpp::Stmt panic_after_return(Function const& function)
+{
+    std::string const problem = fmt::format("`{}` returned; remove its `-> never`", function.name);
+    return cpp::expression(
+        cpp::call("janus::panic", {cpp::name("\"P005\""), cpp::name(lowering::quoted(problem))}));
+}
+
+void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Unit& unit)
+{
+    unit.functions.push_back(CppWrapper(module, function).run());
+    if (!unit.functions.back().in_header) {
+        unit.definitions.push_back({cpp::Definition::Kind::function, unit.functions.size() - 1});
+    }
+}
+
+void check_cpp_types(ModuleContext const& module, cpp::Unit& unit)
+{
+    auto const require = [&](Entity const& type, std::string const& condition,
+                             std::string_view wanted) {
+        std::string const problem = fmt::format("`{}` must be {}", type.cpp_name, wanted);
+        unit.checks.push_back(
+            {type.span, fmt::format("namespace {} {{ static_assert({}, {}); }}", unit.name_space,
+                                    condition, lowering::quoted(problem))});
+    };
+    for (ExternType const& type : module.program.extern_types) {
+        if (type.module == &module.module && !type.is_handle()) {
+            require(type, fmt::format("std::is_object_v<{}>", type.cpp_name),
+                    "the type of an object");
+        }
+    }
+    for (Declaration const& declared : module.module.declarations) {
+        Variants const* const type = declared.variants;
+        if (!type || type->cpp_name.empty()) {
+            continue;
+        }
+        std::vector<std::string> cases;
+        for (Case const& one : type->cases) {
+            cases.push_back(fmt::format("{}::{}", type->cpp_name, case_name(one, *type)));
+        }
+        require(*type,
+                fmt::format("janus::are_distinct_cases<{}>({{{}}})", type->cpp_name,
+                            fmt::join(cases, ", ")),
+                "an enum in which these cases differ");
+    }
+}
+
+} // namespace janus::lowering
