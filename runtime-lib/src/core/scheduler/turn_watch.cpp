@@ -25,7 +25,7 @@ std::int64_t TurnWatch::look()
     bool busy = false;
     bool late = false;
     for (Worker* const worker : scheduler_.workers()) {
-        bool const runs = worker->running.load(std::memory_order_acquire) != nullptr;
+        bool const runs = worker->running.load(std::memory_order_seq_cst) != nullptr;
         busy = busy || runs;
         // An idle worker must take over the sockets, because this worker may not return to them.
         if (runs && scheduler_.has_poller() &&
