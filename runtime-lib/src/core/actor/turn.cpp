@@ -63,6 +63,7 @@ void requeue(Cell& cell) noexcept
         cell.in_place = in_place;
         return false;
     }
+    publish_inbox_change();
     if (state == is_spent) {
         free_envelope(in_place);
     }

@@ -88,8 +88,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
         Level const total = level + cell.backlog.load(std::memory_order_relaxed);
         outcome = Delivery::delivered;
         if (kind.limits.are_exceeded_by(total)) {
-            // The newest envelope may have been taken and reused while we looked at it.
-            std::uintptr_t const again = cell.inbox.load(std::memory_order_acquire);
+            std::uintptr_t const again = reload_inbox(cell);
             if (again != word) {
                 word = again;
                 continue;

@@ -68,8 +68,7 @@ bool has_capacity(Address address, Level more) noexcept
                                           cell.backlog.load(std::memory_order_relaxed))) {
             return true;
         }
-        // The level may have come from an envelope whose memory has been reused.
-        if (cell.inbox.load(std::memory_order_acquire) == word) {
+        if (reload_inbox(cell) == word) {
             return false;
         }
     }

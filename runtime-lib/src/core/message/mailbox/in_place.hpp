@@ -42,6 +42,7 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
         return nullptr;
     }
     if (before != nullptr) {
+        publish_inbox_change();
         envelope->next = nullptr;
         free_envelope(before);
     }

@@ -49,6 +49,21 @@ __attribute__((no_sanitize("address", "thread"))) inline T read_speculatively(T&
     }
 }
 
+// Reads the inbox again after its level. The level is valid only if the inbox has not changed,
+// because the owner may have added the envelopes to `backlog`, or reused their memory.
+inline std::uintptr_t reload_inbox(Cell const& cell) noexcept
+{
+    std::atomic_thread_fence(std::memory_order_acquire);
+    return cell.inbox.load(std::memory_order_acquire);
+}
+
+// The owner calls this before it counts or frees an envelope that has been the newest. A sender
+// that sees either effect then finds a changed inbox in `reload_inbox`, as with a seqlock.
+inline void publish_inbox_change() noexcept
+{
+    std::atomic_thread_fence(std::memory_order_release);
+}
+
 inline void count_taken(Cell& cell, Level level) noexcept
 {
     cell.backlog.store(cell.backlog.load(std::memory_order_relaxed) + level,
@@ -110,8 +125,7 @@ inline Level level_seen_from_outside(Cell const& cell) noexcept
     for (int attempt = 0; attempt < 8; ++attempt) {
         std::uintptr_t const word = cell.inbox.load(std::memory_order_acquire);
         Level const level = inbox_level(word);
-        // If the inbox has changed, its newest message may have been taken and its memory reused.
-        if (cell.inbox.load(std::memory_order_acquire) == word) {
+        if (reload_inbox(cell) == word) {
             return level + backlog;
         }
     }

@@ -25,7 +25,7 @@ Level level_of_mailbox(Cell const& cell) noexcept
     for (;;) {
         std::uintptr_t const word = cell.inbox.load(std::memory_order_acquire);
         Level const level = inbox_level(word) + cell.backlog.load(std::memory_order_relaxed);
-        if (cell.inbox.load(std::memory_order_acquire) == word) {
+        if (reload_inbox(cell) == word) {
             return level;
         }
     }

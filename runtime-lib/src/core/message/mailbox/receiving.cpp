@@ -63,6 +63,7 @@ inline void fetch_soon(Envelope const* envelope) noexcept
     while (!cell.inbox.compare_exchange_weak(word, word & inbox_tags, std::memory_order_acq_rel,
                                              std::memory_order_relaxed)) {
     }
+    publish_inbox_change();
     for (Envelope* envelope = newest(word); envelope != nullptr;) {
         if (is_overflow_marker(*envelope)) {
             envelope = open_overflow(cell, envelope);
@@ -149,6 +150,7 @@ void absorb(Cell& cell) noexcept
     while (!cell.inbox.compare_exchange_weak(word, word & inbox_tags, std::memory_order_seq_cst,
                                              std::memory_order_relaxed)) {
     }
+    publish_inbox_change();
     Envelope* const in_place = std::exchange(cell.in_place, nullptr);
     std::uint32_t const generation = cell.generation.load(std::memory_order_relaxed);
     if (Envelope* const only = newest(word);
