@@ -32,6 +32,8 @@ void SpinLock::wait() const noexcept
 
 void Lock::wake_one() noexcept
 {
+    // `notify_one` does nothing if it counts no sleeper, so it must not count before the unlock.
+    std::atomic_thread_fence(std::memory_order_seq_cst);
     state_.notify_one();
 }
 
