@@ -26,6 +26,7 @@
 #include <janus/detail/message/external_request.hpp>
 #include <janus/detail/seams/lock.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>
+#include <janus/keyed_ask.hpp>
 #include <janus/task.hpp>
 
 namespace janus {
@@ -57,7 +58,7 @@ public:
         }
     }
 
-    ReplySlot& slot() { return *listener_->owner.slot; }
+    ReplySlotOf<T>& slot() { return *listener_->owner.slot; }
 
     /// Completes at the reply, at the timeout, or when Asio cancels the wait.
     template <class Token> auto async_wait(Token token)
@@ -214,6 +215,30 @@ auto async_ask(ActorRef<M> actor, Case message, Duration timeout = default_ask_t
     auto const token = boost::asio::redirect_error(boost::asio::use_awaitable, error);
     co_await request.async_wait(token);
     co_return request.take(error.failed());
+}
+
+/// Sends a request like `ask_with_key`, and waits for it like `async_ask`. Cancelling the coroutine
+/// also ends the repetitions. If `key` is empty, this is a plain `async_ask`.
+template <class M, class Case>
+auto async_ask_with_key(ActorRef<M> grain, Case message, String key,
+                        Duration timeout = default_ask_timeout)
+    -> boost::asio::awaitable<detail::ResultOfAsk<M, Case>>
+{
+    if (key.is_empty()) {
+        auto asking = janus::async_ask(grain, std::move(message), timeout);
+        co_return co_await std::move(asking);
+    }
+    using Protocol = typename detail::ProtocolFor<M, Case>::type;
+    boost::asio::any_io_executor const executor = co_await boost::asio::this_coro::executor;
+    detail::AsioRequest<Bytes> request(executor, timeout);
+    detail::post_call_with_key(request.slot(), grain.address(),
+                               detail::make_envelope<Protocol>(std::move(message)), std::move(key),
+                               timeout);
+    boost::system::error_code error;
+    auto const token = boost::asio::redirect_error(boost::asio::use_awaitable, error);
+    co_await request.async_wait(token);
+    co_return detail::decode_keyed_reply<detail::ResultOfAsk<M, Case>>(
+        request.take(error.failed()));
 }
 
 /// Runs `operation` on a new strand of `executor` while the calling actor, task or `main` waits.

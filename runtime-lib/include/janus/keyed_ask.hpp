@@ -18,11 +18,31 @@ namespace detail {
 // Encodes the message and frees its envelope at once. The task yields the encoded reply.
 JANUS_NEEDS_GRAINS Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key,
                                                      Duration timeout);
+// Does the same for a thread that runs no actor. The slot receives the encoded reply, and
+// abandoning the slot ends the repetitions.
+JANUS_NEEDS_GRAINS void post_call_with_key(ReplySlotOf<Bytes>& slot, Address grain,
+                                           Envelope* message, String key, Duration timeout);
+// Blocks until the encoded reply or the timeout. Panics on a worker thread.
+JANUS_NEEDS_GRAINS Result<Bytes> call_blocking_with_key(Address grain, Envelope* message,
+                                                        String key, Duration timeout);
 // Returns false if the bytes are not a value of that type.
 bool load_reply(std::string_view bytes, void* value, WireType const& type);
 
 template <class M, class P>
 using ResultOfAsk = decltype(std::declval<ActorRef<M>>().ask(std::declval<P>()).await_resume());
+
+template <class Outcome> Outcome decode_keyed_reply(Result<Bytes> const& reply)
+{
+    if (reply.is_error()) {
+        return Outcome(reply.error());
+    }
+    using Value = typename Outcome::value_type;
+    Value value{};
+    if (!detail::load_reply(reply->view(), &value, wire_type<Value>)) {
+        return Outcome(AskError{AskError::NoReply{}});
+    }
+    return Outcome(std::move(value));
+}
 
 } // namespace detail
 
@@ -38,7 +58,7 @@ using ResultOfAsk = decltype(std::declval<ActorRef<M>>().ask(std::declval<P>()).
 /// bytes, and `KeyNotSupported` if the grain is not stored after every turn.
 ///
 /// Panics if `grain` is a plain actor, or if the message cannot be stored. Call it from an actor, a
-/// task or `main`.
+/// task or `main`. Other threads use `ask_blocking_with_key` or `async_ask_with_key`.
 template <class M, class P>
     requires detail::ProtocolFor<M, P>::accepts
 Task<detail::ResultOfAsk<M, P>> ask_with_key(ActorRef<M> grain, P message, Option<String> key,
@@ -54,15 +74,24 @@ Task<detail::ResultOfAsk<M, P>> ask_with_key(ActorRef<M> grain, P message, Optio
     Task<Result<Bytes>> calling = detail::call_with_key(
         grain.address(), detail::make_envelope<Protocol>(std::move(message)), *key, timeout);
     Result<Bytes> const reply = co_await calling;
-    if (reply.is_error()) {
-        co_return Outcome(reply.error());
+    co_return detail::decode_keyed_reply<Outcome>(reply);
+}
+
+/// Sends a request like `ask_with_key`, but blocks the calling thread and returns the result. If
+/// `key` is empty, this is a plain `ask_blocking`. Panics if it is called on a worker thread of the
+/// actor system.
+template <class M, class P>
+    requires detail::ProtocolFor<M, P>::accepts
+detail::ResultOfAsk<M, P> ask_blocking_with_key(ActorRef<M> grain, P message, String key,
+                                                Duration timeout = default_ask_timeout)
+{
+    if (key.is_empty()) {
+        return grain.ask_blocking(std::move(message), timeout);
     }
-    using Value = typename Outcome::value_type;
-    Value value{};
-    if (!detail::load_reply(reply->view(), &value, detail::wire_type<Value>)) {
-        co_return Outcome(AskError{AskError::NoReply{}});
-    }
-    co_return Outcome(std::move(value));
+    using Protocol = typename detail::ProtocolFor<M, P>::type;
+    return detail::decode_keyed_reply<detail::ResultOfAsk<M, P>>(detail::call_blocking_with_key(
+        grain.address(), detail::make_envelope<Protocol>(std::move(message)), std::move(key),
+        timeout));
 }
 
 } // namespace janus

@@ -262,6 +262,7 @@ everybody: actor core precompiled'
 # These public headers have always provided another one, and programs rely on that. Only code that
 # uses the other header's declarations needs its component.
 reexports='system.hpp:grain.hpp cluster.hpp:group.hpp child_spec.hpp:detail/grain/grain_body.hpp'
+reexports+=' asio.hpp:keyed_ask.hpp'
 
 check_layers_of() { # FOLDER LAYERS
     own_files "$1" -- .cpp .hpp | xargs -r awk -v root="$1" -v layers="$2" '

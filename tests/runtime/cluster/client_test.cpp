@@ -165,6 +165,20 @@ TEST_CASE("a client reaches every grain, and neither hosts one nor becomes a mem
     CHECK(sim.finish_all() == "");
 }
 
+TEST_CASE("a blocking ask with a key outlasts the loss of the grain's node", "[cluster]")
+{
+    WithClients sim(1);
+    REQUIRE(sim.move(1, "node-2") == "");
+    auto const grain = sim.world.node(sim.connect({0})).grain<Tally>(1);
+    Tally::pause = 2'000;
+    sim.world.after(seconds(1), [&] { sim.world.crash(2); });
+    for (int call = 0; call < 2; ++call) {
+        CHECK(janus::ask_blocking_with_key(grain, PortMsg::Count{1, {}}, "once", seconds(120))
+                  .unwrap() == 1);
+    }
+    CHECK(sim.finish_all() == "");
+}
+
 TEST_CASE("a client sends straight to the host if it can reach it, also after a migration",
           "[cluster]")
 {

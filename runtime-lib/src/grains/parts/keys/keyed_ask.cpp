@@ -1,13 +1,16 @@
 // The caller's side of an `ask` with a key, which repeats the call until it has an outcome.
 
 #include <janus/detail/actor/cancellation.hpp>
+#include <janus/detail/node/run_on.hpp>
 #include <janus/keyed_ask.hpp>
 #include <janus/spawn.hpp>
 
 #include "delivery/stored_message.hpp"
+#include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/key_observer.hpp"
 #include "parts/keys/keyed_call.hpp"
+#include "scheduler/this_thread.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {
@@ -72,16 +75,72 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
     }
 }
 
-} // namespace
-
-Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout)
+// Encodes the message and frees its envelope.
+KeyedCall make_keyed_call(Address grain, Envelope* message, String key)
 {
     OwnedEnvelope const owned(message);
     if (grain.cell != nullptr && !grain.is_grain()) {
         panic("P004", "only a grain can be asked with a key, because a plain actor stores nothing");
     }
-    return repeat_call(ActorRef<KeyedCall>(grain),
-                       {std::move(key), store_message(*message, SIZE_MAX)}, timeout);
+    return {std::move(key), store_message(*message, SIZE_MAX)};
+}
+
+// Repeats the call for a thread that runs no actor. The attempts are nested in the request of that
+// thread, so that they inherit its deadline and are cancelled when the thread abandons it.
+Behaviour call_for_thread(ActorRef<KeyedCall> grain, KeyedCall call, Duration timeout,
+                          Reply<Bytes> reply)
+{
+    RequestShare(reply.reply_slot()).give_to(current_cell());
+    Task<Result<Bytes>> calling = repeat_call(grain, std::move(call), timeout);
+    Result<Bytes> const outcome = co_await calling;
+    if (outcome.is_ok()) {
+        reply.send(*outcome);
+    } else {
+        ReplySlotOf<Bytes>::fail(*reply.reply_slot(), outcome.error());
+    }
+}
+
+} // namespace
+
+Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, Duration timeout)
+{
+    return repeat_call(ActorRef<KeyedCall>(grain), make_keyed_call(grain, message, std::move(key)),
+                       timeout);
+}
+
+void post_call_with_key(ReplySlotOf<Bytes>& slot, Address grain, Envelope* message, String key,
+                        Duration timeout)
+{
+    KeyedCall call = make_keyed_call(grain, message, std::move(key));
+    if (grain.cell == nullptr || grain.cell->runtime->is_stopping()) {
+        ReplySlotOf<Bytes>::fail(slot, AskError{AskError::ActorDead{}});
+        return;
+    }
+    Runtime& runtime = *grain.cell->runtime;
+    begin_sending(slot, 2); // The owners are the caller and the `Reply`.
+    slot.deadline = runtime.instant_after(timeout);
+    start_function(runtime,
+                   call_for_thread(ActorRef<KeyedCall>(grain), std::move(call), timeout,
+                                   Reply<Bytes>::adopt(&slot)),
+                   true);
+}
+
+Result<Bytes> call_blocking_with_key(Address grain, Envelope* message, String key, Duration timeout)
+{
+    if (this_thread().worker != nullptr) {
+        OwnedEnvelope const unsent(message);
+        panic("", "ask_blocking_with_key would block a worker thread; use ask_with_key");
+    }
+    SlotOwner<Bytes> owner;
+    ReplySlotOf<Bytes>& slot = *owner.slot;
+    Runtime* const runtime = grain.cell != nullptr ? grain.cell->runtime : nullptr;
+    slot.listener = runtime;
+    post_call_with_key(slot, grain, message, std::move(key), timeout);
+    if (runtime != nullptr &&
+        !runtime->block_until([&] { return slot.has_reply(); }, slot.deadline)) {
+        abandon(slot);
+    }
+    return owner.take();
 }
 
 } // namespace janus::detail
