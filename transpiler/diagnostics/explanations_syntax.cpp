@@ -111,7 +111,8 @@ constexpr auto syntax_table = std::to_array<Explanation>({
      "end\n"},
     {Code::P0031,
      "A line that starts with `(`, `[`, `&`, `|` or the sign `-` is a new statement, however it\n"
-     "is indented. To continue an expression, end the line above with the operator or bracket.",
+     "is indented. To continue an expression, end the line above with the operator or bracket.\n"
+     "A line that does continue a statement must be indented further than the statement.",
      "func low_bits(n: i64) -> i64 do\n"
      "    abs(n)\n"
      "        & 255\n"

@@ -1,5 +1,7 @@
 #include "syntax/layout_check.hpp"
 
+#include "syntax/syntax_error.hpp"
+
 #include <fmt/format.h>
 
 #include <utility>
@@ -63,7 +65,15 @@ bool holds_entries(NodeKind kind)
 bool resembles_continuation(TokenKind kind)
 {
     return kind == T::minus || kind == T::ampersand || kind == T::bar || kind == T::paren_open ||
-           kind == T::square_open;
+           kind == T::square_open || kind == T::dot || kind == T::bar_bar ||
+           in_range(kind, T::dot_dot, T::dot_dot_equal);
+}
+
+/// Whether the token may be followed by a value, but may also end its statement.
+bool has_optional_value(TokenKind kind)
+{
+    return kind == T::keyword_return || kind == T::word_yield ||
+           in_range(kind, T::dot_dot, T::dot_dot_equal);
 }
 
 } // namespace
@@ -79,6 +89,7 @@ public:
     {
         add_entry(file_level_, item.has_children() ? item.front() : item);
         visit(item, file_level_.previous.value_or(LineStart{}));
+        check_line_breaks(item, item.first(), false);
         return std::exchange(problem_, std::nullopt);
     }
 
@@ -218,10 +229,72 @@ private:
                            fmt::format("this line is indented as a part of the `{}` above, "
                                        "which ends with its line",
                                        file_.text(span(*opener))))
-                    .suggest(list_.kinds[*opener] == T::keyword_return
-                                 ? "start the value on the line of the `return`"
+                    .suggest(has_optional_value(list_.kinds[*opener])
+                                 ? fmt::format("start the value on the line of the `{}`",
+                                               file_.text(span(*opener)))
                                  : "put the lines into `do … end`, or align the two statements"));
         }
+    }
+
+    /// Checks that each line that continues a statement looks like a continuation. `head` is on the
+    /// first line of the statement. `joins` is false where a line break cannot hide a statement:
+    /// between brackets, between the entries of a block, and in declarations and patterns.
+    void check_line_breaks(NodeView node, std::uint32_t head, bool joins)
+    {
+        bool const is_item = is_entry(node.kind()) || node.is(K::field_init, K::field, K::variant);
+        if (is_item && list_.first_on_line(node.first())) {
+            head = node.first();
+            joins = true;
+        }
+        joins = (joins || is_entry(node.kind())) &&
+                !node.is(K::block, K::receive, K::declaration, K::actor_member,
+                         K::annotated_statement, K::misplaced_modifier, K::pattern);
+        std::uint32_t token = node.first();
+        auto const check_own_tokens = [&](std::uint32_t end) {
+            for (; token < end; ++token) {
+                T const kind = list_.kinds[token];
+                if (opens_block(kind) || kind == T::paren_open || kind == T::square_open) {
+                    joins = false;
+                } else if (kind == T::newline && joins && may_begin_statement(node, token + 1)) {
+                    check_continuation(token + 1, head);
+                }
+            }
+        };
+        for (NodeView const child : node) {
+            check_own_tokens(child.first());
+            check_line_breaks(child, head, joins);
+            // An annotation or a label may have a line of its own.
+            token = child.last() + (child.is(K::annotation) ? 1 : child.is(K::label) ? 2 : 0);
+        }
+        check_own_tokens(node.last());
+    }
+
+    /// Whether a reader could take the line that `token` starts for a statement of its own. `owner`
+    /// has the line break before the token.
+    [[nodiscard]] bool may_begin_statement(NodeView owner, std::uint32_t token) const
+    {
+        T const kind = list_.kinds[token];
+        if (owner.first() + 1 == token) { // as in a line that starts with `and`, `|>` or `.map(f)`
+            return kind == T::minus || (kind == T::dot && list_.kinds[token + 2] != T::paren_open);
+        }
+        bool const begins_branch = opens_block(kind) || kind == T::word_then ||
+                                   kind == T::keyword_else || owner.is(K::else_if);
+        return owner.is(K::binary_operator) || !(begins_branch || kind == T::comma);
+    }
+
+    void check_continuation(std::uint32_t token, std::uint32_t head)
+    {
+        if (indent_of_line(token) >= indent_of_line(head) + min_indent_step) {
+            return;
+        }
+        bool const follows_fallback = list_.kinds[token - 2] == T::question_question;
+        report(Diagnostic(
+                   Code::P0031, span(token),
+                   "this line continues the line above, but it is indented like a new statement")
+                   .at(span(token - 2), "the statement does not end here")
+                   .suggest(follows_fallback
+                                ? std::string(propagate_twice_hint)
+                                : "indent this line further, or complete the line above"));
     }
 
     /// Searches the tokens `[first, next)` for one that takes a body or a value without a block, as
@@ -237,7 +310,7 @@ private:
             depth -= kind == T::paren_close || kind == T::square_close;
             bool const starts_closure = (kind == T::bar || kind == T::bar_bar) && token > first &&
                                         list_.kinds[token - 1] == T::equal;
-            bool const lacks_value = kind == T::keyword_return && token + 2 == next;
+            bool const lacks_value = has_optional_value(kind) && token + 2 == next;
             if (is_closer(token) && depth == 0) {
                 found.reset();
             } else if (depth == 0 && (kind == T::keyword_catch || kind == T::keyword_defer ||
@@ -332,11 +405,20 @@ private:
         if (last != std::string_view::npos && before[last] != '\n') {
             return std::nullopt;
         }
+        return LineStart{token, indent_of_line(token)};
+    }
+
+    [[nodiscard]] Indent indent_of_line(std::uint32_t token) const
+    {
+        std::string_view line = file_.text().substr(0, list_.tokens[token].begin);
+        if (std::size_t const line_break = line.rfind('\n'); line_break != line.npos) {
+            line.remove_prefix(line_break + 1);
+        }
         Indent indent = 0;
-        for (char const blank : before.substr(last == std::string_view::npos ? 0 : last + 1)) {
+        for (char const blank : line.substr(0, line.find_first_not_of(" \t"))) {
             indent += blank == '\t' ? tab_width_ - indent % tab_width_ : 1;
         }
-        return LineStart{token, indent};
+        return indent;
     }
 
     [[nodiscard]] source::Span span(std::uint32_t token) const

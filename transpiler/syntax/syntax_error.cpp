@@ -143,6 +143,38 @@ static Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, sou
     return result;
 }
 
+/// Adds a hint if the unexpected token is a common mistake.
+static void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
+                           source::SourceFile const& file, TokenList const& list)
+{
+    auto const kind = list.kinds[token];
+    bool const head =
+        error.code == Code::P0006 && std::string_view(error.expected).starts_with("`do`");
+    if (kind == T::equal && head) {
+        result.suggest("compare with `==`", "==");
+    }
+    if (error.code == Code::P0002 && kind != T::keyword_end && starts_statement(kind)) {
+        result.suggest("put it in a block: `do … end`");
+    }
+    if (error.expected == std::string_view("a `receive` arm") && is_name(kind)) {
+        result.suggest("several statements of an arm need `do … end`");
+    }
+    if (error.code == Code::P0001 && kind == T::keyword_if) {
+        result.suggest("a condition after a statement is written with `when`", "when");
+    }
+    if (kind == T::identifier &&
+        std::string_view(error.expected).find("a hook") != std::string_view::npos) {
+        auto const& where = list.tokens[token];
+        std::string const near{member_like(file.text({file.id(), where.begin, where.end}))};
+        if (!near.empty()) {
+            result.suggest(fmt::format("did you mean `{}`?", near), near);
+        }
+    }
+    if (error.code == Code::P0002 && token > 0 && list.kinds[token - 1] == T::question_question) {
+        result.suggest(std::string(propagate_twice_hint));
+    }
+}
+
 Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
 {
     if (error.opening != no_token) {
@@ -176,28 +208,7 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     }
     Diagnostic result(at_end ? Code::P0013 : error.code, place,
                       fmt::format("expected {}, found {}", expected, found));
-    bool const head =
-        error.code == Code::P0006 && std::string_view(error.expected).starts_with("`do`");
-    if (kind == T::equal && head) {
-        result.suggest("compare with `==`", "==");
-    }
-    if (error.code == Code::P0002 && kind != T::keyword_end && starts_statement(kind)) {
-        result.suggest("put it in a block: `do … end`");
-    }
-    if (error.expected == std::string_view("a `receive` arm") && is_name(kind)) {
-        result.suggest("several statements of an arm need `do … end`");
-    }
-    if (error.code == Code::P0001 && kind == T::keyword_if) {
-        result.suggest("a condition after a statement is written with `when`", "when");
-    }
-    if (kind == T::identifier &&
-        std::string_view(error.expected).find("a hook") != std::string_view::npos) {
-        auto const& where = list.tokens[token];
-        std::string const near{member_like(file.text({file.id(), where.begin, where.end}))};
-        if (!near.empty()) {
-            result.suggest(fmt::format("did you mean `{}`?", near), near);
-        }
-    }
+    suggest_repair(result, error, token, file, list);
     explain_braces(result, error, token, file, list);
     return result;
 }

@@ -6,6 +6,10 @@
 
 namespace janus::syntax {
 
+/// The help for a `??` that may have been meant as `?` twice.
+inline constexpr std::string_view propagate_twice_hint =
+    "write `(target.ask(…)?)?` to propagate both errors, or `value ?? fallback` for a default";
+
 /// Turns a syntax error of the grammar into a diagnostic that says what was expected, what was
 /// found, and where. Any thread may call it.
 [[nodiscard]] diagnostics::Diagnostic describe(SyntaxError const& error,

@@ -113,7 +113,12 @@ TEST_CASE("formatting keeps the tree and the comments and is idempotent", "[form
                               text.find("/*") != std::string::npos;
         if (!verbatim) {
             check_formatting(without_indentation(text));
-            CHECK(format(without_indentation(text)) == format(text));
+            // A continuation line needs its indentation.
+            auto const problems = ParsedText(without_indentation(text)).problems();
+            if (std::ranges::none_of(problems,
+                                     [](auto const& one) { return one.ends_with("P0031"); })) {
+                CHECK(format(without_indentation(text)) == format(text));
+            }
         }
     }
 }

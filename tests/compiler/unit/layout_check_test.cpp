@@ -1,8 +1,10 @@
 // Tests which indentations contradict the parsed structure, and which are merely unusual.
 #include "parsed_text.hpp"
+#include "syntax/dump/dump.hpp"
 #include "syntax/formatter/formatter.hpp"
 
 #include <catch2.hpp>
+#include <fmt/format.h>
 
 #include <string>
 #include <vector>
@@ -36,6 +38,29 @@ std::string const loop_without_end = R"(actor A do
     end
 end
 )";
+
+/// Returns the text of every keyword, contextual keyword and punctuation mark.
+std::vector<std::string> all_token_texts()
+{
+    using janus::syntax::TokenKind;
+    std::vector<std::string> texts{">>", ">>="};
+    for (auto kind = TokenKind::identifier; kind <= TokenKind::tilde;
+         kind = static_cast<TokenKind>(static_cast<int>(kind) + 1)) {
+        texts.emplace_back(janus::syntax::spelling(kind));
+    }
+    return texts;
+}
+
+/// Returns whether two aligned lines are accepted, but mean something else than with a `;`.
+bool joins_silently(std::string const& first, std::string const& second)
+{
+    auto const program = [&](char const* separator) {
+        return fmt::format("func f() do\n    {}{}\n    {}\nend\n", first, separator, second);
+    };
+    ParsedText const plain(program(""));
+    return plain.problems().empty() && janus::syntax::dump(plain.module) !=
+                                           janus::syntax::dump(ParsedText(program(";")).module);
+}
 
 } // namespace
 
@@ -155,4 +180,55 @@ TEST_CASE("unusual layouts that suggest no other blocks are accepted", "[layout]
                  "  end\n  end\nend");
     CAPTURE(text);
     CHECK(layout_problems(text).empty());
+}
+
+TEST_CASE("no token at the end of a line swallows the next statement", "[layout]")
+{
+    for (std::string const& token : all_token_texts()) {
+        for (char const* const start :
+             {"", "a()", "a ", "let a ", "var a = b ", "return a ", "fail a ", "a = |x| x ",
+              "a catch |e| b ", "defer a ", "print a ", "spawn A ", "a() when b "}) {
+            CAPTURE(start, token);
+            CHECK_FALSE(joins_silently(start + token, "next()"));
+        }
+    }
+}
+
+TEST_CASE("no line that could be a statement joins the line above", "[layout]")
+{
+    for (std::string const& token : all_token_texts()) {
+        for (char const* const rest : {"b", " b", "b)", "b]", "b| c", " b end", "B(1)"}) {
+            std::string const line = token + rest;
+            if (layout_problems("func f() do\n    a;\n    " + line + "\nend\n").empty()) {
+                CAPTURE(line);
+                CHECK_FALSE(joins_silently("a()", line));
+                CHECK_FALSE(joins_silently("let a = b?", line));
+            }
+        }
+    }
+}
+
+TEST_CASE("a continuation line must be indented wherever its statement is", "[layout]")
+{
+    // `~` marks the continuation line.
+    for (std::string text : {
+             "let a = b +\n~c()\n",
+             "pub const A = b +\n~c()\n",
+             "let a = b\n    .get(0) ??\n~c()\n",
+             "a ??\n\n// comment\n~do c() end\n",
+             "f(|x| do\n    a ??\n    ~c()\nend)\n",
+             "match a do\n    | 1 =>\n        b ??\n        ~c()\nend\n",
+             "let a = P {\n    x: 1 +\n    ~y\n}\n",
+             "if a do\n    b()\nelse\n    b ??\n    ~c()\nend\n",
+             "actor A do\n    on_start do\n        a =\n        ~c()\n    end\nend\n",
+             "test \"t\" do\n\ta ??\n\t~c()\nend\n",
+         }) {
+        CAPTURE(text);
+        std::size_t const mark = text.find('~');
+        Problems const problems = layout_problems(text.erase(mark, 1));
+        CHECK((problems.size() == 1 && problems[0].ends_with("P0031")));
+        ParsedText const indented(text.insert(mark, "  "));
+        CHECK(indented.problems().empty());
+        CHECK(layout_problems(janus::syntax::lay_out(indented.file, indented.module)).empty());
+    }
 }

@@ -103,6 +103,10 @@ std::uint32_t Indentation::next_line(std::uint32_t first, std::uint32_t last)
         level = levels_[head_of(first)];
     } else if (continues(first)) {
         level = statement_level_ + 1;
+        // The body of an arm is a statement, whose own continuation lines go further in.
+        if (T const before = tree_.kind(first - 2); before == T::fat_arrow || before == T::arrow) {
+            statement_level_ = level;
+        }
     } else {
         statement_level_ = level;
     }
