@@ -10,8 +10,8 @@ namespace {
 bool owns_only_names(NodeView node)
 {
     using enum NodeKind;
-    return node.is(name, name_expression, member, unwrap_member, enum_literal, struct_literal,
-                   function_name, command_name, path, type_named, pattern_path, pattern_bits, label,
+    return node.is(name, name_expression, member, enum_literal, struct_literal, function_name,
+                   command_name, path, type_named, pattern_path, pattern_bits, label,
                    generic_parameter, type_parameter);
 }
 

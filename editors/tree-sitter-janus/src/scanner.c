@@ -232,7 +232,8 @@ static bool key_follows(TSLexer* lexer)
 static bool punctuation_continues(TSLexer* lexer)
 {
     if (accept(lexer, '.')) {
-        if (read_word(lexer).text[1] == ' ') {
+        bool const is_variant = lexer->lookahead >= 'A' && lexer->lookahead <= 'Z';
+        if (is_variant || read_word(lexer).text[1] == ' ') {
             return false;
         }
         skip_any(lexer, " ");

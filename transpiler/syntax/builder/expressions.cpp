@@ -244,25 +244,30 @@ private:
                token == T::tilde;
     }
 
+    ast::Expr* with_suffixes(ast::Expr* base)
+    {
+        while (more() && !is_tail(peek().kind()) &&
+               !peek().is(K::binary_operator, K::range_operator)) {
+            base = b_.suffix(base, take());
+        }
+        return base;
+    }
+
     ast::Expr* operand()
     {
         std::vector<NodeView> prefixes;
         while (more() && peek().kind() == K::prefix_operator) {
             prefixes.push_back(take());
         }
-        ast::Expr* result = b_.primary(take());
-        while (more() && !is_tail(peek().kind()) && peek().kind() != K::binary_operator &&
-               peek().kind() != K::range_operator) {
-            result = b_.suffix(result, take());
-        }
+        ast::Expr* result = with_suffixes(b_.primary(take()));
         for (auto at = prefixes.rbegin(); at != prefixes.rend(); ++at) {
             while (wants_value(*at) && more() && handles_error(peek().kind())) {
-                result = b_.tail(result, take());
+                result = with_suffixes(b_.tail(result, take()));
             }
             result = prefix(*at, result);
         }
         while (more() && is_tail(peek().kind())) {
-            result = b_.tail(result, take());
+            result = with_suffixes(b_.tail(result, take()));
         }
         return result;
     }

@@ -1,5 +1,7 @@
 #include "syntax/builder/builder.hpp"
 
+#include "syntax/syntax_error.hpp"
+
 namespace janus::syntax {
 
 using ast::ExprKind;
@@ -27,15 +29,8 @@ ast::Expr* Builder::suffix(ast::Expr* base, NodeView node)
         return trailing_block(base, node);
     case K::dereference:
         return wrap(base, ExprKind::deref, whole);
-    case K::unwrap:
+    default:
         return wrap(base, ExprKind::unwrap, whole);
-    default: { // `e.?.name`
-        auto* const inner = wrap(base, ExprKind::unwrap, join(base->span, span(node.last() - 2)));
-        auto* const result = finish(arena_.make<ast::Member>(), ExprKind::member, whole);
-        result->base = inner;
-        result->name = name(node.last() - 1);
-        return result;
-    }
     }
 }
 
@@ -200,6 +195,16 @@ ast::Expr* Builder::tail(ast::Expr* operand, NodeView node)
     auto const whole = join(operand->span, span(node));
     switch (node.kind()) {
     case K::propagate: {
+        if (is(node.first(), T::question_question)) {
+            diagnostics_.add(
+                diagnostics::Diagnostic(
+                    Code::P0002, span(node),
+                    "`??` gives a default value, and does not propagate two errors")
+                    .suggest(std::string(propagate_twice_hint))
+                    .fix({diagnostics::insert_before(operand->span, "("), {span(node), "?)?"}},
+                         "propagate both errors"));
+            return error_expression(whole);
+        }
         auto* const result = finish(arena_.make<ast::Wrapped>(), ExprKind::propagate, whole);
         result->operand = operand;
         return result;

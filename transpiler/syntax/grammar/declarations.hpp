@@ -206,7 +206,7 @@ struct record_payload
     : node<K::payload_record,
            enclosed<brace_open, star<not_at<arms_end>, field_required, opt<tok<T::comma>>, nl>,
                     brace_end>> {};
-struct variant_value : seq<tok<T::equal>, need_expression> {};
+struct variant_value : seq<tok<T::equal>, nl, need_expression> {};
 struct variant_type : seq<tok<T::colon>, need_type> {};
 struct variant : node<K::variant, star<annotation>, name,
                       opt<sor<tuple_payload, record_payload, variant_value, variant_type>>> {};
@@ -272,12 +272,13 @@ struct aggregate_struct
     : node<K::structure, tok<T::keyword_struct>, body<seq<nl, star<struct_member>>>> {};
 struct aggregate_enum : node<K::variants, tok<T::keyword_enum>, variants_body> {};
 struct alias_declaration
-    : node<K::alias, tok<T::word_type>, name, opt<generics>, need<expect_equal, tok<T::equal>>,
+    : node<K::alias, tok<T::word_type>, name, opt<generics>, need<expect_equal, tok<T::equal>>, nl,
            opt<tok<T::word_unique>,
                at<sor<word_token, tok<T::square_open, T::paren_open, T::question>>>>,
            sor<aggregate_struct, aggregate_enum, need_type>, at<need_terminator>> {};
 
-struct extern_name : seq<tok<T::equal>, need<expect_string, node<K::literal, tok<T::string>>>> {};
+struct extern_name : seq<tok<T::equal>, nl, need<expect_string, node<K::literal, tok<T::string>>>> {
+};
 struct extern_function
     : node<K::function, tok<T::keyword_func, T::keyword_fn>, function_name, function_signature> {};
 struct extern_declaration

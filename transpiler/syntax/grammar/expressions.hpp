@@ -323,7 +323,6 @@ inline bool line_or_bracket_ends(TokenInput const& in)
 }
 struct plain_suffix
     : sor<member, index_suffix, node<K::dereference, tok<T::dot>, tok<T::star>>,
-          node<K::unwrap_member, tok<T::dot>, tok<T::question_dot>, word_token>,
           node<K::unwrap, tok<T::dot>, tok<T::question>>, optional_index, path_member,
           seq<tok<T::dot>, at<check<line_or_bracket_ends>>, need<expect_member_name, name>>> {};
 
@@ -403,6 +402,23 @@ struct with_tail : node<K::with_context, tok<T::keyword_with>, need_context,
                         opt<tok<T::keyword_where>, need_context>> {};
 struct cast_tail : node<K::cast, tok<T::word_as>, need<expect_type, simple_type>> {};
 
+/// Detects a `??` that is written like a suffix, as in `f()??` or `f()?? - 1`. The builder reports
+/// it. Only in forms such as `count??0` is it clear that a fallback follows.
+inline bool doubled_propagation_ahead(TokenInput const& in)
+{
+    auto const next = in.kind(1);
+    bool const has_fallback =
+        (syntax::is_name(next) && next != T::word_as && next != T::word_then) ||
+        syntax::in_range(next, T::integer, T::interpolation_begin) || next == T::keyword_true ||
+        next == T::keyword_false || next == T::keyword_return || next == T::keyword_fail ||
+        next == T::keyword_break || next == T::keyword_continue;
+    return !in.list().spaced(in.token()) && !has_fallback;
+}
+/// A `?` and the suffixes of its value, as in `rows()?[0]`. A bracket must touch the `?`.
+template <bool Head>
+struct propagation : seq<node<K::propagate, tok<T::question, T::question_question>>,
+                         opt<sor<no_space, at<tok<T::newline>>>, star<suffix<Head>>>> {};
+
 inline bool tail_ahead(TokenInput const& in)
 {
     switch (in.kind()) {
@@ -414,13 +430,15 @@ inline bool tail_ahead(TokenInput const& in)
     case T::word_as:
     case T::question:
         return true;
+    case T::question_question:
+        return doubled_propagation_ahead(in);
     default:
         return false;
     }
 }
 template <bool Head>
-struct tail : seq<check<tail_ahead>, sor<or_tail, catch_tail<Head>, with_tail, cast_tail,
-                                         node<K::propagate, tok<T::question>>>> {};
+struct tail : seq<check<tail_ahead>,
+                  sor<or_tail, catch_tail<Head>, with_tail, cast_tail, propagation<Head>>> {};
 
 // ---------- prefixes and operands ----------
 

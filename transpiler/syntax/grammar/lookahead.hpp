@@ -157,6 +157,16 @@ inline bool literal_ahead(TokenInput const& in, bool head)
            !block_parameters_at(in, index);
 }
 
+/// Detects a contract statement whose condition begins with `not` or a parenthesis.
+inline bool contract_ahead(TokenInput const& in)
+{
+    auto const& word = in.list().tokens[in.token()];
+    return (in.kind(1) == T::keyword_not || in.kind(1) == T::paren_open) &&
+           in.list().spaced(in.token() + 1) &&
+           (in.kind() == T::word_requires || in.kind() == T::word_ensures ||
+            in.text().substr(word.begin, word.end - word.begin) == "invariant");
+}
+
 /// Detects a command call such as `print "x"`: a path, followed by a literal or a name.
 inline bool command_ahead(TokenInput const& in)
 {
@@ -166,19 +176,25 @@ inline bool command_ahead(TokenInput const& in)
     auto const index = past_members(in, in.token() + 1);
     auto const kind = in.kind_at(index);
     return syntax::in_range(kind, T::integer, T::interpolation_begin) ||
-           (syntax::is_name(kind) && kind != T::word_as && kind != T::word_then);
+           (syntax::is_name(kind) && kind != T::word_as && kind != T::word_then) ||
+           contract_ahead(in);
 }
 
 /// Returns whether a `.name` on the next line continues the expression. It does not if it begins an
-/// arm, or a literal with named fields.
+/// arm or a literal with named fields, or if its capital letter shows it to be a variant.
 inline bool chain_ahead(TokenInput const& in)
 {
     if (in.kind() != T::newline) {
         return false;
     }
     auto const next = in.kind(1);
-    bool const value = in.kind(3) == T::brace_open && named_field_at(in, in.token() + 3);
-    return next == T::question_dot || (next == T::dot && !value && !arm_at(in, in.token() + 1));
+    if (next != T::dot) {
+        return next == T::question_dot;
+    }
+    auto const initial = in.text().substr(in.list().tokens[in.token() + 2].begin, 1);
+    bool const is_value = (initial >= "A" && initial <= "Z") ||
+                          (in.kind(3) == T::brace_open && named_field_at(in, in.token() + 3));
+    return !is_value && !arm_at(in, in.token() + 1);
 }
 
 /// Returns whether a list of statements ends here.

@@ -131,7 +131,7 @@ struct closure_func : node<K::closure, tok<T::keyword_func, T::keyword_fn>, clos
 // ---------- if ----------
 
 struct condition : node<K::condition, sor<seq<tok<T::keyword_let>, need<expect_pattern, pattern>,
-                                              tok<T::equal>, need_head_expression>,
+                                              tok<T::equal>, nl, need_head_expression>,
                                           head_expression>> {};
 
 struct branch : node<K::block, statements> {};
@@ -222,7 +222,7 @@ struct expect_select_case {
 
 struct select_body : sor<block, need_arrow_body> {};
 struct case_binding
-    : seq<at<name_token, tok<T::walrus, T::equal>>, name, tok<T::walrus, T::equal>> {};
+    : seq<at<name_token, tok<T::walrus, T::equal>>, name, tok<T::walrus, T::equal>, nl> {};
 struct select_timeout
     : node<K::select_timeout, opt<tok<T::word_case>>, tok<T::word_timeout>,
            with_commas<Commas::in_list, enclosed<paren_open, need_expression, paren_close>>,

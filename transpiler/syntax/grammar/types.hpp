@@ -41,8 +41,29 @@ struct simple_type : node<K::type, nested<type_postfix>> {};
 /// A single primary type, which is the operand of `*`, `&` and `[]`.
 struct inner_type : node<K::type, nested<type_primary>> {};
 
+/// Returns whether the token at `index` begins what may follow a complete type: a clause, a cast or
+/// a branch.
+inline bool follows_type_at(TokenInput const& in, std::uint32_t index)
+{
+    switch (in.kind_at(index)) {
+    case T::word_requires:
+    case T::word_ensures:
+    case T::word_implements:
+    case T::word_does:
+    case T::word_as:
+    case T::word_then:
+        return in.list().spaced(index);
+    default:
+        return false;
+    }
+}
+
+/// Returns whether the element type of `[N]T` begins here. Otherwise `[N]` is a list.
 inline bool type_start_ahead(TokenInput const& in)
 {
+    if (follows_type_at(in, in.token() + (in.kind() == T::question ? 1 : 0))) {
+        return false;
+    }
     switch (in.kind()) {
     case T::question:
     case T::tilde:

@@ -115,6 +115,12 @@ void Lexer::lex_punctuation()
         if (entry.kind == TokenKind::back_arrow && !(spaced && peek(2) == ' ')) {
             continue;
         }
+        // The `?` stands alone in `option.?.name`, in `result?.?` and in `result?..last`.
+        bool const follows_dot = at_ > 0 && text_[at_ - 1] == '.';
+        if (first == '?' && entry.size > 1 &&
+            (follows_dot || starts_with("?.?") || starts_with("?.."))) {
+            continue;
+        }
         take(entry.kind, entry.size);
         if (entry.kind >= TokenKind::paren_open && entry.kind <= TokenKind::brace_close) {
             open_bracket(entry.kind);
