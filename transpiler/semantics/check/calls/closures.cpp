@@ -84,6 +84,36 @@ std::vector<Stmt*> Closures::closure_parameters(Function& function, ast::Closure
     return unpacked;
 }
 
+Function& Closures::add_closure(Span span)
+{
+    Function& function = environment_.program.functions.emplace_back();
+    function.kind = FunctionKind::closure;
+    function.span = function.declaration = span;
+    function.module = body_.context.scope->module;
+    body_.closures.push_back(&function);
+    return function;
+}
+
+Expr* Closures::closure_around(Span span, std::function<Expr*()> const& check_value)
+{
+    Function& function = add_closure(span);
+    Frame frame;
+    frame.function = &function;
+    frame.closure = true;
+    frame.outer_locals = body_.scopes.all().size();
+    body_.push_frame(frame);
+    Expr* const value = check_value();
+    body_.pop_frame();
+    auto* const body = node<Block>(ExprKind::block, span, value->type);
+    body->value = value;
+    function.body = body;
+    function.result = value->type;
+    auto* made = node<Closure>(ExprKind::closure, span,
+                               environment_.types.composite(TypeKind::function, {value->type}));
+    made->function = &function;
+    return made;
+}
+
 Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
 {
     TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::function);
@@ -94,11 +124,7 @@ Expr* Closures::closure(ast::Closure const& expression, TypeRef expected)
                                fmt::format("expected {}, found a function with {}", show(wanted),
                                            count_with_noun(count, "parameter"))});
     }
-    Function& function = environment_.program.functions.emplace_back();
-    function.kind = FunctionKind::closure;
-    function.span = function.declaration = expression.span;
-    function.module = body_.context.scope->module;
-    body_.closures.push_back(&function);
+    Function& function = add_closure(expression.span);
     std::vector<bool> const tested = body_.null_tests.enter_closure(expression.span);
     std::size_t const outer_locals = body_.scopes.all().size();
     body_.scopes.push();

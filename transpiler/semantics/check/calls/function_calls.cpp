@@ -69,6 +69,10 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         parameter.type == function.owner) {
         return string_argument(written);
     }
+    if (parameter.type->kind == TypeKind::parameter && !parameter.type->bounds.empty() &&
+        parameter.type->bounds[0]->trait == environment_.builtins.iterable) {
+        return parts_.operators.with_type(collection_argument(written, type), type);
+    }
     if (function.role == LibraryRole::encodes_json &&
         inference_.is_variable(type, VariableKind::any)) {
         parts_.literals.mark_json_objects(written);
@@ -172,7 +176,8 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
                 }
                 continue;
             }
-            bool const closure = placed[at]->value->kind == ast::ExprKind::closure;
+            bool const closure = placed[at]->value->kind == ast::ExprKind::closure ||
+                                 placed[at]->value->kind == ast::ExprKind::operator_reference;
             if (closure != closures) {
                 continue;
             }

@@ -66,6 +66,9 @@ private:
     /// parameters.
     void abandon(Function const& function, Substitution const& substitution,
                  ArgumentMismatch const& mismatch, Span span);
+    /// Checks an argument that may be any collection. A value with a method `next` becomes an
+    /// iterator that advances a copy of the value.
+    Expr* collection_argument(ast::Expr const* written, TypeRef type);
     /// Checks a string argument of a `String` method. A character is accepted as well.
     Expr* string_argument(ast::Expr const* written);
     /// Returns `fn(A, B) -> R` for `fn((A, B)) -> R` if the tuple has `parameters` elements, and

@@ -78,6 +78,35 @@ void FunctionCalls::abandon(Function const& function, Substitution const& substi
     }
 }
 
+Expr* FunctionCalls::collection_argument(ast::Expr const* written, TypeRef type)
+{
+    Expr* const value = check(written, type);
+    if (!parts_.statements.has_own_next(resolve(value->type))) {
+        return coerce(value, type);
+    }
+    // This builds `do var source := value; iterable.iter(|| source.next()) end`.
+    Span const span = value->span;
+    auto* const held = statement_node<Let>(StmtKind::let, span);
+    held->value = value;
+    held->local = hidden_local(span, value->type);
+    held->local->mutable_ = true;
+    Expr* const next = parts_.closures.closure_around(
+        span, [&] { return parts_.statements.call_next(local_ref(held->local, span)); });
+    TypeRef const result = resolve(next->type->arguments.back());
+    if (result->kind != TypeKind::option) {
+        return error_node(span);
+    }
+    auto& call = as<Call>(*call_builtin(
+        *environment_.prelude.functions.at("iterable.iter").front(), {next},
+        environment_.types.structure(environment_.builtins.iter, {result->arguments[0]}), span));
+    call.type_arguments = list(std::vector{result->arguments[0]});
+    body_.type_lists.push_back(call.type_arguments);
+    auto* const whole = node<Block>(ExprKind::block, span, call.type);
+    whole->statements = list(std::vector<Stmt*>{held});
+    whole->value = &call;
+    return coerce(whole, type);
+}
+
 Expr* FunctionCalls::string_argument(ast::Expr const* written)
 {
     TypeRef const text = environment_.string();

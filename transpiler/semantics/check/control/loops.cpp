@@ -195,14 +195,16 @@ For* Statements::collection_loop(ast::For const& syntax, Expr* iterable)
     return made;
 }
 
-/// Checks the head of a loop over a value with a method `next`, as `while let Some(x) = it.next()`.
-While* Statements::next_loop(ast::For const& syntax, Expr* source, std::vector<Stmt*>& before)
+bool Statements::has_own_next(TypeRef type)
+{
+    return !is_numeric(type) && type != environment_.string() && type->kind != TypeKind::variable &&
+           type->kind != TypeKind::function && !element_type(environment_, type) &&
+           !methods_of(environment_, type, "next").empty();
+}
+
+Expr* Statements::call_next(Expr* source)
 {
     Span const span = source->span;
-    if (!std::exchange(source->is_matched_in_place, false)) {
-        source = evaluated_once(source, before);
-        as<LocalRef>(*source).local->mutable_ = true;
-    }
     // The source does not name `next`, so an editor must not find the call.
     FileIndex* const index = recording(environment_);
     FileIndex written = index ? std::exchange(*index, {}) : FileIndex{};
@@ -212,14 +214,28 @@ While* Statements::next_loop(ast::For const& syntax, Expr* source, std::vector<S
     }
     TypeRef const result = resolve(call->type);
     if (result->kind != TypeKind::option && !is_error(call)) {
-        call = fail(Diagnostic{Code::S0005, span,
-                               fmt::format("`for` needs a `next` that returns an option, but that "
-                                           "of {} returns {}",
-                                           show(source->type), show(result))}
-                        .suggest(result->kind == TypeKind::result
-                                     ? "write `while let Some(x) = source.next()? do`"
-                                     : "return `?T`, with `null` after the last element"));
+        call =
+            fail(Diagnostic{Code::S0005, span,
+                            fmt::format("iterating needs a `next` that returns an option, but that "
+                                        "of {} returns {}",
+                                        show(source->type), show(result))}
+                     .suggest(result->kind == TypeKind::result
+                                  ? "write `while let Some(x) = source.next()? do`"
+                                  : "return `?T`, with `null` after the last element"));
     }
+    return call;
+}
+
+/// Checks the head of a loop over a value with a method `next`, as `while let Some(x) = it.next()`.
+While* Statements::next_loop(ast::For const& syntax, Expr* source, std::vector<Stmt*>& before)
+{
+    Span const span = source->span;
+    if (!std::exchange(source->is_matched_in_place, false)) {
+        source = evaluated_once(source, before);
+        as<LocalRef>(*source).local->mutable_ = true;
+    }
+    Expr* const call = call_next(source);
+    TypeRef const result = resolve(call->type);
     auto* some = pattern_node<ManyPattern>(PatternKind::some, span, call->type);
     some->elements =
         list(std::vector{loop_pattern(syntax, is_error(call) ? call->type : result->arguments[0])});
@@ -235,11 +251,7 @@ Stmt* Statements::for_(ast::For const& syntax)
     ast::Expr const* const borrowed = borrowed_operand(syntax.iterable);
     Expr* const iterable =
         borrowed ? borrowed_collection(borrowed, statements) : check(syntax.iterable);
-    TypeRef const type = resolve(iterable->type);
-    bool const has_next = !is_numeric(type) && type != environment_.string() &&
-                          type->kind != TypeKind::variable && type->kind != TypeKind::function &&
-                          !element_type(environment_, type) &&
-                          !methods_of(environment_, type, "next").empty();
+    bool const has_next = has_own_next(resolve(iterable->type));
     body_.scopes.push();
     Stmt* const loop = has_next ? static_cast<Stmt*>(next_loop(syntax, iterable, statements))
                                 : collection_loop(syntax, iterable);

@@ -21,6 +21,10 @@ public:
     /// Checks an expression that is used as a statement. With `Want::outcome` its error leaves the
     /// function. A value that remains is recorded as dropped at `place`.
     Expr* as_statement(ast::Expr const* syntax, Want want, DroppedValue::Place place);
+    /// Returns whether the type is not a collection, but yields elements through a method `next`.
+    bool has_own_next(TypeRef type);
+    /// Calls the `next` of such a value, and reports a result that is not an option.
+    Expr* call_next(Expr* source);
 
 private:
     Expr* guarded(Expr* body, ast::Guard const& guard, Span span);
