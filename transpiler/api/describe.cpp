@@ -1,6 +1,7 @@
 #include "api/describe.hpp"
 
 #include "documentation/excerpts.hpp"
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/substitute.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -227,7 +228,10 @@ private:
     {
         std::string stem{entity.name};
         for (std::size_t at = 0; at < type->arguments.size(); ++at) {
-            stem += (at == 0 ? "Of" : "And") + capitalised_words(to_string(type->arguments[at]));
+            stem += (at == 0 ? "Of" : "And") +
+                    capitalised_words(is_anonymous_struct(type)
+                                          ? std::string(type->structure->fields[at].name)
+                                          : to_string(type->arguments[at]));
         }
         stem += suffix;
         auto const take = [&](std::string const& name) {

@@ -38,6 +38,18 @@ void append(std::string& text, std::string const& more)
     text += (text.empty() ? "" : "\n") + more;
 }
 
+/// Each definition has a guard, because every module that uses an anonymous struct defines it.
+std::string anonymous_structs_text(cpp::Unit const& unit)
+{
+    std::string text;
+    for (cpp::DataType const& type : unit.anonymous_structs) {
+        append(text,
+               fmt::format("#ifndef JANUS_{0}\n#define JANUS_{0}\n{1}\n{2}#endif\n", type.name,
+                           in_namespace(type.name_space, type_text(type)), type_facts_text(type)));
+    }
+    return text;
+}
+
 std::string types_text(cpp::Unit const& unit)
 {
     std::string all;
@@ -194,7 +206,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     std::string declarations = prototypes_text(unit);
     append(declarations, globals_text(unit));
     append(declarations, classes_text(unit));
-    std::string body;
+    std::string body = anonymous_structs_text(unit);
     append(body, types);
     append(body, facts);
     append(body, in_namespace(unit.name_space, declarations));

@@ -261,6 +261,7 @@ struct Unit {
     std::vector<std::string> foreign_headers;                        // use cpp "…"
     std::map<std::string, std::string, std::less<>> library_headers; // by the name after `janus::`
 
+    std::vector<DataType> anonymous_structs;
     std::vector<DataType> types;
     bool types_elsewhere = false; // the header of a sibling module defines the types
     std::vector<Global> globals;

@@ -73,6 +73,7 @@ public:
         imported_schemas();
         check_cpp_types(module_, unit_);
         unit_.not_simulable = functions_not_simulable(module_);
+        lower_anonymous_structs(module_, unit_);
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;

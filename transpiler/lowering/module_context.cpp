@@ -5,6 +5,7 @@
 
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/program/anonymous_struct.hpp"
 
 namespace janus::lowering {
 
@@ -205,6 +206,12 @@ std::string ModuleContext::spell(TypeRef type) const
     case TypeKind::never:
         return "janus::Unit";
     case TypeKind::structure:
+        if (is_anonymous_struct(type)) {
+            std::string const name = qualified(*type->structure);
+            anonymous_structs.emplace(name, type->structure);
+            return arguments.empty() ? name
+                                     : fmt::format("{}<{}>", name, spell_arguments(arguments));
+        }
         return spell(*type->structure, arguments);
     case TypeKind::variants:
         return spell(*type->variants) +

@@ -39,6 +39,9 @@ struct ModuleContext {
     source::Span place; // the declaration being lowered, for diagnostics about its types
     NameSet hidden;     // names that mean something else in the current C++ scope
 
+    /// The anonymous structs that have been spelled, by their C++ names. The header defines them.
+    mutable std::map<std::string, semantics::Struct const*> anonymous_structs;
+
     /// Type parameters that are spelled as their arguments in the current C++ scope.
     std::map<semantics::TypeRef, std::string> parameter_spellings;
 

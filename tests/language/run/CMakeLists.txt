@@ -9,7 +9,7 @@ endif()
 
 set(folder "${CMAKE_CURRENT_SOURCE_DIR}")
 file(GLOB programs CONFIGURE_DEPENDS RELATIVE "${folder}" "${folder}/*.jan")
-foreach(name IN ITEMS statements_only imports impls_in_other_files)
+foreach(name IN ITEMS statements_only imports impls_in_other_files anonymous_structs_of_modules)
   list(REMOVE_ITEM programs ${name}.jan)
   janus_add_program_test(run/${name} run "${folder}/${name}.jan")
 endforeach()

@@ -50,7 +50,7 @@ class Types {
 public:
     Types(ModuleContext& module, cpp::Unit& unit) : module_(module), unit_(unit) {}
 
-    void structure(Struct const& declared)
+    cpp::DataType structure(Struct const& declared)
     {
         cpp::DataType made = start(declared, declared.generics);
         made.kind = cpp::DataKind::structure;
@@ -73,7 +73,7 @@ public:
             }
         }
         module_.hidden.clear();
-        unit_.types.push_back(std::move(made));
+        return made;
     }
 
     void variants(Variants const& declared)
@@ -268,7 +268,7 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
         if (entry.forward) {
             types.forward(declared);
         } else if (declared.structure) {
-            types.structure(*declared.structure);
+            unit.types.push_back(types.structure(*declared.structure));
         } else if (declared.variants) {
             types.variants(*declared.variants);
         } else {
@@ -284,6 +284,20 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
                 unit.types.push_back(lower_trait(context(one), *declared.trait));
             }
         }
+    }
+    for (auto& [declaring, sibling] : siblings) {
+        module.anonymous_structs.merge(sibling.anonymous_structs);
+    }
+}
+
+void lower_anonymous_structs(ModuleContext& module, cpp::Unit& unit)
+{
+    for (auto const& [name, declared] : module.anonymous_structs) {
+        cpp::DataType made = Types(module, unit).structure(*declared);
+        made.name_space = module.names.name_space(nullptr);
+        made.stored_name = std::string(declared->prefix).append(declared->name);
+        made.defers_equality = true;
+        unit.anonymous_structs.push_back(std::move(made));
     }
 }
 

@@ -3,6 +3,7 @@
 #include "lowering/bodies/body.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/spelling/runtime_calls.hpp"
+#include "semantics/program/anonymous_struct.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -12,6 +13,19 @@
 namespace janus::lowering {
 
 using namespace semantics;
+
+/// Returns a name such as `Record_id_name`. A field with an underscore is preceded by its length,
+/// so that different fields never result in the same name.
+static std::string anonymous_struct_name(Struct const& structure)
+{
+    std::string name{structure.name};
+    for (Field const& field : structure.fields) {
+        bool const is_one_word = field.name.find('_') == field.name.npos;
+        name +=
+            fmt::format("_{}{}", is_one_word ? "" : std::to_string(field.name.size()), field.name);
+    }
+    return name;
+}
 
 EntityNames::EntityNames(Program const& program)
 {
@@ -31,6 +45,13 @@ EntityNames::EntityNames(Program const& program)
     add_nested_namespaces(program);
     for (Module const* module : program.modules) {
         add_module(*module);
+    }
+    spaces_[nullptr].name = "janus_records";
+    for (Struct const& structure : program.structs) {
+        if (is_anonymous(structure)) {
+            names_[&structure] = anonymous_struct_name(structure);
+            add_fields(structure.fields, {});
+        }
     }
     add_capitalised_names(program);
 }

@@ -117,6 +117,7 @@ constexpr auto owned_names = std::to_array<std::string_view>({
     "janus_equal",
     "janus_fields",
     "janus_hash",
+    "janus_records",
     "janus_recursive",
     "janus_schemas",
     "janus_session",

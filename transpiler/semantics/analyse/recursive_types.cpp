@@ -1,5 +1,6 @@
 #include "semantics/analyse/recursive_types.hpp"
 
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/components.hpp"
 
 #include <fmt/format.h>
@@ -48,6 +49,7 @@ private:
     void find_components();
     void find_cycles(std::vector<std::size_t> const& among);
     bool leads_back(Field const& field, std::size_t owner) const;
+    bool can_end_recursion(TypeRef type, std::size_t owner) const;
     bool box(std::size_t index);
     void report(std::size_t index);
     void report_modules(std::vector<std::size_t> const& members);
@@ -256,6 +258,16 @@ bool Containment::leads_back(Field const& field, std::size_t owner) const
     });
 }
 
+/// Returns whether a value of the type can exist without a value of `owner`.
+bool Containment::can_end_recursion(TypeRef type, std::size_t owner) const
+{
+    if (is_anonymous_struct(type)) {
+        return std::ranges::all_of(type->arguments,
+                                   [&](TypeRef field) { return can_end_recursion(field, owner); });
+    }
+    return type->kind == TypeKind::option || !leads_back(Field{{}, {}, type}, owner);
+}
+
 /// Boxes the fields of the node that lead back to it. Returns whether it has boxed any.
 bool Containment::box(std::size_t index)
 {
@@ -267,7 +279,7 @@ bool Containment::box(std::size_t index)
         }
         if (node.variants) {
             node.variants->recursive = true;
-        } else if (field->type->kind != TypeKind::option) {
+        } else if (!can_end_recursion(field->type, index)) {
             continue; // Only an optional field can end the recursion of a struct.
         }
         field->boxed = changed = true;

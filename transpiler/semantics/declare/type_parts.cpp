@@ -13,12 +13,11 @@ TypeRef TypeReader::read_record(ast::RecordType const& type)
     std::vector<Field> fields;
     for (std::size_t at = 0; at < type.names.size(); ++at) {
         fields.push_back({type.names[at].text, type.names[at].span, read(type.types[at])});
-        if (!check_record_field(fields, type.types[at]->span)) {
+        if (!check_record_field(fields)) {
             return environment_.error_type();
         }
     }
-    return environment_.types.structure(
-        record_type(environment_, *context_.scope, std::move(fields), type.span));
+    return record_type(environment_, fields, type.span);
 }
 
 /// Reads `{ price: i64 }` where it was parsed as a value. Returns null if it is not a type.
@@ -32,17 +31,15 @@ TypeRef TypeReader::record_from_table(ast::Table const& table)
             return nullptr;
         }
         fields.push_back({name->name.text, name->span, type});
-        if (!check_record_field(fields, entry.value->span)) {
+        if (!check_record_field(fields)) {
             return environment_.error_type();
         }
     }
-    return fields.empty() ? nullptr
-                          : environment_.types.structure(record_type(
-                                environment_, *context_.scope, std::move(fields), table.span));
+    return fields.empty() ? nullptr : record_type(environment_, fields, table.span);
 }
 
 /// Returns whether an anonymous struct can have the last of these fields, and reports why not.
-bool TypeReader::check_record_field(std::vector<Field> const& fields, Span type)
+bool TypeReader::check_record_field(std::vector<Field> const& fields)
 {
     Field const& last = fields.back();
     if (std::ranges::count(fields, last.name, &Field::name) > 1) {
@@ -50,11 +47,7 @@ bool TypeReader::check_record_field(std::vector<Field> const& fields, Span type)
                             fmt::format("field `{}` is declared twice", last.name));
         return false;
     }
-    if (last.type->open) {
-        environment_.unsupported(type, "a type parameter in an anonymous struct",
-                                 "declare it: `struct Name[T] { field: T }`");
-    }
-    return !last.type->open && last.type->kind != TypeKind::error;
+    return last.type->kind != TypeKind::error;
 }
 
 TypeRef TypeReader::trait(ast::Type const& type)

@@ -63,7 +63,7 @@ private:
     TypeRef read_dyn(ast::DynType const& type);
     TypeRef read_record(ast::RecordType const& type);
     TypeRef record_from_table(ast::Table const& table);
-    bool check_record_field(std::vector<Field> const& fields, Span type);
+    bool check_record_field(std::vector<Field> const& fields);
 
     Environment& environment_;
     TypeContext const& context_;

@@ -71,29 +71,31 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
     return &made;
 }
 
-Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Field> fields,
-                    Span span)
+TypeRef record_type(Environment& environment, std::vector<Field> const& fields, Span span)
 {
-    std::string key = std::to_string(scope.module->file);
+    std::string names;
+    std::vector<TypeRef> types;
     for (Field const& field : fields) {
-        // Types are interned, and different ones may have the same name.
-        key += fmt::format(", {}: {}", field.name, fmt::ptr(field.type));
+        names += fmt::format("{}.", field.name);
+        types.push_back(field.type);
     }
-    Struct*& known = environment.records[key];
-    if (known) {
-        return known;
+    Struct*& known = environment.records[names];
+    if (!known) {
+        known = &environment.program.structs.emplace_back();
+        known->name = "Record";
+        known->prefix = environment.keep(names);
+        known->span = span;
+        known->implied = true;
+        for (Field const& field : fields) {
+            std::string_view const name =
+                environment.keep(fmt::format("T{}", known->fields.size() + 1));
+            TypeRef const parameter =
+                environment.types.parameter(name, environment.next_identity++, {});
+            known->generics.push_back({name, parameter});
+            known->fields.push_back({field.name, field.span, parameter});
+        }
     }
-    Struct& made = environment.program.structs.emplace_back();
-    made.name = "Record";
-    made.span = span;
-    made.declaration = span;
-    made.module = scope.module;
-    made.fields.assign(fields.begin(), fields.end());
-    Declaration declaration;
-    declaration.kind = Declaration::Kind::structure;
-    declaration.structure = &made;
-    scope.module->declarations.insert(scope.module->declarations.begin(), declaration);
-    return known = &made;
+    return environment.types.structure(known, std::move(types));
 }
 
 } // namespace janus::semantics

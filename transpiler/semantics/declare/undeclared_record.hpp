@@ -11,9 +11,8 @@ namespace janus::semantics {
 /// be a mistake for another one or is also used outside such literals.
 Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal);
 
-/// Returns the anonymous struct with these fields. A module has one struct for each list of fields,
-/// and `span` becomes its location when it is first created.
-Struct* record_type(Environment& environment, ModuleScope& scope, std::vector<Field> fields,
-                    Span span);
+/// Returns the anonymous struct type with these fields; see anonymous_struct.hpp. `span` becomes
+/// the location of the struct if no earlier type has these field names.
+TypeRef record_type(Environment& environment, std::vector<Field> const& fields, Span span);
 
 } // namespace janus::semantics

@@ -1,5 +1,6 @@
 #include "semantics/program/foreign.hpp"
 
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"
@@ -23,6 +24,10 @@ static bool has_c_layout(TypeRef type, int depth = 0)
     }
     if (type->kind != TypeKind::structure) {
         return is_c_scalar(type);
+    }
+    if (is_anonymous_struct(type)) {
+        return std::ranges::all_of(type->arguments,
+                                   [&](TypeRef field) { return has_c_layout(field, depth); });
     }
     return !type->structure->builtin && depth < max_depth &&
            std::ranges::all_of(

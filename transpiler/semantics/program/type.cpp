@@ -1,5 +1,6 @@
 #include "semantics/program/type.hpp"
 
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/program.hpp"
 
 #include <algorithm>
@@ -193,6 +194,16 @@ int integer_bits(TypeRef type)
     }
 }
 
+static std::string anonymous_struct_text(TypeRef type)
+{
+    std::string fields;
+    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
+        fields += fmt::format("{} {}: {}", at == 0 ? "" : ",", type->structure->fields[at].name,
+                              to_string(type->arguments[at]));
+    }
+    return fmt::format("{{{} }}", fields);
+}
+
 std::string to_string(TypeRef type)
 {
     switch (type->kind) {
@@ -200,6 +211,9 @@ std::string to_string(TypeRef type)
         if (type->structure->builtin && type->structure->name == "List" &&
             type->arguments.size() == 1) {
             return fmt::format("[{}]", to_string(type->arguments[0]));
+        }
+        if (is_anonymous_struct(type)) {
+            return anonymous_struct_text(type);
         }
         return type->structure->implied ? std::string{type->structure->name}
                                         : with_arguments(type->structure->name, type->arguments);

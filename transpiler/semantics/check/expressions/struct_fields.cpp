@@ -160,9 +160,11 @@ Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base,
     std::string const missing = fill_from_defaults(type, values, base, span);
     // The node is built despite the error, so that the code after it can be checked.
     if (!missing.empty() && !unknown) {
-        report(Diagnostic{
-            Code::S2001, span,
-            fmt::format("missing field {} of struct `{}`", missing, type->structure->name)});
+        report(
+            Diagnostic{Code::S2001, span,
+                       fmt::format("missing field {} of struct `{}`", missing,
+                                   type->structure->implied ? to_string(inference_.shown(type))
+                                                            : std::string(type->structure->name))});
     }
     auto* made = node<Construct>(ExprKind::construct, span, type);
     made->fields = list(values);

@@ -10,11 +10,11 @@ namespace janus::semantics {
 
 Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 {
-    TypeRef const wanted = expected ? resolve(expected) : nullptr;
+    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::structure);
     if (wanted && has_literals(wanted)) {
         return construct(wanted, literal.fields, literal.span);
     }
-    if (wanted && wanted->kind == TypeKind::error) {
+    if (expected && resolve(expected)->kind == TypeKind::error) {
         for (ast::FieldInit const& field : literal.fields) {
             check(field.value);
         }

@@ -35,7 +35,7 @@ static bool needs_expected_type(ast::Expr const& value)
 
 Expr* Literals::table(ast::Table const& literal, TypeRef expected)
 {
-    TypeRef const wanted = expected ? resolve(expected) : nullptr;
+    TypeRef const wanted = parts_.intrinsics.expected_inside(expected, TypeKind::structure);
     bool const map = wanted && is_map(wanted);
     Struct* const kind = map ? wanted->structure : environment_.builtins.hash_map;
     if (wanted && has_literals(wanted)) {
@@ -167,7 +167,7 @@ Expr* Literals::anonymous_struct(ast::Table const& literal, std::vector<Expr*> c
         if (type->kind == TypeKind::error) {
             return error_node(literal.span);
         }
-        if (type->open || type->kind == TypeKind::void_ || type->kind == TypeKind::never) {
+        if (type->kind == TypeKind::void_ || type->kind == TypeKind::never) {
             return fail(Diagnostic{
                 Code::S2002, value->span,
                 fmt::format("a struct with a field of type {} cannot be inferred", show(type))}
@@ -177,10 +177,8 @@ Expr* Literals::anonymous_struct(ast::Table const& literal, std::vector<Expr*> c
         ast::Name const name = ast::as<ast::NameExpr>(*literal.entries[fields.size()].key).name;
         fields.push_back({name.text, name.span, type});
     }
-    Struct* const record =
-        record_type(environment_, *body_.context.scope, std::move(fields), literal.span);
-    auto* made =
-        node<Construct>(ExprKind::construct, literal.span, environment_.types.structure(record));
+    auto* made = node<Construct>(ExprKind::construct, literal.span,
+                                 record_type(environment_, fields, literal.span));
     made->fields = list(values);
     return made;
 }

@@ -1,6 +1,7 @@
 #include "semantics/program/text/schema.hpp"
 
 #include "diagnostics/render.hpp"
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/sendable.hpp"
@@ -84,6 +85,9 @@ public:
         case TypeKind::extern_type: // as `janus::Serialized` stores it
             return R"(["struct", ["archive", "Bytes"]])";
         case TypeKind::structure:
+            if (is_anonymous_struct(written)) {
+                return anonymous(written, parts);
+            }
             return has_literals(written) ? named(*written->structure, parts)
                                          : of_library(written->structure->name, parts);
         case TypeKind::variants:
@@ -242,6 +246,21 @@ private:
                 bound[entity.generics[i].type] = arguments[i];
             }
             declared[name] = definition(entity, bound);
+        }
+        return json_string(name);
+    }
+
+    /// The name leaves out the types of the fields, because there may be any number of them.
+    std::string anonymous(TypeRef written, Texts const& types)
+    {
+        Texts members;
+        for (std::size_t at = 0; at < types.size(); ++at) {
+            members.push_back(formed(written->structure->fields[at].name, {types[at]}));
+        }
+        std::string const content = formed("struct", members);
+        std::string name{written->structure->name};
+        while (declared.try_emplace(name, content).first->second != content) {
+            name += '\'';
         }
         return json_string(name);
     }

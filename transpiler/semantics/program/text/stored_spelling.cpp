@@ -1,5 +1,7 @@
 #include "semantics/program/text/stored_spelling.hpp"
 
+#include "semantics/program/anonymous_struct.hpp"
+
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -55,6 +57,9 @@ std::string stored_spelling(Program const& program, TypeRef type)
     case TypeKind::array:
         return fmt::format("[{}]{}", type->number, parts[0]);
     case TypeKind::structure:
+        if (is_anonymous_struct(type)) {
+            return fmt::format("{}{}{}", type->structure->prefix, type->structure->name, arguments);
+        }
         return type->structure->builtin && type->structure->name == "List"
                    ? arguments
                    : dotted_type_name(*type->structure) + arguments;
