@@ -555,6 +555,9 @@ module.exports = grammar({
     range_expression: $ => choice(
       prec.left(RANGE, seq(optional($._expression), rangeOperator(), $._expression)),
       prec.left(RANGE - 1, seq($._expression, rangeOperator())),
+      // These tokens keep `first()?..last` from being read with a `?.`.
+      prec.left(RANGE, seq($._expression, choice('?..', '?..<', '?..='), $._expression)),
+      prec.left(RANGE - 1, seq($._expression, '?..')),
     ),
     assignment_expression: $ => prec.right(LOWEST, seq(
       field('left', $._expression),
