@@ -79,7 +79,7 @@ struct Options {
     /// which is a program with `admin`, `cluster.name` or `cluster.listen`.
     std::optional<bool> logs_times = {};
     /// How long a worker may make no progress before it is replaced.
-    Duration stuck_after = seconds(30);
+    Duration stuck_after = milliseconds(500);
     /// How long each actor may take to stop.
     Duration shutdown = seconds(5);
     /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.

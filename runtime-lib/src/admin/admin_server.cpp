@@ -46,7 +46,7 @@ public:
     // Starts a trial turn unless one is waiting. Returns the problem, or an empty string.
     std::string run()
     {
-        constexpr Duration max_wait = seconds(60); // twice the default of --stuck-after
+        constexpr Duration max_wait = seconds(60); // a node that is merely busy takes less
         Duration const now = milliseconds(runtime_.elapsed_milliseconds());
         if (!runtime_.is_stopping() && !is_waiting_->exchange(true)) {
             waiting_since_ = now;

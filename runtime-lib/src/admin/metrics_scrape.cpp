@@ -86,7 +86,7 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
         (runtime.clock().wall_nanoseconds() - runtime.elapsed_nanoseconds()) / 1'000'000;
 
     append(MetricType::gauge, "janus_workers", "Threads that run the turns of actors.",
-           runtime.workers().size());
+           runtime.worker_count());
     append(MetricType::counter, "janus_log_lines_dropped_total",
            "Lines that were dropped because the log was not being read.", dropped_log_lines());
     append(MetricType::counter, "process_cpu_seconds_total", "User and system CPU time.",

@@ -140,7 +140,7 @@ json::object NodeReporter::counts()
     enable_shown_metrics();
     return {{"uptime_ms", runtime.elapsed_milliseconds()},
             {"cpu_ms", process_cpu_time().millis()},
-            {"workers", runtime.workers().size()},
+            {"workers", runtime.worker_count()},
             {"memory_bytes", platform::resident_bytes().value_or(0)},
             {"is_store_away", node_.grains.outage().is_any_shard_away(StoreAccess::write)},
             {"latency_bounds_seconds",

@@ -45,7 +45,7 @@ Argon2Hash new_hash(PasswordCost cost)
 HashQueue& hash_queue()
 {
     static HashQueue* const queue = new HashQueue(
-        std::clamp<std::size_t>(current_cell().runtime->workers().size() / 2, 1, max_hash_threads),
+        std::clamp<std::size_t>(current_cell().runtime->worker_count() / 2, 1, max_hash_threads),
         &run_on_blocking_pool, [] { return RealClock().boot_nanoseconds(); });
     return *queue;
 }

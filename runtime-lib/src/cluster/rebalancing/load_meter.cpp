@@ -41,7 +41,7 @@ void LoadMeter::restart()
 NodeLoad LoadMeter::node_load() const
 {
     // A simulated node has no workers.
-    std::size_t const workers = placement_.host.runtime().workers().size();
+    std::size_t const workers = placement_.host.runtime().worker_count();
     return {history_.load(), static_cast<double>(std::max<std::size_t>(workers, 1))};
 }
 

@@ -1,6 +1,7 @@
 #include "actor/stuck_handlers.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include <fmt/format.h>
@@ -30,12 +31,9 @@ constexpr int max_yield_requests = 4;
 // A younger handler may pass its age on to the next message, which saves a suspension.
 constexpr Duration max_inherited_age = milliseconds(10);
 
-// `main` holds up no mailbox, and may well compute for a long time.
-bool runs_main(Cell const& cell)
-{
-    return cell.owner.load(std::memory_order_relaxed) == Owner::function &&
-           !cell.kind.load(std::memory_order_relaxed)->name.empty();
-}
+// Sampling the stacks of very many stuck turns would delay their reports and the program's end.
+constexpr int max_reports_with_samples = 8;
+constinit std::atomic<int> pending_stuck_reports{0};
 
 std::string activity_text(Cell const& cell, Duration age)
 {
@@ -67,8 +65,8 @@ StuckPosition find_stuck_position(StuckTurn const& turn)
     auto const is_still_running = [&] { return turn.worker.picks.load() == turn.pick; };
     for (int i = 0; i < max_stack_samples && is_still_running(); ++i) {
         Address owner;
-        std::vector<void*> const stack = platform::sample_stack(
-            turn.worker.sampled_thread, stack_sample_timeout, &read_task_owner, &owner);
+        std::vector<void*> const stack =
+            platform::sample_stack(turn.thread, stack_sample_timeout, &read_task_owner, &owner);
         if (stack.empty() || !is_still_running()) {
             break;
         }
@@ -124,7 +122,7 @@ void check_age_at_yield(Cell& cell, Yield& yield)
         yield.first_yield_ms = now;
     }
     std::int64_t const age_ms = now - yield.first_yield_ms;
-    if (age_ms < max_inherited_age.millis() || runs_main(cell)) {
+    if (age_ms < max_inherited_age.millis() || cell.runtime->is_main(cell)) {
         return;
     }
     // The actor now suspends before it takes another message, which ends the count.
@@ -146,17 +144,17 @@ void report_stuck_turn(StuckTurn const& turn)
     auto const& cell = static_cast<Cell const&>(turn.runnable);
     Address const actor = address_of(cell);
     std::string_view const type = cell.kind.load(std::memory_order_relaxed)->name;
-    bool const wants_position = turn.is_worker_replaced || !runs_main(cell);
+    bool const wants_position = ++pending_stuck_reports <= max_reports_with_samples &&
+                                (turn.is_repeated || !turn.worker.scheduler->is_main(cell));
     run_on_backtrace_thread([=, activity = activity_text(cell, turn.age)] {
         StuckPosition const position = wants_position ? find_stuck_position(turn) : StuckPosition{};
         std::string const name = position.task_owner.cell != nullptr
                                      ? task_name_for_log(position.task_owner)
                                      : name_for_log(actor, type.empty() ? "a task" : type);
-        turn.worker.scheduler->log().write(
-            LogLevel::warning,
-            fmt::format("stuck: {} {} on worker {}{}{}", name, activity, turn.worker.id,
-                        position.places,
-                        turn.is_worker_replaced ? "; its worker has been replaced" : ""));
+        turn.worker.scheduler->log().write(LogLevel::warning,
+                                           fmt::format("stuck: {} {} on worker {}{}", name,
+                                                       activity, turn.worker.id, position.places));
+        --pending_stuck_reports;
     });
 }
 

@@ -113,7 +113,7 @@ void TurnSampler::choose_gap(TurnSample const& last, std::int64_t slowdown)
     recent_nanoseconds_ = recent_nanoseconds_ * decay + static_cast<double>(passed.nanoseconds());
 
     // One thread evaluates the samples of all workers, so many workers each take fewer.
-    slowdown *= std::max<std::int64_t>(std::ssize(runtime_.workers()) / 4, 1);
+    slowdown *= std::max<std::int64_t>(static_cast<std::int64_t>(runtime_.worker_count()) / 4, 1);
     Duration const interval =
         (sample_interval + interval_per_receiver * std::ssize(last.receivers)) * slowdown;
     double const turns_in_interval =

@@ -96,6 +96,13 @@ void Runtime::report_stuck_turn(StuckTurn const& turn)
     life_.report_stuck_turn(turn);
 }
 
+bool Runtime::is_main(Runnable const& runnable) const noexcept
+{
+    auto const& cell = static_cast<Cell const&>(runnable);
+    return cell.owner.load(std::memory_order_relaxed) == Owner::function &&
+           !cell.kind.load(std::memory_order_relaxed)->name.empty();
+}
+
 Cell& Runtime::allocate_cell()
 {
     Worker* const worker = this_thread().worker;

@@ -58,6 +58,7 @@ public:
     void answered() noexcept override { nudge(); }
 
     // -- cells
+    bool is_main(Runnable const& runnable) const noexcept override;
     Cell& allocate_cell();
     // Allocates a cell that no actor of this node has used, so that no stale reference points to
     // it.

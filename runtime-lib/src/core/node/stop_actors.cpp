@@ -57,7 +57,8 @@ Task<bool> wait_for_end(Address actor)
     Runtime& runtime = *actor.cell->runtime;
     std::int64_t const timeout = 2 * runtime.shutdown_milliseconds();
     monitor_address(actor);
-    for (std::int64_t waited = 0;; waited += end_check_interval.millis()) {
+    for (std::int64_t waited = 0; !runtime.is_stuck(*actor.cell);
+         waited += end_check_interval.millis()) {
         Countdown const next_check(current_cell(), end_check_interval);
         ConditionWait ending(current_cell(), plain_wait,
                              [&] { return has_monitor_fired(actor) || next_check.has_ended(); });
@@ -67,10 +68,11 @@ Task<bool> wait_for_end(Address actor)
             cold_state_of(current_cell()).postponed.clear();
             co_return true;
         }
-        if (runtime.is_stuck(*actor.cell) || (runtime.has_stuck_turn() && waited > timeout)) {
-            co_return false;
+        if (runtime.has_stuck_turn() && waited > timeout) {
+            break;
         }
     }
+    co_return false;
 }
 
 // Gives all active grains the same shutdown deadline, because the GrainHost deactivates them

@@ -1,5 +1,6 @@
 #pragma once
-// Finds out what another thread of this process is executing. Any thread may call these functions.
+// Finds out what another thread of this process is executing, and lowers its priority. Any thread
+// may call these functions.
 
 #include <ctime>
 #include <vector>
@@ -18,6 +19,17 @@ struct SampledThread {
 
 /// Returns the calling thread.
 SampledThread this_sampled_thread() noexcept;
+
+/// Returns the CPU time that the thread has used, or zero if that is unknown.
+Duration cpu_time_of(SampledThread thread) noexcept;
+
+/// Ensures that the thread's nice value is at least `niceness` above the caller's, if the system
+/// can do that. Beyond the highest nice value, every other thread preempts the thread. This cannot
+/// be undone, and the threads that `thread` starts inherit it.
+void lower_priority(SampledThread thread, int niceness) noexcept;
+
+/// Returns whether the calling thread has a lower priority than the first thread of the process.
+bool has_lowered_priority() noexcept;
 
 /// Returns the return addresses on the stack of `thread`, innermost first. At the moment of the
 /// sample, that thread calls `inspect(context)` from a signal handler. A thread that is blocked in

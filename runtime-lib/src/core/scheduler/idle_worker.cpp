@@ -55,6 +55,7 @@ void Scheduler::end_worker(Worker& worker) noexcept
     worker.running.store(nullptr, std::memory_order_relaxed);
     if (worker.is_replaced()) {
         worker.hand_over();
+        thread_count_.fetch_sub(1, std::memory_order_relaxed);
         if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
             went_idle();
         }
@@ -235,10 +236,11 @@ Runnable* Scheduler::steal_on_trial(Worker& worker, Watch& state, StealTrial::Sa
     worker.trial.judge(now);
     StealTrial::Sample const before = std::exchange(state.calm, now);
     // Two concurrent trials would distort each other's measurements.
-    bool const disturbs = !StealTrial::is_heavy(before, now) &&
-                          std::any_of(workers_.begin(), workers_.end(), [&](Worker const* other) {
-                              return other != &worker && other->trial.runs();
-                          });
+    bool const disturbs =
+        !StealTrial::is_heavy(before, now) &&
+        std::any_of(workers_.begin(), workers_.end(), [&](Worker const* other) {
+            return other != &worker && !other->is_replaced() && other->trial.runs();
+        });
     bool const is_early = StealTrial::is_too_early(now) && !StealTrial::is_heavy(before, now);
     if (worker.trial.rests(now.nanoseconds) || is_early || disturbs) {
         state.nap = max_nap;

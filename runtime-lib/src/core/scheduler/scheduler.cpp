@@ -20,6 +20,7 @@ void Scheduler::start_threads(Settings const& settings)
 {
     unsigned const count = settings.workers == 0 ? platform::processor_count() : settings.workers;
     JANUS_ASSERT(count > 0 && workers_.size() == 0);
+    worker_count_ = count;
     workers_.reserve(count);
     for (unsigned i = 0; i < count; ++i) {
         workers_.add(*this);
@@ -30,6 +31,7 @@ void Scheduler::start_threads(Settings const& settings)
         *this, TurnWatch::Limits{settings.stuck_after_milliseconds, shutdown_});
     turn_watch_thread_ = std::make_unique<WatchThread>([this] { return turn_watch_->look(); });
     active_.store(count, std::memory_order_relaxed);
+    LockGuard const guard(spares_lock_);
     for (Worker* const worker : workers_) {
         start_thread(*worker);
     }
@@ -43,16 +45,38 @@ void Scheduler::start_thread(Worker& worker)
             own->scheduler->run_worker(*own);
         },
         &worker);
+    thread_count_.fetch_add(1, std::memory_order_relaxed);
 }
 
-bool Scheduler::replace(Worker& worker)
+bool Scheduler::start_spare() noexcept
 {
-    if (!workers_.has_capacity() || !worker.retire()) {
+    LockGuard const guard(spares_lock_);
+    auto const unused = std::find_if(workers_.begin(), workers_.end(), [](Worker const* worker) {
+        return worker->ended.load(std::memory_order_acquire);
+    });
+    Worker* spare = unused != workers_.end() ? *unused : nullptr;
+    if (stopping_.load(std::memory_order_relaxed) ||
+        (spare == nullptr && !workers_.has_capacity())) {
         return false;
     }
     active_.fetch_add(1, std::memory_order_seq_cst);
-    start_thread(workers_.add(*this));
-    return true;
+    try {
+        if (spare == nullptr) {
+            spare = &workers_.add(*this);
+        }
+        spare->reinstate();
+        start_thread(*spare);
+        return true;
+    } catch (std::exception const&) {
+        if (spare != nullptr) {
+            spare->ended.store(true, std::memory_order_release);
+        }
+        if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
+            went_idle();
+        }
+        warn("stuck: cannot start a thread to replace a worker; raise the limit on threads");
+        return false;
+    }
 }
 
 bool Scheduler::is_stuck(Runnable const& runnable) noexcept
@@ -70,7 +94,10 @@ bool Scheduler::has_stuck_turn() noexcept
 
 void Scheduler::stop_threads()
 {
-    stopping_.store(true, std::memory_order_seq_cst);
+    {
+        LockGuard const guard(spares_lock_);
+        stopping_.store(true, std::memory_order_seq_cst);
+    }
     work_.wake_all();
     if (turn_watch_thread_ != nullptr) {
         auto const is_over = [](Worker const* worker) {
@@ -130,7 +157,8 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
 // the pending work. If the busy workers neglect the shared queue, the watcher takes from it.
 bool Scheduler::spares_processor() const noexcept
 {
-    return active_.load(std::memory_order_seq_cst) + 1 >= workers_.size() &&
+    return active_.load(std::memory_order_seq_cst) + 1 >=
+               thread_count_.load(std::memory_order_relaxed) &&
            watched_.load(std::memory_order_seq_cst) && awaits_many();
 }
 
@@ -161,7 +189,7 @@ Runnable* Scheduler::take_shared(Worker& worker) noexcept
     if (first == nullptr) {
         return nullptr;
     }
-    std::size_t const share = shared_count_.load(std::memory_order_relaxed) / workers_.size();
+    std::size_t const share = shared_count_.load(std::memory_order_relaxed) / worker_count_;
     for (std::size_t i = 0; i < std::min(share, max_batch); ++i) {
         Runnable* const next = pop_shared();
         if (next == nullptr) {

@@ -34,7 +34,7 @@ public:
     struct Settings {
         unsigned workers = 0; // 0 starts one worker for each CPU
         std::int64_t shutdown_milliseconds = 5'000;
-        std::int64_t stuck_after_milliseconds = 30'000;
+        std::int64_t stuck_after_milliseconds = 500;
         Seams seams; // `log` must be set
     };
 
@@ -80,15 +80,18 @@ public:
     void stop_threads();
     // Returns whether a stuck turn outlived `stop_threads`. It may still access any memory.
     bool has_lost_threads() const noexcept { return lost_threads_; }
-    // Announces the shutdown, after which stuck workers are replaced sooner.
+    // Announces the shutdown.
     void begin_stopping() noexcept { closing_.store(true, std::memory_order_release); }
     bool is_stopping() const noexcept { return closing_.load(std::memory_order_acquire); }
+    // Returns how many workers take turns, which is 0 in a simulation.
+    std::size_t worker_count() const noexcept { return worker_count_; }
+    // Returns all workers, including those that have been replaced.
     WorkerList const& workers() const noexcept { return workers_; }
     // Returns the total work that all workers have done so far.
     StealTrial::Sample work_done() noexcept;
-    // Replaces a stuck worker with a spare. Returns false if its turn has ended or no spare is
-    // left.
-    bool replace(Worker& worker);
+    // Starts a thread in place of a worker that has been retired. Returns false if the system has
+    // no thread left, or if the threads are being stopped.
+    bool start_spare() noexcept;
     // Returns whether the runnable's current turn has lasted longer than the shutdown timeout.
     bool is_stuck(Runnable const& runnable) noexcept;
     bool has_stuck_turn() noexcept;
@@ -126,6 +129,8 @@ public:
     virtual void wake_waiting(Runnable* const* first, std::uint32_t count) noexcept = 0;
     /// Logs the turn. TurnWatch calls this on its own thread, while the turn may end at any moment.
     virtual void report_stuck_turn(StuckTurn const& turn) = 0;
+    /// Returns whether the runnable is `main`, which may well compute for a long time.
+    virtual bool is_main(Runnable const& runnable) const noexcept = 0;
 
 protected:
     explicit Scheduler(Settings const& settings);
@@ -173,7 +178,10 @@ private:
     std::int64_t shutdown_;
 
     WorkerList workers_;
+    std::size_t worker_count_ = 0;
     WorkerThreads threads_;
+    std::atomic<std::uint32_t> thread_count_{0}; // includes the threads of replaced workers
+    Lock spares_lock_; // ensures that no spare starts once `stopping_` is set
     std::unique_ptr<TurnWatch> turn_watch_;
     std::unique_ptr<WatchThread> turn_watch_thread_;
     bool lost_threads_ = false;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/platform.hpp"
 #include "scheduler/scheduler.hpp"
 
 namespace janus::detail {
@@ -15,6 +16,14 @@ constexpr std::int64_t min_pause = 200; // microseconds
 constexpr std::int64_t max_pause = 1'000;
 constexpr std::int64_t reported_after = stuck_report_delay.millis();
 constexpr int calm_looks_before_sleep = 20;
+// A turn of this age is probably endless, so it is logged again and gets a tenth of a CPU's share.
+constexpr Duration endless_after = seconds(30);
+constexpr int endless_niceness = 10;
+// Linux halves a thread's share of the CPU with every three steps of its nice value.
+constexpr int niceness_per_halving = 3;
+// A turn that is blocked, or has merely been preempted, uses less CPU time than this.
+constexpr Duration min_spinning_time = milliseconds(1);
+constexpr Duration start_retry_interval = milliseconds(500);
 
 } // namespace
 
@@ -28,13 +37,15 @@ std::int64_t TurnWatch::look()
         bool const runs = worker->running.load(std::memory_order_seq_cst) != nullptr;
         busy = busy || runs;
         // An idle worker must take over the sockets, because this worker may not return to them.
-        if (runs && scheduler_.has_poller() &&
+        if (runs && !worker->is_replaced() && scheduler_.has_poller() &&
             now - worker->busy_since_ns.load(std::memory_order_relaxed) >= max_queue_wait) {
             scheduler_.call_watcher();
         }
         late = look_at(*worker, seen_[worker->id], now) || late;
     }
-    calm_looks_ = busy ? 0 : std::min(calm_looks_ + 1, calm_looks_before_sleep);
+    start_spares(nanoseconds(now));
+    calm_looks_ =
+        busy || missing_spares_ > 0 ? 0 : std::min(calm_looks_ + 1, calm_looks_before_sleep);
     if (calm_looks_ == calm_looks_before_sleep) {
         return 0;
     }
@@ -47,12 +58,16 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
     Runnable* const runnable = worker.running.load(std::memory_order_acquire);
     std::uint64_t const pick = worker.picks.load(std::memory_order_relaxed);
     if (runnable == nullptr || runnable != seen.runnable || pick != seen.pick) {
+        if (seen.runnable != nullptr) {
+            std::erase(burst_, &worker);
+            spinning_count_ -= seen.is_spinning ? 1 : 0;
+        }
         seen = Seen{runnable, pick, now};
         if (runnable != nullptr) {
             worker.others_first.store(true, std::memory_order_relaxed);
         }
-        if (worker.health.load(std::memory_order_relaxed) == Worker::Health::stuck) {
-            worker.health.store(Worker::Health::none, std::memory_order_relaxed);
+        if (worker.overdue.load(std::memory_order_relaxed)) {
+            worker.overdue.store(false, std::memory_order_relaxed);
         }
         return false;
     }
@@ -64,34 +79,91 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
     runnable->messages_left.store(0, std::memory_order_relaxed);
     runnable->iterations_left.store(0, std::memory_order_relaxed);
     worker.others_first.store(true, std::memory_order_relaxed);
-    if (age >= max_queue_wait && !seen.taken && scheduler_.workers().size() > 1) {
-        seen.taken = worker.take_over();
-    }
     look_after_stuck(worker, seen, age / 1'000'000);
+    if (worker.is_replaced()) {
+        demote_if_spinning(worker, seen);
+        return false;
+    }
+    if (age >= max_queue_wait) {
+        if (!seen.taken && (scheduler_.worker_count() > 1 || !burst_.empty())) {
+            seen.taken = worker.take_over();
+        }
+        replace_if_stuck(worker, seen, nanoseconds(now));
+    }
     return true;
 }
 
 void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds)
 {
-    using Health = Worker::Health;
-    StuckTurn turn{worker, *seen.runnable, seen.pick, janus::milliseconds(milliseconds), false};
-    if (milliseconds >= reported_after && !seen.reported) {
-        seen.reported = true;
-        scheduler_.report_stuck_turn(turn);
+    Duration const age = janus::milliseconds(milliseconds);
+    int const reports = age >= endless_after ? 2 : age >= stuck_report_delay ? 1 : 0;
+    if (seen.reports < reports) {
+        bool const is_repeated = ++seen.reports > 1;
+        scheduler_.report_stuck_turn(
+            {worker, worker.sampled_thread, *seen.runnable, seen.pick, age, is_repeated});
+        if (is_repeated && seen.is_spinning) {
+            platform::lower_priority(worker.sampled_thread, endless_niceness);
+        }
     }
-    Health const health = worker.health.load(std::memory_order_relaxed);
-    std::int64_t const shutdown = std::max(limits_.shutdown_milliseconds, reported_after);
-    if (milliseconds >= shutdown && health == Health::none) {
-        worker.health.store(Health::stuck, std::memory_order_relaxed);
+    if (milliseconds >= std::max(limits_.shutdown_milliseconds, reported_after) &&
+        !worker.overdue.load(std::memory_order_relaxed)) {
+        worker.overdue.store(true, std::memory_order_relaxed);
         scheduler_.nudge();
     }
-    std::int64_t const limit = scheduler_.is_stopping()
-                                   ? std::min(shutdown, limits_.stuck_after_milliseconds)
-                                   : limits_.stuck_after_milliseconds;
-    if (milliseconds >= limit && health != Health::replaced && scheduler_.replace(worker)) {
-        turn.is_worker_replaced = true;
-        scheduler_.report_stuck_turn(turn);
+}
+
+void TurnWatch::replace_if_stuck(Worker& worker, Seen& seen, Duration now)
+{
+    if (now - nanoseconds(seen.since) >= replacement_delay(now) && now >= next_start_at_ &&
+        worker.retire()) {
+        seen.cpu_time_when_replaced = platform::cpu_time_of(worker.sampled_thread);
+        burst_.push_back(&worker);
+        last_replaced_at_ = now;
+        ++missing_spares_;
     }
+}
+
+// Any number of endless turns may be queued ahead of other work. The delay shrinks with each set of
+// workers that gets stuck, so that the sum of the delays stays close to the first delay.
+Duration TurnWatch::replacement_delay(Duration now)
+{
+    std::int64_t delay_ms = limits_.stuck_after_milliseconds;
+    if (scheduler_.is_stopping()) {
+        delay_ms = std::min(delay_ms, std::max(limits_.shutdown_milliseconds, reported_after));
+    }
+    if (now - last_replaced_at_ > milliseconds(delay_ms)) {
+        burst_.clear();
+    }
+    std::size_t sets = scheduler_.has_shared() ? burst_.size() / scheduler_.worker_count() : 0;
+    for (; sets > 0 && delay_ms > 0; --sets) {
+        delay_ms /= 4;
+    }
+    return milliseconds(delay_ms);
+}
+
+void TurnWatch::start_spares(Duration now)
+{
+    while (missing_spares_ > 0 && now >= next_start_at_) {
+        if (scheduler_.start_spare()) {
+            --missing_spares_;
+        } else {
+            next_start_at_ = now + start_retry_interval;
+        }
+    }
+}
+
+// One spinning thread for each CPU keeps its priority, because its turn may be an honest
+// computation. Each further set gets half the share of the previous set, which bounds their sum.
+void TurnWatch::demote_if_spinning(Worker const& worker, Seen& seen)
+{
+    if (seen.is_spinning || scheduler_.is_main(*seen.runnable) ||
+        platform::cpu_time_of(worker.sampled_thread) - seen.cpu_time_when_replaced <
+            min_spinning_time) {
+        return;
+    }
+    seen.is_spinning = true;
+    auto const set = static_cast<int>(spinning_count_++ / platform::processor_count());
+    platform::lower_priority(worker.sampled_thread, set * niceness_per_halving);
 }
 
 } // namespace janus::detail

@@ -1,8 +1,8 @@
 #pragma once
 // TurnWatch samples the running turns from its own thread, so that workers need not read a clock. A
 // turn that has lasted 200 µs ends at its next message or loop iteration. After a millisecond the
-// worker's queue is handed to the other workers, after a second the turn is logged, and eventually
-// a spare worker replaces the stuck one.
+// worker's queue is handed to the other workers, after half a second a spare worker replaces the
+// stuck one, and after a second the turn is logged. See docs/internals/scheduler.md.
 
 #include <cstdint>
 #include <vector>
@@ -17,16 +17,17 @@ inline constexpr Duration stuck_report_delay = seconds(1);
 /// A turn that has lasted for too long.
 struct StuckTurn {
     Worker const& worker;
+    platform::SampledThread thread;
     Runnable const& runnable;
     std::uint64_t pick; ///< The value that `Worker::picks` has during the turn.
     Duration age;
-    bool is_worker_replaced;
+    bool is_repeated; ///< The turn has been reported before.
 };
 
 class TurnWatch {
 public:
     struct Limits {
-        std::int64_t stuck_after_milliseconds = 30'000;
+        std::int64_t stuck_after_milliseconds = 500;
         std::int64_t shutdown_milliseconds = 5'000;
     };
 
@@ -42,16 +43,28 @@ private:
         std::uint64_t pick = 0;
         std::int64_t since = 0; // nanoseconds
         bool taken = false;
-        bool reported = false;
+        int reports = 0;
+        Duration cpu_time_when_replaced = {};
+        bool is_spinning = false; // the turn has kept using the CPU since it was replaced
     };
 
     // Returns whether the worker's turn has lasted too long.
     bool look_at(Worker& worker, Seen& seen, std::int64_t now);
     void look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds);
+    void replace_if_stuck(Worker& worker, Seen& seen, Duration now);
+    Duration replacement_delay(Duration now);
+    void start_spares(Duration now);
+    void demote_if_spinning(Worker const& worker, Seen& seen);
 
     Scheduler& scheduler_;
     Limits limits_;
     std::vector<Seen> seen_;
+    // The workers that have been replaced in quick succession and are still in their turns.
+    std::vector<Worker const*> burst_;
+    Duration last_replaced_at_;
+    std::size_t missing_spares_ = 0;
+    Duration next_start_at_; // lies ahead after a spare has failed to start
+    std::size_t spinning_count_ = 0;
     std::int64_t pause_ = 200;
     int calm_looks_ = 0;
 };

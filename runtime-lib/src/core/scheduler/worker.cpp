@@ -213,8 +213,16 @@ bool Worker::retire() noexcept
     if (!taken.load(std::memory_order_relaxed)) {
         return false;
     }
-    health.store(Health::replaced, std::memory_order_release);
+    replaced.store(true, std::memory_order_release);
     return true;
+}
+
+void Worker::reinstate() noexcept
+{
+    taken.store(false, std::memory_order_relaxed);
+    replaced.store(false, std::memory_order_relaxed);
+    overdue.store(false, std::memory_order_relaxed);
+    ended.store(false, std::memory_order_relaxed);
 }
 
 void Worker::hand_over() noexcept

@@ -31,9 +31,6 @@ struct alignas(128) Worker {
 
     Worker(Scheduler& owner, std::uint32_t number) : scheduler(&owner), id(number) {}
 
-    // TurnWatch's assessment of the worker's current turn.
-    enum class Health : std::uint8_t { none, stuck, replaced };
-
     Scheduler* const scheduler;
     std::uint32_t const id;
     std::uint32_t lifo_runs = 0;
@@ -54,9 +51,10 @@ struct alignas(128) Worker {
     std::atomic<Runnable*> running{nullptr};   // null while idle
     std::atomic<bool> others_first{false};     // the next pick prefers the queues to `lifo`
     std::atomic<bool> inside{false};           // the owner is accessing its private state
-    std::atomic<bool> taken{false}; // the private state is taken over until the turn ends
-    std::atomic<Health> health{Health::none};
-    std::atomic<bool> ended{false}; // the thread runs no more turns
+    std::atomic<bool> taken{false};    // the private state is taken over until the turn ends
+    std::atomic<bool> replaced{false}; // the thread ends after its turn
+    std::atomic<bool> overdue{false};  // the turn has lasted longer than the shutdown timeout
+    std::atomic<bool> ended{false};    // the thread runs no more turns
     Lock taking;
     std::atomic<std::int64_t> busy_since_ns{0}; // when the worker last found work after being idle
     std::uint64_t picks_when_idle = 0;          // the value of `picks` at that time
@@ -149,16 +147,15 @@ struct alignas(128) Worker {
     bool take_over() noexcept;
     // Reclaims the private state after a takeover. Returns false if the worker has been replaced.
     bool come_back() noexcept;
-    // Takes the worker over permanently. Returns false if its turn has ended meanwhile.
+    // Takes the worker over for the rest of its thread. Returns false if its turn has ended
+    // meanwhile.
     bool retire() noexcept;
-    bool is_replaced() const noexcept
-    {
-        return health.load(std::memory_order_relaxed) == Health::replaced;
-    }
+    // Prepares a worker whose thread has ended for a new thread.
+    void reinstate() noexcept;
+    bool is_replaced() const noexcept { return replaced.load(std::memory_order_relaxed); }
     bool is_lost() const noexcept
     {
-        return health.load(std::memory_order_acquire) != Health::none &&
-               !ended.load(std::memory_order_acquire);
+        return overdue.load(std::memory_order_acquire) && !ended.load(std::memory_order_acquire);
     }
     // Moves the remaining work to the shared queue when the thread ends.
     void hand_over() noexcept;

@@ -1,6 +1,6 @@
 #pragma once
 // WorkerList holds the workers of a runtime. One thread may append spare workers while other
-// threads read the list. Workers are never removed.
+// threads read the list. Workers are never removed, but a spare thread may reuse one.
 
 #include <array>
 #include <atomic>
@@ -13,7 +13,8 @@ namespace janus::detail {
 
 class WorkerList {
 public:
-    static constexpr std::size_t max_spares = 64;
+    // With its default settings, Linux lets a process map the stacks of fewer threads than this.
+    static constexpr std::size_t max_spares = 32'768;
 
     WorkerList() = default;
     WorkerList(WorkerList const&) = delete;
@@ -28,7 +29,7 @@ public:
     // Allocates space for `count` workers and all spares.
     void reserve(std::size_t count)
     {
-        places_ = std::make_unique<Worker*[]>(count + max_spares);
+        places_ = std::make_unique_for_overwrite<Worker*[]>(count + max_spares);
         limit_ = count + max_spares;
     }
     bool has_capacity() const noexcept { return size() < limit_; }

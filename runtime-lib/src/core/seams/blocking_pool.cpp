@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "platform/stack_sample.hpp"
 #include "seams/thread_stack.hpp"
 
 namespace janus::detail {
@@ -25,10 +26,12 @@ public:
     }
 
 private:
-    [[noreturn]] void loop()
+    void loop()
     {
+        // A thread that a stuck turn has started inherits its low priority, and so must not stay.
+        bool const stays = !platform::has_lowered_priority();
         std::unique_lock lock(mutex_);
-        for (;;) {
+        while (stays || !queue_.empty()) {
             ++idle_;
             wakes_.wait(lock, [this] { return !queue_.empty(); });
             --idle_;
@@ -39,6 +42,7 @@ private:
             work = nullptr;
             lock.lock();
         }
+        --threads_;
     }
 
     std::mutex mutex_;

@@ -1,5 +1,6 @@
 #include "seams/threads.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <climits>
 #include <ctime>
@@ -88,7 +89,16 @@ void yield_thread() noexcept
 
 void WorkerThreads::start(void (*run)(void*), void* argument)
 {
-    threads_.push_back({start_program_thread([run, argument] { run(argument); }), argument});
+    auto const earlier = std::ranges::find(threads_, argument, &Started::argument);
+    if (earlier == threads_.end()) {
+        threads_.reserve(threads_.size() + 1); // so that nothing throws once the thread runs
+        threads_.push_back({start_program_thread([run, argument] { run(argument); }), argument});
+        return;
+    }
+    earlier->thread = start_program_thread([run, argument, ending = earlier->thread] {
+        ::pthread_join(ending, nullptr);
+        run(argument);
+    });
 }
 
 bool WorkerThreads::join(bool (*lost)(void* argument))

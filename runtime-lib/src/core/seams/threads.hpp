@@ -62,6 +62,8 @@ void yield_thread() noexcept;
 
 class WorkerThreads {
 public:
+    // Starts a thread. An earlier thread with the same argument must be about to end, and the new
+    // thread joins it first. Throws std::system_error.
     void start(void (*run)(void*), void* argument);
     // Joins the threads, but detaches those for which `lost(argument)` is true. Returns false if it
     // detached any.

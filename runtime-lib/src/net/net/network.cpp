@@ -138,7 +138,7 @@ std::shared_ptr<Connection> Network::reuse(Destination const& to)
 Flusher* Network::next_flusher()
 {
     LockGuard const guard(lock_);
-    if (flushers_.size() < runtime.workers().size()) {
+    if (flushers_.size() < runtime.worker_count()) {
         flushers_.push_back(&start_service<Flusher>(runtime));
     }
     return flushers_.empty() ? nullptr : flushers_[sockets_.size() % flushers_.size()];

@@ -12,6 +12,8 @@
 #include <mutex>
 
 #include <pthread.h>
+#include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 #include <unwind.h>
 
@@ -80,15 +82,37 @@ bool install_sample_handler()
     return ::sigaction(sample_signal, &action, nullptr) == 0;
 }
 
-// Returns zero if the thread has ended.
-Duration cpu_time_of(SampledThread thread)
+int nice_value_of(pid_t thread) noexcept
+{
+    return ::getpriority(PRIO_PROCESS, static_cast<id_t>(thread));
+}
+
+} // namespace
+
+Duration cpu_time_of(SampledThread thread) noexcept
 {
     timespec used{};
     ::clock_gettime(thread.cpu_clock, &used);
     return seconds(used.tv_sec) + nanoseconds(used.tv_nsec);
 }
 
-} // namespace
+void lower_priority(SampledThread thread, int niceness) noexcept
+{
+    constexpr int max_nice_value = 19;
+    int const wanted = nice_value_of(::gettid()) + niceness;
+    if (wanted > nice_value_of(thread.id)) {
+        ::setpriority(PRIO_PROCESS, static_cast<id_t>(thread.id), wanted);
+    }
+    if (wanted > max_nice_value) {
+        sched_param const none{};
+        ::sched_setscheduler(thread.id, SCHED_IDLE, &none);
+    }
+}
+
+bool has_lowered_priority() noexcept
+{
+    return nice_value_of(::gettid()) > nice_value_of(::getpid());
+}
 
 SampledThread this_sampled_thread() noexcept
 {

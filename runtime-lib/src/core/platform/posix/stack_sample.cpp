@@ -10,6 +10,19 @@ SampledThread this_sampled_thread() noexcept
     return {};
 }
 
+Duration cpu_time_of(SampledThread) noexcept
+{
+    return {};
+}
+
+// In POSIX, the nice value belongs to the whole process.
+void lower_priority(SampledThread, int) noexcept {}
+
+bool has_lowered_priority() noexcept
+{
+    return false;
+}
+
 std::vector<void*> sample_stack(SampledThread, Duration, void (*)(void*), void*)
 {
     return {};
