@@ -13,6 +13,7 @@
 #include <janus/values/index.hpp>
 #include <janus/values/shared.hpp>
 #include <janus/values/stack.hpp>
+#include <janus/values/value_memory.hpp>
 
 namespace janus {
 
@@ -20,6 +21,8 @@ namespace janus {
 /// A position out of bounds panics with P001. The methods that return an option return null if
 /// there is no such element.
 template <class T> class Deque : public Sequence<Deque<T>, T> {
+    using Storage = std::deque<T, detail::ValueAllocator<T>>;
+
 public:
     Deque() = default;
     /// Creates a deque of `elements`, from front to back.
@@ -84,7 +87,7 @@ public:
         if (is_empty()) {
             return none;
         }
-        std::deque<T>& elements = change(content().size() - 1);
+        auto& elements = change(content().size() - 1);
         Option<T> taken(std::move(elements.back()));
         elements.pop_back();
         return taken;
@@ -95,7 +98,7 @@ public:
         if (is_empty()) {
             return none;
         }
-        std::deque<T>& elements = change(0);
+        auto& elements = change(0);
         elements_.own().journal.shift(1);
         Option<T> taken(std::move(elements.front()));
         elements.pop_front();
@@ -141,20 +144,20 @@ public:
 private:
     friend detail::JournalAccess;
     struct Content {
-        std::deque<T> elements;
+        Storage elements;
         detail::Journal journal;
     };
 
     // Unshares the elements, and records in the journal that this position is about to change.
-    std::deque<T>& change(std::size_t at)
+    Storage& change(std::size_t at)
     {
         Content& own = elements_.own();
         own.journal.note(at);
         return own.elements;
     }
-    std::deque<T> const& content() const
+    Storage const& content() const
     {
-        static std::deque<T> const empty;
+        static Storage const empty;
         return elements_.get() ? elements_.get()->elements : empty;
     }
 

@@ -20,6 +20,7 @@
 #include <janus/values/flags.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
+#include <janus/values/value_memory.hpp>
 #include <janus/values/value_shape.hpp>
 #include <janus/values/variant.hpp>
 
@@ -308,6 +309,7 @@ template <class T> void write_json_integer(std::string& out, T value)
 
 template <class T> void write_json(std::string& out, T const& value)
 {
+    reserve_text(out, 0);
     if constexpr (std::is_same_v<T, JsonValue>) {
         out += value.to_text().view();
     } else if constexpr (std::is_same_v<T, bool>) {

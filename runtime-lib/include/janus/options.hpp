@@ -80,6 +80,9 @@ struct Options {
     std::optional<bool> logs_times = {};
     /// How long a worker may make no progress before it is replaced.
     Duration stuck_after = milliseconds(500);
+    /// How many MiB of new values one turn may keep alive before it panics with P006. With 0, that
+    /// is a tenth of the container's memory, but at least 2 GiB.
+    std::uint32_t turn_memory_mb = 0;
     /// How long each actor may take to stop.
     Duration shutdown = seconds(5);
     /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.

@@ -38,7 +38,7 @@ foreach(main IN LISTS mains)
   janus_add_program_test("run/${name}" run "${main}" ${others})
 endforeach()
 
-foreach(name IN ITEMS limits stack)
+foreach(name IN ITEMS limits runaway stack)
   add_test(NAME "${JANUS_TEST_PREFIX}run/${name}"
     COMMAND bash "${folder}/${name}.sh" "$<TARGET_FILE:janusc>")
   set_tests_properties("${JANUS_TEST_PREFIX}run/${name}" PROPERTIES

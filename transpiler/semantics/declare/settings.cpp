@@ -18,7 +18,7 @@ constexpr std::string_view reserved_settings =
     "default_store drain drain_delay faults filter help inject insecure listen log_format "
     "log_level node nodes observe offers print_config project proxy_headers purge_after "
     "rehearsal_step repeat_as seed seeds serve shutdown sim store store_grace_period stuck_after "
-    "time tls toolchain trusted_proxies version workers zone ";
+    "time tls toolchain trusted_proxies turn_memory_mb version workers zone ";
 
 bool is_scalar_setting(TypeRef type)
 {

@@ -13,6 +13,7 @@
 #include <janus/option.hpp>
 #include <janus/values/journal.hpp>
 #include <janus/values/table_keys.hpp>
+#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -33,8 +34,10 @@ public:
         Option<Entry> entry;
     };
 
+    using Slots = std::vector<Slot, ValueAllocator<Slot>>;
+
     std::size_t size() const { return size_; }
-    std::vector<Slot> const& slots() const { return slots_; }
+    Slots const& slots() const { return slots_; }
     // Returns the number of holes before the oldest entry.
     std::size_t leading_holes() const { return leading_holes_; }
 
@@ -139,6 +142,12 @@ private:
         if (size_ >= unused / 4) {
             throw std::length_error("too many entries");
         }
+        std::size_t index_size = 8;
+        while (index_size / 2 * 3 < std::size_t{size_} * 4) {
+            index_size *= 2;
+        }
+        // This comes first, so that the table stays intact if the allocation panics.
+        index_.assign(index_size, unused);
         if (size_ != slots_.size()) {
             std::size_t out = 0;
             for (std::size_t i = 0; i < slots_.size(); ++i) {
@@ -152,19 +161,14 @@ private:
             slots_.erase(slots_.begin() + static_cast<std::ptrdiff_t>(out), slots_.end());
             leading_holes_ = 0;
         }
-        std::size_t index_size = 8;
-        while (index_size / 2 * 3 < std::size_t{size_} * 4) {
-            index_size *= 2;
-        }
-        index_.assign(index_size, unused);
         mask_ = static_cast<std::uint32_t>(index_size - 1);
         for (std::size_t i = 0; i < slots_.size(); ++i) {
             place(slots_[i].hash, i);
         }
     }
 
-    std::vector<Slot> slots_;
-    std::vector<std::uint32_t> index_;
+    Slots slots_;
+    std::vector<std::uint32_t, ValueAllocator<std::uint32_t>> index_;
     std::uint32_t size_ = 0;
     std::uint32_t mask_ = 0; // the size of `index_` minus 1, or 0 while it is empty
     std::uint32_t next_number_ = 0;

@@ -14,6 +14,7 @@
 #include <janus/values/hash_table.hpp>
 #include <janus/values/journal.hpp>
 #include <janus/values/order.hpp>
+#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -46,7 +47,7 @@ template <class Entry, class KeyOf, Direction direction> class OrderedTable {
                                                      : detail::comes_before(b, a);
         }
     };
-    using Nodes = std::multiset<Node, ByKey>;
+    using Nodes = std::multiset<Node, ByKey, ValueAllocator<Node>>;
 
 public:
     struct Iterator {

@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <utility>
 
+#include <janus/values/value_memory.hpp>
+
 namespace janus::detail {
 
 template <class T> class Shared {
@@ -52,6 +54,9 @@ public:
 
 private:
     struct Held {
+        static void* operator new(std::size_t size) { return allocate_value(size, alignof(Held)); }
+        static void operator delete(void* block) noexcept { free_value(block, alignof(Held)); }
+
         T content{};
         std::atomic<std::size_t> count{1}; // during destruction, the link of the deferred list
     };

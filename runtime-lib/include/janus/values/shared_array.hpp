@@ -20,6 +20,7 @@
 
 #include <janus/values/deep_drop.hpp>
 #include <janus/values/journal.hpp>
+#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -73,7 +74,8 @@ struct ArrayHeader {
     static constexpr std::size_t truncated = journaled >> 1;
 
     std::atomic<std::size_t> count{1}; // arrays and views
-    std::atomic<std::size_t> views{0};
+    std::atomic<std::uint32_t> views{0};
+    bool is_tracked = false;    // the storage comes from `allocate_tracked`
     Viewing* viewing = nullptr; // owned; allocated for the first view
     Journal journal;
     void* limit = nullptr;                   // the end of the allocated space
@@ -312,19 +314,24 @@ private:
             throw std::length_error("list too long");
         }
         std::size_t const bytes = offset + capacity * sizeof(T);
+        void* const untracked = is_over_aligned ? nullptr : allocate_untracked(bytes);
         char* const memory =
-            static_cast<char*>(is_over_aligned ? ::operator new(bytes, std::align_val_t{alignment})
-                                               : ::operator new(bytes));
+            static_cast<char*>(untracked ? untracked : allocate_tracked(bytes, alignment));
         auto* const header = ::new (memory) Header;
+        header->is_tracked = untracked == nullptr;
         header->limit = memory + bytes;
         return header;
     }
     static void deallocate(Header* header) noexcept
     {
         delete header->viewing;
+        bool const is_tracked = header->is_tracked;
         header->~Header();
-        is_over_aligned ? ::operator delete(header, std::align_val_t{alignment})
-                        : ::operator delete(header);
+        if (is_tracked) [[unlikely]] {
+            free_tracked(header);
+        } else {
+            ::operator delete(header);
+        }
     }
     [[gnu::always_inline]] static void destroy(Header* header, std::size_t size) noexcept
     {

@@ -14,6 +14,7 @@
 #include <janus/values/index.hpp>
 #include <janus/values/integer_types.hpp>
 #include <janus/values/unit.hpp>
+#include <janus/values/value_memory.hpp>
 #include <janus/values/value_shape.hpp>
 
 namespace janus {
@@ -182,6 +183,7 @@ template <class T> void write_result(std::string& out, T const& result)
 
 template <class T> void write_text(std::string& out, T const& value, bool nested)
 {
+    reserve_text(out, 0);
     if constexpr (HasCustomText<T>) {
         out += janus_text(value).view();
     } else if constexpr (std::is_same_v<T, bool>) {
@@ -193,6 +195,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
     } else if constexpr (std::is_enum_v<T>) {
         write_enum(out, value);
     } else if constexpr (std::is_convertible_v<T const&, std::string_view>) {
+        reserve_text(out, std::string_view(value).size());
         nested ? write_quoted(out, value) : void(out += std::string_view(value));
     } else if constexpr (std::is_same_v<T, Unit>) {
         out += "()";
@@ -280,6 +283,7 @@ template <class Self, class T> String Sequence<Self, T>::join(String const& sepa
     std::string out;
     bool first = true;
     for (T const& element : self()) {
+        detail::reserve_text(out, separator.view().size());
         out += first ? std::string_view() : separator.view();
         first = false;
         detail::write_text(out, element, false);

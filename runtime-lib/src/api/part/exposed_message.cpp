@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
+#include "actor/turn_memory.hpp"
 #include "delivery/stored_message.hpp"
 #include "net/network.hpp"
 
@@ -56,6 +57,7 @@ std::optional<ExposedMessage> ExposedMessage::load(Runtime& runtime, GrainType c
 
 bool ExposedMessage::authorize(GrainActivation& grain, Caller const& caller)
 try {
+    MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
     case_->set_caller(envelope_->payload(), caller);
     return case_->authorize(type_->object_of(outside.body()), caller, envelope_->payload());
@@ -66,6 +68,7 @@ try {
 
 bool ExposedMessage::authorize_initial(std::string const& key, Caller const& caller)
 try {
+    MemoryScope const memory(MemoryUser::Role::handler);
     case_->set_caller(envelope_->payload(), caller);
     return case_->authorize(type_->make_initial(key).get(), caller, envelope_->payload());
 } catch (...) {
@@ -74,6 +77,7 @@ try {
 
 std::optional<Result<ApiValue>> ExposedMessage::read(GrainActivation& grain)
 try {
+    MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
     return case_->read(type_->object_of(outside.body()), envelope_->payload());
 } catch (...) {

@@ -17,6 +17,7 @@
 #include "actor/interleaved.hpp"
 #include "actor/scope.hpp"
 #include "actor/signal_body.hpp"
+#include "actor/turn_memory.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -247,6 +248,7 @@ Turn start_incarnation(Cell& cell)
             cell.idleness.store(in_background, std::memory_order_relaxed);
             return body->begin();
         }
+        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = cell.body->on_start();
         if (hook) {
             run_next(cell, std::move(hook));
@@ -328,6 +330,7 @@ Turn deliver_down(Cell& cell)
     ColdState::Notice const& notice = cold_state.noticing;
     add_down_to_history(cell, notice.pid, notice.reason);
     try {
+        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)
                                         : cell.body->on_down(notice.pid, notice.reason);
         if (hook) {
@@ -365,6 +368,7 @@ Turn begin_stop(Cell& cell)
     ExitReason const reason =
         cell.cold_state != nullptr ? cell.cold_state->exit_reason : ExitReason{};
     try {
+        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = cell.body->on_stop(reason);
         if (hook) {
             Timer& limit = cold_state_of(cell).stop_limit;
@@ -386,6 +390,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     abort_turn_span(cell.request, described.error.name());
     if (cell.body != nullptr && !described.refused) {
         try {
+            MemoryScope const memory(MemoryUser::Role::handler);
             cell.body->on_crash(described.error);
         } catch (...) {
             report_failed_hook(cell, "on_crash", std::current_exception());

@@ -4,12 +4,15 @@
 #include "actor/lifecycle.hpp"
 #include "actor/pledge.hpp"
 #include "actor/turn.hpp"
+#include "actor/turn_memory.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
 
 namespace {
+
+constexpr MemoryUser actor_constructor{MemoryUser::Role::handler};
 
 Cell& open_if_allowed(Runtime& runtime)
 {
@@ -21,7 +24,8 @@ Cell& open_if_allowed(Runtime& runtime)
 
 Spawning::Spawning(Runtime& runtime)
     : cell_(&open_if_allowed(runtime)), outer_(this_thread().cell),
-      outer_strand_(this_thread().strand)
+      outer_strand_(this_thread().strand),
+      outer_memory_user_(std::exchange(scoped_memory_user, &actor_constructor))
 {
     this_thread().cell = cell_;
 }
@@ -34,6 +38,7 @@ Spawning::~Spawning()
     }
     this_thread().strand = outer_strand_;
     this_thread().cell = outer_;
+    scoped_memory_user = outer_memory_user_;
 }
 
 Address Spawning::start(Body* body, std::exception_ptr failure)

@@ -24,7 +24,8 @@ constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells pe
 } // namespace
 
 Runtime::Runtime(Settings const& initial, ActorLife& life)
-    : Scheduler(initial), sockets(initial.seams.sockets), life_(life),
+    : Scheduler(initial), turn_memory_bytes(initial.turn_memory_bytes),
+      sockets(initial.seams.sockets), life_(life),
       random_(initial.seams.random != nullptr ? initial.seams.random : &real_random_),
       tracer_(initial.seams.tracer), faults_(initial.seams.faults),
       sim_observer_(initial.seams.sim_observer),

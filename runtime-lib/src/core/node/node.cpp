@@ -6,6 +6,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "actor/turn_memory.hpp"
 #include "node/absent_options.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
@@ -52,6 +53,7 @@ Runtime::Settings settings_from(Options const& options, Seams const& seams)
     settings.observe = options.observe;
     settings.shutdown_milliseconds = options.shutdown.millis();
     settings.stuck_after_milliseconds = options.stuck_after.millis();
+    settings.turn_memory_bytes = std::int64_t{options.turn_memory_mb} << 20;
     settings.seams = seams;
     return settings;
 }
@@ -86,6 +88,7 @@ Node::Node(Options options, Seams seams, Environment environment,
             modules_.list.back()->configure(settings);
         }
     }
+    limit_turn_memory();
     runtime_ = std::make_unique<Runtime>(settings, life_of_actors());
     survive_file_size_limit();
     runtime_->arguments = options_.arguments;

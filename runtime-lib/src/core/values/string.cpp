@@ -5,6 +5,8 @@
 #include <new>
 #include <stdexcept>
 
+#include <janus/values/value_memory.hpp>
+
 namespace janus {
 
 struct String::Buffer {
@@ -18,7 +20,7 @@ struct String::Buffer {
         if (capacity > static_cast<std::size_t>(PTRDIFF_MAX) - sizeof(Buffer)) {
             throw std::length_error("string too long");
         }
-        void* const memory = ::operator new(sizeof(Buffer) + capacity);
+        void* const memory = detail::allocate_value(sizeof(Buffer) + capacity);
         Buffer* const made = new (memory) Buffer;
         made->capacity = capacity;
         return made;
@@ -79,7 +81,7 @@ void String::release() noexcept
     Buffer* const held = buffer();
     if (held->count.fetch_sub(1, std::memory_order_acq_rel) == 1) {
         held->~Buffer();
-        ::operator delete(held);
+        detail::free_value(held, alignof(Buffer));
     }
 }
 

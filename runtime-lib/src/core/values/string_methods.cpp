@@ -12,6 +12,7 @@
 #include <janus/values/characters.hpp>
 #include <janus/values/parse_error.hpp>
 #include <janus/values/text.hpp>
+#include <janus/values/value_memory.hpp>
 
 #include "values/utf8.hpp"
 
@@ -155,6 +156,7 @@ std::string padding(String const& text, std::int64_t width, std::string_view fil
     if (missing <= 0 || fill.empty()) {
         return made;
     }
+    detail::reserve_text(made, static_cast<std::size_t>(missing));
     List<char32_t> const letters = unit.chars();
     for (std::int64_t i = 0; i < missing; ++i) {
         detail::write_char(made, letters[i % letters.len()]);
@@ -270,6 +272,7 @@ String String::replace(std::string_view from, std::string_view to) const
     std::string made;
     std::size_t done = 0;
     for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, done)) {
+        detail::reserve_text(made, at - done + to.size());
         made += text.substr(done, at - done);
         made += to;
         done = at + from.size();

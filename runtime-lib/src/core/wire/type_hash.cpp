@@ -6,6 +6,8 @@
 
 #include <janus/detail/wire/wire_message.hpp>
 
+#include "actor/turn_memory.hpp"
+
 namespace janus::detail {
 
 void TypeHash::add(std::string_view text)
@@ -143,6 +145,7 @@ std::uint64_t hash_of_fields(WireMessage const& type)
 {
     TypeWalk walk;
     try {
+        MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
         show_default_message(type, walk);
     } catch (...) {
         // A default value panicked. The hash is still stable, because that happens at the same

@@ -11,6 +11,7 @@
 #include "activation/incarnation.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/cold_state.hpp"
+#include "actor/turn_memory.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/runtime.hpp"
@@ -102,7 +103,9 @@ void Grain::set_activation(GrainActivation* activation)
 
 void Grain::restore()
 {
+    MemoryScope const memory(MemoryUser::Role::loader);
     activation_->incarnation().restore();
+    restart_turn_memory(activation_->cell());
     activation_->listeners.notify(ActivationListeners::Event::loaded);
 }
 

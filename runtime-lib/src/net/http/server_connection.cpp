@@ -6,6 +6,7 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/turn_memory.hpp"
 #include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
@@ -77,6 +78,7 @@ public:
                 connection_->consume(connection_->unread().size());
                 continue;
             }
+            restart_turn_memory(current_cell());
             auto exchanging = exchange();
             co_await exchanging;
             idle_since = runtime_.coarse_milliseconds();

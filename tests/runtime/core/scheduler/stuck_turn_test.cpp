@@ -3,6 +3,7 @@
 
 #include <catch2.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <mutex>
@@ -13,6 +14,7 @@
 #include <janus/system.hpp>
 
 #include "../actor/two_workers.hpp"
+#include "message/runtime.hpp"
 
 namespace stuck {
 
@@ -179,7 +181,42 @@ TEST_CASE_METHOD(stuck::Fixture, "a spare worker replaces a stuck worker", "[fai
     block(spawn());
     block(spawn());
     spawn().tell(stuck::BlockMsg::Tell{&told});
-    // Wait for both, because the spare worker may run before its start is logged.
-    pass(10'000, [&] { return told.wait_a_moment() && log.has("its worker has been replaced"); });
+    pass(100, [&] { return told.wait_a_moment(); });
     open.set();
+}
+
+TEST_CASE_METHOD(stuck::Fixture, "work continues behind any number of stuck turns",
+                 "[fairness][threads]")
+{
+    stuck::Event arrived;
+    stuck::Event told;
+    for (int i = 0; i < 100; ++i) {
+        spawn().tell(stuck::BlockMsg::Block{&arrived, &open, {}, nullptr});
+    }
+    spawn().tell(stuck::BlockMsg::Tell{&told});
+    pass(20, [&] { return told.wait_a_moment(); });
+    open.set();
+    system.stop(); // the actors still use `arrived`
+}
+
+TEST_CASE_METHOD(stuck::Fixture, "a spare reuses a worker whose long turn has ended",
+                 "[fairness][threads]")
+{
+    auto const& workers = system.runtime().workers();
+    auto const has_worker = [&](auto const& wanted) {
+        open.wait_a_moment();
+        return std::ranges::any_of(workers, wanted);
+    };
+    auto const has_ended = [](auto const* worker) { return worker->ended.load(); };
+    for (int i = 0; i < 5; ++i) {
+        stuck::Event arrived;
+        stuck::Event released;
+        auto const actor = spawn();
+        actor.tell(stuck::BlockMsg::Block{&arrived, &released, {}, nullptr});
+        arrived.wait();
+        pass(100, [&] { return !has_worker(has_ended) && workers.size() > 2; });
+        released.set();
+        pass(0, [&] { return has_worker(has_ended); });
+    }
+    CHECK(workers.size() == 3);
 }

@@ -7,6 +7,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t min_handlers_to_prune = 64;
+constexpr Duration handler_number_lifetime = minutes(10);
+constinit std::atomic<std::uint64_t> last_handler_number{0};
 
 bool is_handler_watched(Cell const& cell)
 {
@@ -15,13 +17,11 @@ bool is_handler_watched(Cell const& cell)
 
 } // namespace
 
-int HandlerAges::watch(Cell& cell, Duration now)
+HandlerAges::Watched& HandlerAges::find_or_add(Cell& cell)
 {
-    LockGuard const guard(lock_);
     if (auto const found = handlers_.find(&cell);
         found != handlers_.end() && is_handler_watched(cell)) {
-        Watched& handler = found->second;
-        return now - handler.since >= handler.max_age ? ++handler.times_overdue : 0;
+        return found->second;
     }
     if (handlers_.size() >= 2 * size_after_pruning_ + min_handlers_to_prune) {
         std::erase_if(handlers_,
@@ -29,9 +29,30 @@ int HandlerAges::watch(Cell& cell, Duration now)
         size_after_pruning_ = handlers_.size();
     }
     cell.handled.fetch_or(watched_handler_bit, std::memory_order_relaxed);
-    // From this age on, the asks that wait behind the handler fail.
-    handlers_[&cell] = {.since = now, .max_age = default_ask_timeout};
-    return 0;
+    return handlers_[&cell] = Watched();
+}
+
+int HandlerAges::watch(Cell& cell, Duration now)
+{
+    LockGuard const guard(lock_);
+    Watched& handler = find_or_add(cell);
+    if (!handler.since) {
+        handler.since = now;
+        // From this age on, the asks that wait behind the handler fail.
+        handler.max_age = default_ask_timeout;
+    }
+    return now - *handler.since >= handler.max_age ? ++handler.times_overdue : 0;
+}
+
+std::uint64_t HandlerAges::identify(Cell& cell, Duration now)
+{
+    LockGuard const guard(lock_);
+    Watched& handler = find_or_add(cell);
+    if (handler.number == 0 || now - handler.numbered_at >= handler_number_lifetime) {
+        handler.number = ++last_handler_number;
+        handler.numbered_at = now;
+    }
+    return handler.number;
 }
 
 std::optional<Duration> HandlerAges::take_overdue(Cell const& cell, Duration now)
@@ -41,10 +62,11 @@ std::optional<Duration> HandlerAges::take_overdue(Cell const& cell, Duration now
     }
     LockGuard const guard(lock_);
     auto const found = handlers_.find(&cell);
-    if (found == handlers_.end() || now - found->second.since < found->second.max_age) {
+    if (found == handlers_.end() || !found->second.since ||
+        now - *found->second.since < found->second.max_age) {
         return std::nullopt;
     }
-    Duration const age = now - found->second.since;
+    Duration const age = now - *found->second.since;
     found->second.max_age = age * stuck_report_backoff;
     found->second.times_overdue = 0;
     return age;

@@ -24,13 +24,20 @@ public:
     int watch(Cell& cell, Duration now);
     /// Returns the age of the cell's handler if it is overdue, and then extends its time.
     std::optional<Duration> take_overdue(Cell const& cell, Duration now);
+    /// Returns a number for the cell's handler that is unique in the process. A handler gets a new
+    /// number every ten minutes, because one that lasts so long serves many requests.
+    std::uint64_t identify(Cell& cell, Duration now);
 
 private:
     struct Watched {
-        Duration since;
+        std::optional<Duration> since; // set by `watch`
         Duration max_age;
         int times_overdue = 0;
+        std::uint64_t number = 0; // set by `identify`
+        Duration numbered_at;
     };
+
+    Watched& find_or_add(Cell& cell);
 
     Lock lock_;
     std::unordered_map<Cell const*, Watched> handlers_;

@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# Tests that a turn which never ends, or which keeps growing a value, stays one actor's problem.
+set -uo pipefail
+. "$(dirname "$0")/../../tools/driver/expect.sh"
+limit=250
+
+cat >runaway.jan <<'TEXT'
+enum Chain { End, Link { next: Chain } }
+message Msg { Run(String), Keep(String), Drop(String), Count(Reply[i64]) }
+
+func page() -> String do "x".repeat(100).repeat(500) end
+
+func spin(mut capacity: i64) -> i64 do
+    while capacity < 5 do capacity *= 2 end
+    capacity
+end
+
+func grow(how: String) -> i64 do
+    var numbers: [i64]
+    var text := "x"
+    var map: HashMap[i64, i64]
+    var sorted: SortedMap[i64, i64] = {}
+    var deque: Deque[i64] = Deque.new()
+    var chain := Chain.End
+    var call: fn() -> i64 = || 0
+    var i := 0
+    while i >= 0 do
+        i += 1
+        match how do
+            | "list" => numbers.push(i)
+            | "text" => do text = $"{text}{text}" end
+            | "map" => do map[i] = i end
+            | "sorted" => do sorted[i] = i end
+            | "deque" => deque.push(i)
+            | "nodes" => do chain = Chain.Link { next: chain } end
+            | "closures" => do
+                let inner = call
+                call = || inner() + 1
+              end
+            | "huge" => do text = page().repeat(1000000) end
+            | "join" => do text = "x".repeat(100000).split("").join(page().repeat(20)) end
+            | _ => return 0
+        end
+    end
+    i
+end
+
+actor Helper(field: String, hook: String) implements Msg do
+    var count := grow(field)
+    on_start do count += grow(hook) end
+    receive do
+        | Run(_) => println(spin(0))
+        | Count(reply) => reply.send(count)
+        | _ => do end
+    end
+end
+
+grain Table(id: i64) implements Msg do
+    var pages: [String]
+    receive do
+        | Run("spin") => println(spin(0))
+        | Run("state") => do while true do pages.push(page()) end end
+        | Run("waits") => do
+            var kept: [String]
+            while true do
+                kept.push(page())
+                Table(-1).ask(.Count)?
+            end
+          end
+        | Run("task") => do nursery do spawn grow("list") end end
+        | Run("field") => println((spawn Helper("text", "")).ask(.Count, timeout: 200000)?)
+        | Run("hook") => println((spawn Helper("", "text")).ask(.Count, timeout: 200000)?)
+        | Run("churn") => do for _ in 1..2000 do assert(page().len > 0) end end
+        | Run("pass") => do for _ in 1..2000 do Table(-1).ask(.Drop(page()))? end end
+        | Run(how) => println(grow(how))
+        | Keep(text) => pages.push(text.repeat(20))
+        | Drop(_) => do end
+        | Count(reply) => reply.send(pages.len)
+    end
+end
+
+func main() -> !void do
+    if args()[0] == "spin" do
+        for id in 1..args()[1].to_int()? do
+            Table(id).send(.Run("spin"))
+            (spawn Helper("", "")).send(.Run("spin"))
+        end
+        sleep(1)
+        println(Table(0).ask(.Keep("x"), timeout: 200000).is_ok)
+        return
+    end
+    // The state outgrows the limit of one turn, and is loaded again after the crash.
+    for _ in 1..6 do Table(0).ask(.Keep(page()), timeout: 200000)? end
+    var id := 0
+    for how in args() do
+        Table(id).send(.Run(how))
+        id += 1
+    end
+    for other in 1..<id do Table(other).ask(.Count, timeout: 200000)? end
+    println(Table(0).ask(.Count, timeout: 200000)?)
+end
+TEXT
+
+run run runaway.jan -- --store memory --workers 1 --shutdown 1s spin 40
+expect_code 0 "stuck: "
+expect_output true
+
+limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
+for how in list text map sorted deque nodes closures huge join waits task field hook; do
+    run "${limited[@]}" nothing "$how"
+    expect_code 0 "panic P006: out of memory: this turn needs"
+    expect_output $'0\n6'
+done
+
+run "${limited[@]}" state list map text
+expect_code 0 "crash: Table("{0,1,2,3}")"
+expect_output 6
+
+run "${limited[@]}" churn pass
+expect_code 0
+expect_output 6
+! grep P006 error || fail "memory that has been freed counts against a turn"
+
+finish
