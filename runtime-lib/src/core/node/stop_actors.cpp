@@ -21,6 +21,10 @@ namespace {
 
 // An actor that does not end is checked this often for a stuck turn.
 constexpr Duration end_check_interval = seconds(1);
+// Any number of actors may wait for stuck turns. After the second timeout, each further actor
+// therefore gets only this head start on the next one, and they all share one last timeout.
+constexpr Duration head_start = milliseconds(20);
+constexpr int max_full_timeouts = 2;
 
 // Checks whether the monitor has fired, which happens before the actor's reference is dead.
 bool has_monitor_fired(Address actor) noexcept
@@ -51,15 +55,14 @@ std::vector<Address> actors_to_end(Runtime& runtime)
     return all;
 }
 
-// Returns false if the actor will never end, because its turn or a turn that it waits for is stuck.
-Task<bool> wait_for_end(Address actor)
+// Returns false if the actor's turn is stuck, or after `timeout` if any turn is stuck.
+Task<bool> wait_for_end(Address actor, Duration timeout)
 {
     Runtime& runtime = *actor.cell->runtime;
-    std::int64_t const timeout = 2 * runtime.shutdown_milliseconds();
+    Duration const interval = std::min(timeout, end_check_interval);
     monitor_address(actor);
-    for (std::int64_t waited = 0; !runtime.is_stuck(*actor.cell);
-         waited += end_check_interval.millis()) {
-        Countdown const next_check(current_cell(), end_check_interval);
+    for (Duration waited = interval; !runtime.is_stuck(*actor.cell); waited = waited + interval) {
+        Countdown const next_check(current_cell(), interval);
         ConditionWait ending(current_cell(), plain_wait,
                              [&] { return has_monitor_fired(actor) || next_check.has_ended(); });
         co_await ending;
@@ -68,7 +71,7 @@ Task<bool> wait_for_end(Address actor)
             cold_state_of(current_cell()).postponed.clear();
             co_return true;
         }
-        if (runtime.has_stuck_turn() && waited > timeout) {
+        if (runtime.has_stuck_turn() && waited >= timeout) {
             break;
         }
     }
@@ -91,6 +94,8 @@ void hurry_grains(Runtime& runtime)
 Task<> stop_all(Runtime& runtime)
 {
     runtime.for_each_cell([](Cell& cell) { announce_stop(address_of(cell)); });
+    Duration const timeout = milliseconds(2 * runtime.shutdown_milliseconds()) + end_check_interval;
+    int timeouts = 0;
     bool all_ended = true;
     while (all_ended) {
         std::vector<Address> const actors = actors_to_end(runtime);
@@ -103,10 +108,17 @@ Task<> stop_all(Runtime& runtime)
             } else {
                 request_stop(actor, ExitReason{ExitReason::shutdown{}});
             }
-            Task<bool> waiting = wait_for_end(actor);
+            Task<bool> waiting =
+                wait_for_end(actor, timeouts < max_full_timeouts ? timeout : head_start);
             bool const ended = co_await waiting;
             all_ended = all_ended && ended;
+            timeouts += ended || runtime.is_stuck(*actor.cell) ? 0 : 1;
         }
+    }
+    if (timeouts > max_full_timeouts) {
+        Countdown const last(current_cell(), timeout);
+        ConditionWait waiting(current_cell(), plain_wait, [&] { return last.has_ended(); });
+        co_await waiting;
     }
     hurry_grains(runtime);
 }
