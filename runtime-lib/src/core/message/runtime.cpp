@@ -104,6 +104,16 @@ bool Runtime::is_main(Runnable const& runnable) const noexcept
            !cell.kind.load(std::memory_order_relaxed)->name.empty();
 }
 
+bool Runtime::is_alike(Runnable const& a, Runnable const& b) const noexcept
+{
+    auto const code_of = [](Runnable const& runnable) {
+        auto const& cell = static_cast<Cell const&>(runnable);
+        return std::pair(cell.kind.load(std::memory_order_relaxed),
+                         cell.owner.load(std::memory_order_relaxed));
+    };
+    return code_of(a) == code_of(b);
+}
+
 Cell& Runtime::allocate_cell()
 {
     Worker* const worker = this_thread().worker;

@@ -62,6 +62,7 @@ public:
 
     // -- cells
     bool is_main(Runnable const& runnable) const noexcept override;
+    bool is_alike(Runnable const& a, Runnable const& b) const noexcept override;
     Cell& allocate_cell();
     // Allocates a cell that no actor of this node has used, so that no stale reference points to
     // it.

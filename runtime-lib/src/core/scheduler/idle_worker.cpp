@@ -56,9 +56,7 @@ void Scheduler::end_worker(Worker& worker) noexcept
     if (worker.is_replaced()) {
         worker.hand_over();
         thread_count_.fetch_sub(1, std::memory_order_relaxed);
-        if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
-            went_idle();
-        }
+        end_activity();
     }
     worker.ended.store(true, std::memory_order_release);
     nudge();

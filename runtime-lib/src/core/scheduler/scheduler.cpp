@@ -59,7 +59,7 @@ bool Scheduler::start_spare() noexcept
         (spare == nullptr && !workers_.has_capacity())) {
         return false;
     }
-    active_.fetch_add(1, std::memory_order_seq_cst);
+    begin_activity();
     try {
         if (spare == nullptr) {
             spare = &workers_.add(*this);
@@ -71,11 +71,16 @@ bool Scheduler::start_spare() noexcept
         if (spare != nullptr) {
             spare->ended.store(true, std::memory_order_release);
         }
-        if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
-            went_idle();
-        }
+        end_activity();
         warn("stuck: cannot start a thread to replace a worker; raise the limit on threads");
         return false;
+    }
+}
+
+void Scheduler::end_activity() noexcept
+{
+    if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
+        went_idle();
     }
 }
 
@@ -178,6 +183,22 @@ Runnable* Scheduler::pop_shared() noexcept
         shared_count_.fetch_sub(1, std::memory_order_relaxed);
     }
     return first;
+}
+
+void Scheduler::take_alike(Runnable const& example, std::vector<Runnable*>& taken)
+{
+    LockGuard guard(shared_lock_);
+    shared_last_ = nullptr;
+    for (Runnable** link = &shared_first_; *link != nullptr;) {
+        if (is_alike(**link, example)) {
+            taken.push_back(*link);
+            *link = (*link)->link;
+            shared_count_.fetch_sub(1, std::memory_order_seq_cst);
+        } else {
+            shared_last_ = *link;
+            link = &shared_last_->link;
+        }
+    }
 }
 
 // Takes a batch, because actors that call each other refill the local queue so fast that taking one

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <janus/detail/scheduler/runnable.hpp>
 #include <janus/detail/scheduler/wheel_entry.hpp>
@@ -46,6 +47,8 @@ public:
     void push_shared(Runnable& runnable) noexcept;
     Runnable* pop_shared() noexcept;
     bool has_shared() const noexcept { return shared_count_.load(std::memory_order_relaxed) != 0; }
+    // Moves the runnables that are like `example` from the shared queue to the end of `taken`.
+    void take_alike(Runnable const& example, std::vector<Runnable*>& taken);
     // Pops from the shared queue, and also moves a fair share of that queue to the worker's queue.
     Runnable* take_shared(Worker& worker) noexcept;
     // Waits for the worker's next turn. Returns null when its thread must end. Call it on that
@@ -61,6 +64,9 @@ public:
         }
         return found;
     }
+    // Keeps the node from looking idle until `end_activity`, as a busy worker does.
+    void begin_activity() noexcept { active_.fetch_add(1, std::memory_order_seq_cst); }
+    void end_activity() noexcept;
     // Wakes an idle worker to watch the busy workers, unless one is already watching.
     void call_watcher() noexcept;
     // Returns whether so much work is pending that the thread that does it needs its own CPU.
@@ -131,6 +137,8 @@ public:
     virtual void report_stuck_turn(StuckTurn const& turn) = 0;
     /// Returns whether the runnable is `main`, which may well compute for a long time.
     virtual bool is_main(Runnable const& runnable) const noexcept = 0;
+    /// Returns whether two runnables run the same code, as far as any thread can tell.
+    virtual bool is_alike(Runnable const& a, Runnable const& b) const noexcept = 0;
 
 protected:
     explicit Scheduler(Settings const& settings);
@@ -141,7 +149,7 @@ protected:
     void start_threads(Settings const& settings);
     // Runs turns from `next` on the worker's thread, until `next` returns null.
     virtual void run_turns(Worker& worker) = 0;
-    // Called on the last active worker's thread when that worker runs out of work.
+    // Called by the thread that ends the last activity, usually a worker that has run out of work.
     virtual void went_idle() noexcept = 0;
     // Returns the number of operations outside the workers, such as commits, that will create work.
     virtual std::int64_t pending() const noexcept = 0;

@@ -23,6 +23,10 @@ constexpr int endless_niceness = 10;
 constexpr int niceness_per_halving = 3;
 // A turn that is blocked, or has merely been preempted, uses less CPU time than this.
 constexpr Duration min_spinning_time = milliseconds(1);
+// A burst says little about code that has not been stuck, which keeps a sixteenth of its time.
+constexpr std::size_t max_sets_for_other_code = 2;
+// A lone worker gives up its queue too, so that the shared queue is in order of age for its spare.
+constexpr Duration max_lone_queue_wait = milliseconds(100);
 constexpr Duration start_retry_interval = milliseconds(500);
 
 } // namespace
@@ -43,9 +47,14 @@ std::int64_t TurnWatch::look()
         }
         late = look_at(*worker, seen_[worker->id], now) || late;
     }
+    if (nanoseconds(now) - last_replaced_at_ > milliseconds(limits_.stuck_after_milliseconds)) {
+        burst_.clear();
+    }
+    release_suspects();
     start_spares(nanoseconds(now));
-    calm_looks_ =
-        busy || missing_spares_ > 0 ? 0 : std::min(calm_looks_ + 1, calm_looks_before_sleep);
+    calm_looks_ = busy || missing_spares_ > 0 || !suspects_.empty()
+                      ? 0
+                      : std::min(calm_looks_ + 1, calm_looks_before_sleep);
     if (calm_looks_ == calm_looks_before_sleep) {
         return 0;
     }
@@ -85,7 +94,8 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
         return false;
     }
     if (age >= max_queue_wait) {
-        if (!seen.taken && (scheduler_.worker_count() > 1 || !burst_.empty())) {
+        if (!seen.taken && (scheduler_.worker_count() > 1 || !burst_.empty() ||
+                            nanoseconds(age) >= max_lone_queue_wait)) {
             seen.taken = worker.take_over();
         }
         replace_if_stuck(worker, seen, nanoseconds(now));
@@ -114,31 +124,73 @@ void TurnWatch::look_after_stuck(Worker& worker, Seen& seen, std::int64_t millis
 
 void TurnWatch::replace_if_stuck(Worker& worker, Seen& seen, Duration now)
 {
-    if (now - nanoseconds(seen.since) >= replacement_delay(now) && now >= next_start_at_ &&
-        worker.retire()) {
+    if (now - nanoseconds(seen.since) >= replacement_delay(*seen.runnable) &&
+        now >= next_start_at_ && worker.retire()) {
         seen.cpu_time_when_replaced = platform::cpu_time_of(worker.sampled_thread);
         burst_.push_back(&worker);
         last_replaced_at_ = now;
         ++missing_spares_;
+        if (burst_.size() > scheduler_.worker_count()) {
+            hold_suspects(*seen.runnable);
+        }
     }
 }
 
 // Any number of endless turns may be queued ahead of other work. The delay shrinks with each set of
 // workers that gets stuck, so that the sum of the delays stays close to the first delay.
-Duration TurnWatch::replacement_delay(Duration now)
+Duration TurnWatch::replacement_delay(Runnable const& runnable) const
 {
     std::int64_t delay_ms = limits_.stuck_after_milliseconds;
     if (scheduler_.is_stopping()) {
         delay_ms = std::min(delay_ms, std::max(limits_.shutdown_milliseconds, reported_after));
     }
-    if (now - last_replaced_at_ > milliseconds(delay_ms)) {
-        burst_.clear();
+    bool const does_work_wait = scheduler_.has_shared() || !suspects_.empty();
+    std::size_t sets = does_work_wait ? burst_.size() / scheduler_.worker_count() : 0;
+    if (std::ranges::none_of(burst_, [&](Worker const* stuck) {
+            return scheduler_.is_alike(*seen_[stuck->id].runnable, runnable);
+        })) {
+        sets = std::min(sets, max_sets_for_other_code);
     }
-    std::size_t sets = scheduler_.has_shared() ? burst_.size() / scheduler_.worker_count() : 0;
     for (; sets > 0 && delay_ms > 0; --sets) {
         delay_ms /= 4;
     }
     return milliseconds(delay_ms);
+}
+
+// Each endless turn takes a time slice of the kernel before it is noticed, so other work must be
+// able to overtake a long queue of them.
+void TurnWatch::hold_suspects(Runnable const& stuck)
+{
+    if (suspects_.empty()) {
+        scheduler_.begin_activity();
+    }
+    scheduler_.take_alike(stuck, suspects_);
+    // Suspects of different types take turns, so that one type does not bury the others.
+    std::ranges::stable_partition(
+        suspects_, [&](Runnable const* suspect) { return scheduler_.is_alike(*suspect, stuck); });
+    next_release_count_ = 1;
+    if (suspects_.empty()) {
+        scheduler_.end_activity();
+    }
+}
+
+// The newest suspects go first, because they are the least likely to belong to the burst. Their
+// number doubles until another worker gets stuck, and all of them go when the burst is over.
+void TurnWatch::release_suspects()
+{
+    if (suspects_.empty() || (!burst_.empty() && scheduler_.has_shared())) {
+        return;
+    }
+    std::size_t const count =
+        burst_.empty() ? suspects_.size() : std::min(next_release_count_, suspects_.size());
+    for (std::size_t i = 0; i < count; ++i) {
+        scheduler_.push_shared(*suspects_.back());
+        suspects_.pop_back();
+    }
+    next_release_count_ = 2 * count;
+    if (suspects_.empty()) {
+        scheduler_.end_activity();
+    }
 }
 
 void TurnWatch::start_spares(Duration now)

@@ -52,7 +52,9 @@ private:
     bool look_at(Worker& worker, Seen& seen, std::int64_t now);
     void look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds);
     void replace_if_stuck(Worker& worker, Seen& seen, Duration now);
-    Duration replacement_delay(Duration now);
+    Duration replacement_delay(Runnable const& runnable) const;
+    void hold_suspects(Runnable const& stuck);
+    void release_suspects();
     void start_spares(Duration now);
     void demote_if_spinning(Worker const& worker, Seen& seen);
 
@@ -62,6 +64,10 @@ private:
     // The workers that have been replaced in quick succession and are still in their turns.
     std::vector<Worker const*> burst_;
     Duration last_replaced_at_;
+    // Ready runnables that are held back because they are like those of the burst, the newest last.
+    // They count as one activity of the scheduler.
+    std::vector<Runnable*> suspects_;
+    std::size_t next_release_count_ = 1;
     std::size_t missing_spares_ = 0;
     Duration next_start_at_; // lies ahead after a spare has failed to start
     std::size_t spinning_count_ = 0;
