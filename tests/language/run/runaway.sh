@@ -121,4 +121,7 @@ expect_code 0
 expect_output 6
 ! grep P006 error || fail "memory that has been freed counts against a turn"
 
+run run runaway.jan -- --sim --seed 7 --turn-memory-mb 4 nothing nodes
+grep -q P006 output error || fail "a simulated turn may grow without a limit"
+
 finish

@@ -8,8 +8,6 @@
 
 namespace janus::detail {
 
-thread_local constinit MemoryUser const* scoped_memory_user = nullptr;
-
 namespace {
 
 // Returns whether a panic would reach the cell's coroutine, and so crash only the actor.

@@ -7,7 +7,11 @@
 
 #include <janus/values/panic.hpp>
 
+#include "memory/memory_scope.hpp"
+
 namespace janus::detail {
+
+thread_local constinit MemoryUser const* scoped_memory_user = nullptr;
 
 namespace {
 

@@ -10,6 +10,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
+#include "memory/memory_scope.hpp"
 #include "message/mailbox/delay_predictor.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/signal.hpp"
@@ -68,6 +69,7 @@ bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept
 
 String cycle_text(ReplySlot const& request, Address to)
 {
+    MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
     std::string text = actor_text(*to.cell);
     for (ReplySlot const* link = &request; link != nullptr; link = link->parent) {
         if (link->waiter != nullptr) {

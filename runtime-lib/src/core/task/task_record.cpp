@@ -12,6 +12,7 @@
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
+#include "memory/memory_scope.hpp"
 #include "message/after_commit.hpp"
 #include "message/call_chain.hpp"
 #include "message/countdown.hpp"
@@ -204,6 +205,7 @@ void TaskRecord::add_waiter(Cell& cell)
 
 void TaskRecord::fail(std::exception_ptr failure) noexcept
 {
+    MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
     failure_ = std::move(failure);
     try {
         std::rethrow_exception(failure_);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "memory/memory_scope.hpp"
 #include "wire/fields.hpp"
 #include "wire/references.hpp"
 #include "wire/remote_call.hpp"
@@ -57,6 +58,7 @@ public:
 
     void answered() noexcept override
     {
+        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
         table_.send_reply(call_, encode_reply(slot_, type_, table_));
         table_.call_closed();
         drop_owner(slot_);

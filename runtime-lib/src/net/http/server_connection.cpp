@@ -45,6 +45,7 @@ public:
             server_.acceptor->enqueue(connection_);
         } else if (owes_response_) {
             keeps_alive_ = false;
+            MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
             write_head(error_response(503, "the server is temporarily unavailable"));
         }
     }

@@ -7,6 +7,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "memory/memory_scope.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
@@ -328,6 +329,7 @@ void abort_turn_span(std::uintptr_t request, std::string_view error_name) noexce
 {
     RequestTrace* const trace = request != 0 ? request_slot(request)->trace.get() : nullptr;
     if (trace != nullptr && is_handled_here(*trace)) {
+        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
         AskError const* const reason = this_thread().drop_reason;
         trace->turn.fail(reason != nullptr ? reason->name() : String(error_name));
         end_handler_span(*trace);

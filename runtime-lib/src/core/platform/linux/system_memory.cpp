@@ -13,6 +13,8 @@
 #include <malloc.h>
 #include <unistd.h>
 
+#include "platform/platform.hpp"
+
 namespace janus::detail::platform {
 
 namespace {
@@ -46,8 +48,11 @@ void apply_cgroup(SystemMemory& memory, std::string const& folder, bool is_v2)
     auto const used = is_v2 ? sum_of_entries(statistics, {"anon", "shmem", "sock", "pagetables",
                                                           "kernel_stack", "slab_unreclaimable"})
                             : sum_of_entries(statistics, {"total_rss", "total_shmem"});
+    // A sandbox may show a limit without statistics.
+    std::int64_t const used_bytes =
+        used ? *used : static_cast<std::int64_t>(resident_bytes().value_or(0));
     memory.total_bytes = std::min(memory.total_bytes, limit);
-    memory.available_bytes = std::min(memory.available_bytes, limit - used.value_or(0));
+    memory.available_bytes = std::min(memory.available_bytes, limit - used_bytes);
 }
 
 // Visits the cgroup and its parents. A container may have only a subtree of the hierarchy mounted.

@@ -54,7 +54,8 @@ TEST_CASE_METHOD(Machine, "a mounted subtree of cgroups of version 1 limits the 
     write("/cg/memory.stat", "rss 1\ntotal_cache 5000\ntotal_rss 2000\n");
     expect(8'000, 6'000);
     write("/cg/app/memory.limit_in_bytes", "3000\n");
-    expect(3'000, 3'000);
+    write("/cg/app/memory.stat", "total_rss 500\n");
+    expect(3'000, 2'500);
 }
 
 } // namespace system_memory_test
