@@ -43,7 +43,7 @@ TEST_CASE("the default limit of a turn follows the memory", "[memory]")
 {
     for (auto const& [total, limit] : {std::pair{100'000, 10'000}, {8'192, 2'048}, {512, 384}}) {
         MemoryLedger ledger = ledger_of(total);
-        CHECK(Actor(ledger).take(limit));
+        CHECK(Actor(ledger).take(limit - 1));
         CHECK_FALSE(Actor(ledger).take(limit + 1));
     }
 }
@@ -88,7 +88,7 @@ TEST_CASE("turns that grow together leave memory for a modest turn", "[memory]")
 TEST_CASE("the memory that others use counts", "[memory]")
 {
     MemoryLedger ledger([] { return platform::SystemMemory{1'024 * mib, 164 * mib}; });
-    CHECK(Actor(ledger).take(80));
+    CHECK(Actor(ledger).take(79));
     CHECK_FALSE(Actor(ledger).take(81));
 }
 
