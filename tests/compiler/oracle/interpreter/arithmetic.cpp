@@ -128,10 +128,6 @@ Value compute(ast::UnaryOp op, Value const& operand)
 Value compute(BinaryOp op, Value left, Value const& right)
 {
     switch (op) {
-    case BinaryOp::equal:
-        return make_boolean(equal(left, right));
-    case BinaryOp::not_equal:
-        return make_boolean(!equal(left, right));
     case BinaryOp::less:
         return make_boolean(std::is_lt(order(left, right)));
     case BinaryOp::less_equal:

@@ -11,7 +11,7 @@ IntegerType integer_type_named(std::string_view name);
 Value checked_integer(Number number, IntegerType type);
 /// Applies `-`, `not` or `~`.
 Value compute(ast::UnaryOp op, Value const& operand);
-/// Applies an operator that always evaluates both operands.
+/// Applies an operator that always evaluates both operands, other than `==` and `!=`.
 Value compute(ast::BinaryOp op, Value left, Value const& right);
 
 } // namespace janus::oracle

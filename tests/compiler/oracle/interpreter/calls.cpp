@@ -134,11 +134,35 @@ Value call_method(Machine& machine, ast::Call const& node, ast::Member const& ca
     return call_library_method(machine, name, resolve(receiver), arguments);
 }
 
+/// Calls a closure whose only argument is `&mut place`.
+Value lend_to_closure(Machine& machine, Value const& closure, Place place)
+{
+    ast::Closure const& code = *closure.closure;
+    std::string_view const name = ast::single_name(code.parameters[0].pattern).text;
+    return run_body(machine, *code.body, machine.bind(closure.captured, name, std::move(place)));
+}
+
+/// Keeps the caller's scope in `Machine::callers` during a call.
+class CallInProgress {
+public:
+    CallInProgress(Machine& machine, Scope scope) : machine_(machine)
+    {
+        machine.callers.push_back(scope);
+    }
+    CallInProgress(CallInProgress const&) = delete;
+    CallInProgress& operator=(CallInProgress const&) = delete;
+    ~CallInProgress() { machine_.callers.pop_back(); }
+
+private:
+    Machine& machine_;
+};
+
 } // namespace
 
-Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments)
+Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments,
+                    Scope outer)
 {
-    Scope scope = machine.globals;
+    Scope scope = outer ? outer : machine.globals;
     for (std::size_t at = 0; at < arguments.size(); ++at) {
         resolve(arguments[at]); // A missing element panics here, even if the callee ignores it.
         scope = machine.bind(scope, function.parameters[at].name.text, std::move(arguments[at]));
@@ -164,14 +188,19 @@ Value call_closure(Machine& machine, Value const& closure, std::vector<Value> ar
 
 Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
 {
+    CallInProgress const call(machine, scope);
     if (std::optional<Value> result = evaluate_grain_call(machine, node, scope)) {
         return *std::move(result);
     }
     if (auto const* const function =
             ast::get_if<ast::Function>(declaration_named(machine, *node.callee))) {
-        return call_function(machine, *function, pass_arguments(machine, node, scope, *function));
+        return call_function(machine, *function, pass_arguments(machine, node, scope, *function),
+                             bind_type_arguments(machine, function->generics, *node.callee, scope));
     }
     if (auto const* const member = ast::get_if<ast::Member>(node.callee)) {
+        if (std::optional<Value> const owner = type_named(machine, *member->base, scope)) {
+            return call_static_method(machine, *owner, member->name.text);
+        }
         ast::Decl const* const type = declaration_named(machine, *member->base);
         if (!type) {
             return call_method(machine, node, *member, scope);
@@ -193,6 +222,11 @@ Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
                                      evaluate_arguments(machine, node, scope));
     }
     Value const closure = evaluate(machine, *node.callee, scope);
+    auto const* const borrow =
+        node.arguments.size() == 1 ? ast::get_if<ast::Unary>(node.arguments[0].value) : nullptr;
+    if (borrow && borrow->op == ast::UnaryOp::reference_mut) {
+        return lend_to_closure(machine, closure, locate(machine, *borrow->operand, scope));
+    }
     return call_closure(machine, closure, evaluate_arguments(machine, node, scope));
 }
 

@@ -82,8 +82,17 @@ Value evaluate_binary(Machine& machine, ast::Binary const& node, Scope scope)
     case ast::BinaryOp::coalesce:
         return has_content(left) ? left.parts[0] : evaluate(machine, *node.right, scope);
     default:
-        return compute(node.op, std::move(left), evaluate(machine, *node.right, scope));
+        break;
     }
+    Value const right = evaluate(machine, *node.right, scope);
+    if (node.op == ast::BinaryOp::equal || node.op == ast::BinaryOp::not_equal) {
+        return make_boolean(equal_by_impls(machine, left, right) ==
+                            (node.op == ast::BinaryOp::equal));
+    }
+    if (std::optional<Value> const order = call_own_method(machine, "compare", {left, right})) {
+        return compute(node.op, *order, make_integer(0));
+    }
+    return compute(node.op, std::move(left), right);
 }
 
 Value evaluate_interpolation(Machine& machine, ast::Interpolation const& node, Scope scope)
@@ -92,7 +101,7 @@ Value evaluate_interpolation(Machine& machine, ast::Interpolation const& node, S
     for (ast::InterpolationPart const& part : node.parts) {
         text += part.text;
         if (part.value) {
-            text += text_of(evaluate(machine, *part.value, scope));
+            text += text_of(formatted_by_impls(machine, evaluate(machine, *part.value, scope)));
         }
     }
     return make_string(text);
@@ -225,7 +234,7 @@ Value evaluate(Machine& machine, ast::Expr const& node, Scope scope)
 
 ast::Decl const* declaration_named(Machine const& machine, ast::Expr const& node)
 {
-    // Values know their types, so type arguments are not needed.
+    // `bind_type_arguments` reads the type arguments.
     auto const* const instance = ast::get_if<ast::Index>(&node);
     auto const* const name = ast::get_if<ast::NameExpr>(instance ? instance->base : &node);
     if (!name) {

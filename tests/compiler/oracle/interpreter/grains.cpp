@@ -27,34 +27,37 @@ void initialise_fields(Machine& machine)
     GrainModel& grain = *machine.grain;
     for (ast::ActorMember const& member : grain.declaration->members) {
         if (member.state) {
-            grain.fields[variable_of(member).name.text] =
-                evaluate(machine, *variable_of(member).value, grain.scope);
+            grain.fields[variable_of(member).name.text] = initial_value(
+                machine, variable_of(member).value, variable_of(member).type, grain.scope);
         }
     }
 }
 
 /// The only annotation that the generator gives a field is `@transient`.
-void commit_fields(GrainModel& grain)
+void commit_fields(Machine& machine)
 {
+    GrainModel& grain = *machine.grain;
     for (ast::ActorMember const& member : grain.declaration->members) {
         if (member.state && member.state->annotations.empty()) {
             std::string_view const name = variable_of(member).name.text;
-            grain.row[name] = grain.fields[name];
+            machine.world.row[name] = grain.fields[name];
         }
     }
 }
 
-void load_fields(GrainModel& grain)
+void load_fields(Machine& machine)
 {
-    for (auto const& [name, value] : grain.row) {
+    GrainModel& grain = *machine.grain;
+    for (auto const& [name, value] : machine.world.row) {
         grain.fields[name] = value;
     }
 }
 
-void end_turn(GrainModel& grain)
+void end_turn(Machine& machine)
 {
+    GrainModel& grain = *machine.grain;
     if (persist_mode(grain) == "turn" || grain.has_saved) {
-        commit_fields(grain);
+        commit_fields(machine);
     }
 }
 
@@ -74,10 +77,10 @@ Value handle_step(Machine& machine, Value const& step)
     grain.has_saved = false;
     if (!std::exchange(grain.is_active, true)) {
         initialise_fields(machine);
-        load_fields(grain);
+        load_fields(machine);
         run_hook(machine, ast::HookKind::on_start);
         run_hook(machine, ast::HookKind::on_activate);
-        end_turn(grain);
+        end_turn(machine);
     }
     Place const reply = machine.new_variable({});
     for (ast::ReceiveArm const& arm : grain.declaration->members.back().receive->arms) {
@@ -85,7 +88,7 @@ Value handle_step(Machine& machine, Value const& step)
         if (matches(machine, *as<ast::PathPattern>(*arm.pattern).fields[0].pattern, step, scope) &&
             (!arm.guard || evaluate(machine, *arm.guard, scope).number != 0)) {
             run_block(machine, *arm.body, scope);
-            end_turn(grain);
+            end_turn(machine);
             return resolve(reply);
         }
     }
@@ -97,20 +100,20 @@ void deactivate_grain(Machine& machine)
     if (GrainModel& grain = *machine.grain; std::exchange(grain.is_active, false)) {
         run_hook(machine, ast::HookKind::on_deactivate);
         if (persist_mode(grain) != "manual") {
-            commit_fields(grain);
+            commit_fields(machine);
         }
     }
 }
 
 /// The fields become visible to all functions, which is harmless because their names are unique.
-void declare_grain(Machine& machine, ast::Actor const& declaration, Value key)
+void declare_grain(Machine& machine, ast::Actor const& declaration, Value key, Scope outer)
 {
     if (machine.grain) {
         throw Unsupported{"a second reference to a grain"};
     }
     GrainModel& grain = machine.grain.emplace();
     grain.declaration = &declaration;
-    grain.scope = machine.bind(machine.globals, declaration.parameters[0].name.text,
+    grain.scope = machine.bind(outer, declaration.parameters[0].name.text,
                                machine.new_variable(std::move(key)));
     for (ast::ActorMember const& member : declaration.members) {
         if (member.state) {
@@ -148,7 +151,8 @@ std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node
     auto const argument = [&] { return evaluate(machine, *node.arguments[0].value, scope); };
     if (auto const* const type =
             ast::get_if<ast::Actor>(declaration_named(machine, *node.callee))) {
-        declare_grain(machine, *type, argument());
+        declare_grain(machine, *type, argument(),
+                      bind_type_arguments(machine, type->generics, *node.callee, scope));
         return Value{};
     }
     auto const* const method = ast::get_if<ast::Member>(node.callee);
@@ -160,16 +164,16 @@ std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node
     if (name == "ask" || name == "deactivate" || name == "kill") {
         return call_grain(machine, name, node, scope);
     }
-    if (name == "random_int" || name == "millis") {
-        return make_integer(++machine.grain->last_token);
+    if (name == "millis") {
+        return make_integer(++machine.world.last_token);
     }
     if (name == "send" && method) {
         store(locate(machine, *method->base, scope), argument());
     } else if (name == "save") {
-        commit_fields(*machine.grain);
+        commit_fields(machine);
         machine.grain->has_saved = true;
     } else if (name == "reload") {
-        load_fields(*machine.grain);
+        load_fields(machine);
     } else if (name == "erase") {
         initialise_fields(machine);
     } else if (name != "idle") {

@@ -2,6 +2,8 @@
 
 #include "machine.hpp"
 
+#include <utility>
+
 namespace janus::oracle {
 
 namespace {
@@ -17,7 +19,7 @@ std::string_view name_of(ast::Type const& type)
 void declare_methods(Machine& machine, ast::Impl const& impl)
 {
     std::string_view const type = name_of(*impl.type);
-    if (impl.trait && name_of(*impl.trait) != "Ord") {
+    if (impl.trait && machine.declarations.contains(name_of(*impl.trait))) {
         auto const& trait = ast::as<ast::Trait>(*machine.declarations.at(name_of(*impl.trait)));
         for (ast::Function const* method : trait.methods) {
             machine.methods[{type, method->name.text}] = method;
@@ -54,6 +56,21 @@ void load(Machine& machine, std::vector<ast::Module const*> const& modules)
     }
 }
 
+void run_process(World& world, std::vector<ast::Module const*> const& modules)
+try {
+    Machine machine(world);
+    load(machine, modules);
+    if (!machine.declarations.contains("main")) {
+        throw Unsupported{"a program without `main`"};
+    }
+    call_function(machine, ast::as<ast::Function>(*machine.declarations["main"]), {});
+} catch (ProcessKilled const&) {
+    if (std::exchange(world.is_restarted, true)) {
+        throw Unsupported{"a second kill of the process"};
+    }
+    run_process(world, modules);
+}
+
 } // namespace
 
 void Machine::spend(std::size_t amount)
@@ -66,18 +83,14 @@ void Machine::spend(std::size_t amount)
 
 Outcome interpret(std::vector<ast::Module const*> const& modules)
 {
-    Machine machine;
+    World world;
     try {
-        load(machine, modules);
-        if (!machine.declarations.contains("main")) {
-            throw Unsupported{"a program without `main`"};
-        }
-        call_function(machine, ast::as<ast::Function>(*machine.declarations["main"]), {});
-        return {Outcome::Ending::returned, "", machine.output};
+        run_process(world, modules);
+        return {Outcome::Ending::returned, "", world.output};
     } catch (Panic const& panic) {
-        return {Outcome::Ending::panicked, panic.code, machine.output};
+        return {Outcome::Ending::panicked, panic.code, world.output};
     } catch (Incomparable const& incomparable) {
-        return {Outcome::Ending::incomparable, incomparable.reason, machine.output};
+        return {Outcome::Ending::incomparable, incomparable.reason, world.output};
     }
 }
 

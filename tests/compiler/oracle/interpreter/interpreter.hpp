@@ -17,7 +17,7 @@ struct Outcome {
 };
 
 /// Runs the function `main` of the modules. All modules share one namespace, so their names must
-/// differ. Throws `Unsupported`.
+/// differ. A program that kills its process is started once more. Throws `Unsupported`.
 Outcome interpret(std::vector<ast::Module const*> const& modules);
 
 } // namespace janus::oracle

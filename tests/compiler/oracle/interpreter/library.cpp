@@ -78,8 +78,9 @@ Value reading_list_method(Machine& machine, std::string_view name, Value list,
                                       : make_composite(Kind::null);
     }
     if (name == "contains") {
-        return make_boolean(std::ranges::any_of(
-            elements, [&](Value const& element) { return equal(element, arguments[0]); }));
+        return make_boolean(std::ranges::any_of(elements, [&](Value const& element) {
+            return equal_by_impls(machine, element, arguments[0]);
+        }));
     }
     if (name == "reversed") {
         std::ranges::reverse(elements);
@@ -178,11 +179,15 @@ Value string_method(std::string_view name, std::string text, Arguments const& ar
 
 Value call_library_function(Machine& machine, std::string_view name, Arguments arguments)
 {
+    if (std::optional<Value> result = call_probe(machine, name, arguments)) {
+        return *std::move(result);
+    }
     if (name == "println") {
+        std::string line;
         for (Value const& argument : arguments) {
-            machine.output += text_of(argument);
+            line += text_of(formatted_by_impls(machine, argument));
         }
-        machine.output += '\n';
+        machine.world.output += line + '\n';
         return {};
     }
     if (name == "Some" || name == "Ok" || name == "Err") {
@@ -195,6 +200,9 @@ Value call_library_function(Machine& machine, std::string_view name, Arguments a
         return arguments[(arguments[0].number < arguments[1].number) == (name == "min") ? 0 : 1];
     }
     if (name == "compare") {
+        if (std::optional<Value> const order = call_own_method(machine, name, arguments)) {
+            return make_integer(std::clamp<Number>(order->number, -1, 1));
+        }
         return make_integer(int{precedes(arguments[1], arguments[0])} -
                             int{precedes(arguments[0], arguments[1])});
     }

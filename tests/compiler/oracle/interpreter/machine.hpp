@@ -43,16 +43,28 @@ struct GrainModel {
     /// Binds the key and the fields.
     Scope scope = nullptr;
     std::map<std::string_view, Value> fields;
-    /// The stored fields as of the last commit.
-    std::map<std::string_view, Value> row;
     bool is_active = false;
     /// The turn has called `save()`, which also commits at the end of the turn.
     bool has_saved = false;
+};
+
+/// Thrown by `kill_process()`. The program then starts again.
+struct ProcessKilled {};
+
+/// What outlives a process.
+struct World {
+    std::string output;
+    bool is_restarted = false;
+    /// The grain's stored fields as of the last commit.
+    std::map<std::string_view, Value> row;
     /// Stands for the clock and for random numbers, and starts above every constant token.
     Number last_token = 1000;
 };
 
 struct Machine {
+    explicit Machine(World& outside) : world(outside) {}
+
+    World& world;
     std::map<std::string_view, ast::Decl const*> declarations;
     /// The methods of all `impl`s, by the names of the type and of the method.
     std::map<std::pair<std::string_view, std::string_view>, ast::Function const*> methods;
@@ -61,7 +73,11 @@ struct Machine {
     std::deque<Value> variables;
     std::deque<Binding> bindings;
     std::optional<GrainModel> grain;
-    std::string output;
+    /// The scopes of the calls in progress.
+    std::vector<Scope> callers;
+    Number last_resource = 0;
+    /// How often `counted` was called with each site.
+    std::map<Number, Number> evaluations;
     std::size_t work = 0;
 
     /// Counts work, and throws `Incomparable` when the program has done too much.
@@ -100,12 +116,37 @@ void store(Place const& place, Value value);
 
 // calls.cpp
 Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope);
-Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments);
+/// `outer` binds the type arguments and the module-level variables; by default only the latter.
+Value call_function(Machine& machine, ast::Function const& function, std::vector<Place> arguments,
+                    Scope outer = nullptr);
 Value call_closure(Machine& machine, Value const& closure, std::vector<Value> arguments);
 
 // grains.cpp
 /// Evaluates a call that only programs with a grain have. Returns nothing for any other call.
 std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node, Scope scope);
+
+// types.cpp
+/// Returns the struct that `Name`, `Name[T]` or a type parameter stands for, if any.
+std::optional<Value> type_named(Machine const& machine, ast::Expr const& node, Scope scope);
+/// Returns the module-level scope, extended by the structs among the callee's type arguments.
+Scope bind_type_arguments(Machine& machine, ast::List<ast::GenericParameter> parameters,
+                          ast::Expr const& callee, Scope caller);
+/// Calls a method that has neither `self` nor other parameters.
+Value call_static_method(Machine& machine, Value const& type, std::string_view name);
+/// Evaluates `value`, or returns the zero value of the type if `value` is null.
+Value initial_value(Machine& machine, ast::Expr const* value, ast::Type const* type, Scope scope);
+/// Calls the method on copies of the arguments, if the type of the first argument has the method.
+std::optional<Value> call_own_method(Machine& machine, std::string_view name,
+                                     std::vector<Value> const& arguments);
+/// Compares like `equal`, but calls the `impl Eq` of a struct that is not in a map.
+bool equal_by_impls(Machine& machine, Value const& left, Value const& right);
+/// Replaces each part that has an `impl Display` with its text.
+Value formatted_by_impls(Machine& machine, Value value);
+
+// probes.cpp
+/// Calls an `extern` function of split/probes, or `random_int`. Returns nothing for other names.
+std::optional<Value> call_probe(Machine& machine, std::string_view name,
+                                std::vector<Value> const& arguments);
 
 // patterns.cpp
 /// Returns whether the value matches, and adds copies of the parts it binds to `scope`.

@@ -121,10 +121,14 @@ std::string text_of(Value const& value, bool nested)
         return fmt::format("Ok({})", parts_text(value));
     case Kind::err:
         return fmt::format("Err({})", parts_text(value));
+    case Kind::formatted:
+        return value.text;
     case Kind::closure:
+    case Kind::resource:
+    case Kind::type:
         break;
     }
-    throw Unsupported{"the text of a closure"};
+    throw Unsupported{"the text of a closure, a resource or a type"};
 }
 
 std::size_t size_of(Value const& value)

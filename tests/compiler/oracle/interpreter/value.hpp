@@ -36,6 +36,12 @@ struct Value {
         ok,
         err,
         closure,
+        /// An object of the C++ type `Resource`, which `number` identifies.
+        resource,
+        /// A struct as a type argument. The parts are its own type arguments.
+        type,
+        /// The text that an `impl Display` has returned, which is never quoted.
+        formatted,
     };
 
     Kind kind = Kind::unit;
