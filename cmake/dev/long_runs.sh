@@ -127,9 +127,10 @@ command_production() {
 }
 
 command_oracle() {
-    local first=1 seeds=1000
+    local first=1 seeds=1000 split=""
     while (($# > 0)); do
         case "$1" in
+        --split) split=yes ;;
         --seeds) seeds="${2:-}" && shift ;;
         --first) first="${2:-}" && shift ;;
         --seed) first="${2:-}" seeds=1 && shift ;;
@@ -139,6 +140,13 @@ command_oracle() {
     done
     [[ "$seeds" =~ ^[1-9][0-9]*$ && "$first" =~ ^(0|[1-9][0-9]*)$ ]] ||
         fail "oracle: --seeds, --first and --seed need a number" 2
+    if [[ -n "$split" ]]; then
+        packages+=(python3)
+        set_up_for dev
+        build dev oracle janus_installed
+        exec python3 -B "$root/tests/compiler/oracle/split/compare.py" "$root/build/dev" \
+            "$first" "$seeds" --jobs "$jobs" --optimised 12
+    fi
     set_up_for address
     build address oracle janus_installed
     JOBS="$jobs" bash "$root/tests/compiler/oracle/oracle.sh" "$root/build/address" \
