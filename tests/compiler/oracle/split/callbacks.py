@@ -16,8 +16,8 @@ CALLS = {
                "change_all(&mut <items>)", "invoke(|| <a>.change(<k>))"],
     "Read": ["<b>.read()", "<a>.read()", "read_dyn(<b>)", "read_generic(<b>)",
              "<items>.map(|p#| p#.read()).fold(0, |s#, x#| s# + x#)"],
-    "Fill": ["<b>.fill(&mut <ns>)"],
-    "Visit": ["<b>.visit(|x#| do <m> += x# end)", "<b>.visit(|x#| do <ns>[0] += x# end)"],
+    "Fill": ["<b>.fill(&mut <ns>)", "<a>.fill(&mut <ns>)"],
+    "Visit": ["<a>.visit(|x#| do <m> += x# end)", "<b>.visit(|x#| do <ns>[0] += x# end)"],
     "Eq": ["bit(<b> == <a>)", "bit(<a> != <b>)", "bit(<items>.contains(<b>))",
            "bit(Some(<b>) == Some(<a>))", "bit((<b>, 1) == (<a>, 1))", "bit(same(<a>, <b>))"],
     "Ord": ["bit(<b> < <a>)", "bit(<a> >= <b>)", "bit(compare(<a>, <b>) > 0)"],
@@ -250,7 +250,8 @@ def declare_work(callbacks):
 def write_main(writer):
     """Returns the statements of `main`, and offers the declarations."""
     is_store_global = writer.chance(25)
-    callbacks = Callbacks(writer, [writer.pick(*CALLS) for _ in range(1 + writer.roll(2))],
+    routes = OWN_TRAITS if is_store_global else CALLS
+    callbacks = Callbacks(writer, [writer.pick(*routes) for _ in range(1 + writer.roll(2))],
                           [writer.pick(*EFFECTS[1:]), writer.pick(*EFFECTS)], is_store_global)
     callbacks.offer_item()
     offer_named(writer, Layer.GENERICS, "struct Store[T] { first: T, rest: [T] }")
