@@ -10,6 +10,10 @@
 
 namespace janus::detail {
 
+/// The number of nested `Shared` values that this thread is destroying. All types use one counter,
+/// so that the thread-local storage of a plug-in does not grow with its program.
+[[gnu::tls_model("initial-exec")]] extern thread_local constinit int shared_drop_depth;
+
 /// Calls `destroy(objects, count)`. If the thread is already in this function, the call is left to
 /// that outer invocation, so that the stack stops growing.
 [[gnu::cold]] void drop_iteratively(void (*destroy)(void* objects, std::size_t count) noexcept,

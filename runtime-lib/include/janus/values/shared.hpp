@@ -5,9 +5,9 @@
 
 #include <atomic>
 #include <cstddef>
-#include <cstdint>
 #include <utility>
 
+#include <janus/values/deep_drop.hpp>
 #include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
@@ -58,7 +58,7 @@ private:
         static void operator delete(void* block) noexcept { free_value(block, alignof(Held)); }
 
         T content{};
-        std::atomic<std::size_t> count{1}; // during destruction, the link of the deferred list
+        std::atomic<std::size_t> count{1};
     };
 
     [[gnu::noinline]] void make_own()
@@ -68,26 +68,19 @@ private:
         std::swap(held_, made.held_);
     }
 
-    // Values nested more than `max_depth` deep are deferred to the outermost call, which bounds the
-    // stack.
-    static void destroy(Held* held) noexcept
+    // Values nested more than `max_depth` deep are destroyed iteratively, which bounds the stack.
+    [[gnu::noinline]] static void destroy(Held* held) noexcept
     {
         constexpr int max_depth = 100;
-        static constinit thread_local int depth = 0;
-        static constinit thread_local Held* waiting = nullptr;
-        if (depth == max_depth) {
-            held->count.store(reinterpret_cast<std::uintptr_t>(std::exchange(waiting, held)),
-                              std::memory_order_relaxed);
+        if (shared_drop_depth == max_depth) [[unlikely]] {
+            detail::drop_iteratively(
+                [](void* later, std::size_t) noexcept { delete static_cast<Held*>(later); }, held,
+                1);
             return;
         }
-        ++depth;
+        ++shared_drop_depth;
         delete held;
-        while (depth == 1 && waiting) {
-            Held* const next = std::exchange(waiting, nullptr);
-            waiting = reinterpret_cast<Held*>(next->count.load(std::memory_order_relaxed));
-            delete next;
-        }
-        --depth;
+        --shared_drop_depth;
     }
 
     Held* held_ = nullptr;

@@ -31,6 +31,35 @@ struct Magazine {
     void** limit() noexcept { return slots.data() + slots.size(); }
 };
 
+// One thread's blocks of one size.
+struct Stock {
+    void** top; // `top`, `bottom` and `limit` point into the active magazine
+    void** bottom;
+    void** limit;
+    Magazine* active;
+    Magazine* spare; // full or empty
+
+    void load(Magazine* magazine) noexcept
+    {
+        active = magazine;
+        bottom = magazine->bottom();
+        limit = magazine->limit();
+        top = bottom + magazine->count;
+    }
+    void unload() noexcept
+    {
+        if (active != nullptr) {
+            active->count = static_cast<std::size_t>(top - bottom);
+        }
+    }
+};
+
+// One thread's blocks of all sizes. They fill whole cache lines, which no other thread writes.
+struct alignas(64) Stocks {
+    std::array<Stock, block_class_count> by_size{};
+    Stocks* next = nullptr; // in the depot
+};
+
 class Depot {
 public:
     // Returns a magazine with at least one block.
@@ -51,9 +80,21 @@ public:
         Magazine*& list = magazine->count == 0 ? empty_ : filled_[index];
         magazine->next = std::exchange(list, magazine);
     }
+    // Returns stocks without magazines.
+    Stocks* take_stocks()
+    {
+        LockGuard guard(lock_);
+        Stocks* const unused = pop(unused_stocks_);
+        return unused != nullptr ? unused : ::new (memory_.cut(sizeof(Stocks))) Stocks;
+    }
+    void give(Stocks* stocks)
+    {
+        LockGuard guard(lock_);
+        stocks->next = std::exchange(unused_stocks_, stocks);
+    }
 
 private:
-    static Magazine* pop(Magazine*& list) noexcept
+    template <class Item> static Item* pop(Item*& list) noexcept
     {
         return list == nullptr ? nullptr : std::exchange(list, list->next);
     }
@@ -81,6 +122,7 @@ private:
     Lock lock_;
     std::array<Magazine*, block_class_count> filled_{};
     Magazine* empty_ = nullptr;
+    Stocks* unused_stocks_ = nullptr;
     MemoryRegion memory_;
 };
 
@@ -91,37 +133,20 @@ Depot& depot()
     return *instance;
 }
 
-// One thread's blocks of one size.
-struct Stock {
-    void** top; // `top`, `bottom` and `limit` point into the active magazine
-    void** bottom;
-    void** limit;
-    Magazine* active;
-    Magazine* spare; // full or empty
-
-    void load(Magazine* magazine) noexcept
-    {
-        active = magazine;
-        bottom = magazine->bottom();
-        limit = magazine->limit();
-        top = bottom + magazine->count;
-    }
-    void unload() noexcept
-    {
-        if (active != nullptr) {
-            active->count = static_cast<std::size_t>(top - bottom);
-        }
-    }
-};
-
-thread_local constinit std::array<Stock, block_class_count> thread_stocks{};
+// Stocks are too large for the thread-local storage of a plug-in. A thread starts with `no_stocks`,
+// which is never written. It looks both empty and full, so the fast paths need no test for null.
+constinit Stocks no_stocks;
+thread_local constinit Stocks* thread_stocks = &no_stocks;
 
 // Returns the blocks of an exiting thread to the depot.
 struct ReturnAtExit {
     ~ReturnAtExit()
     {
+        if (thread_stocks == &no_stocks) {
+            return;
+        }
         for (std::size_t index = 0; index < block_class_count; ++index) {
-            Stock& stock = thread_stocks[index];
+            Stock& stock = thread_stocks->by_size[index];
             stock.unload();
             for (Magazine* magazine : {stock.active, stock.spare}) {
                 if (magazine != nullptr) {
@@ -130,11 +155,22 @@ struct ReturnAtExit {
             }
             stock = Stock{};
         }
+        depot().give(std::exchange(thread_stocks, &no_stocks));
     }
     void touch() {}
 };
 
 thread_local ReturnAtExit return_at_exit;
+
+// Returns a stock that the calling thread may change.
+Stock& own_stock(std::size_t index)
+{
+    if (thread_stocks == &no_stocks) {
+        return_at_exit.touch();
+        thread_stocks = depot().take_stocks();
+    }
+    return thread_stocks->by_size[index];
+}
 
 // Returns the block in a slot that has just been popped from a magazine.
 [[gnu::always_inline]] inline void* hand_out(void*& slot, std::size_t index) noexcept
@@ -149,8 +185,7 @@ thread_local ReturnAtExit return_at_exit;
 // stack frame.
 [[gnu::noinline]] void* refill_and_take(std::size_t index)
 {
-    return_at_exit.touch();
-    Stock& stock = thread_stocks[index];
+    Stock& stock = own_stock(index);
     stock.unload();
     Magazine* next = std::exchange(stock.spare, stock.active);
     if (next == nullptr || next->count == 0) {
@@ -165,8 +200,7 @@ thread_local ReturnAtExit return_at_exit;
 
 [[gnu::noinline]] void spill_and_put(std::size_t index, void* block)
 {
-    return_at_exit.touch();
-    Stock& stock = thread_stocks[index];
+    Stock& stock = own_stock(index);
     stock.unload();
     Magazine* next = std::exchange(stock.spare, stock.active);
     if (next == nullptr || next->count != 0) {
@@ -183,7 +217,7 @@ thread_local ReturnAtExit return_at_exit;
 
 void* allocate_small(std::size_t index)
 {
-    Stock& stock = thread_stocks[index];
+    Stock& stock = thread_stocks->by_size[index];
     if (stock.top == stock.bottom) [[unlikely]] {
         return refill_and_take(index);
     }
@@ -202,7 +236,7 @@ void free_small(void* block, std::size_t index) noexcept
         return;
     }
 #endif
-    Stock& stock = thread_stocks[index];
+    Stock& stock = thread_stocks->by_size[index];
     if (stock.top == stock.limit) [[unlikely]] {
         spill_and_put(index, block);
         return;

@@ -1,5 +1,7 @@
 #include "message/delivery.hpp"
 
+#include <new>
+
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -65,12 +67,27 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
     return Delivery::delivered;
 }
 
+// The envelopes that this thread has last sent to long mailboxes, by a hash of the receiver. The
+// table is on the heap, because it is too large for the thread-local storage of a plug-in.
+using SentEnvelopes = std::array<RecentEnvelopes, 64>;
+thread_local constinit SentEnvelopes* sent_envelopes = nullptr;
+
+// Creates `sent_envelopes` on a thread's first call. It is null again once the thread is exiting.
+[[gnu::noinline]] void create_sent_envelopes() noexcept
+{
+    struct Owner {
+        Owner() noexcept { sent_envelopes = new (std::nothrow) SentEnvelopes{}; }
+        ~Owner() { delete std::exchange(sent_envelopes, nullptr); }
+    };
+    thread_local Owner const owner;
+}
+
 // Sets the jump pointer for prefetching. By the time an envelope in a long mailbox is read, it has
-// left the caches or is in another core's cache.
+// left the caches or is in another core's cache. `sent_envelopes` must exist.
 [[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope,
                                                    Level level) noexcept
 {
-    thread_local constinit std::array<RecentEnvelopes, 64> sent{};
+    SentEnvelopes& sent = *sent_envelopes;
     auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
     envelope.ahead = std::exchange(recent[messages_of(level) % recent.size()], &envelope);
 }
@@ -102,7 +119,9 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 return outcome;
             }
         }
-        if (total >= long_inbox) {
+        if (total >= long_inbox && sent_envelopes == nullptr) {
+            create_sent_envelopes();
+        } else if (total >= long_inbox) {
             point_far_ahead(cell, *envelope, level);
         }
         if (put_in(cell, envelope, word, level)) {
@@ -219,6 +238,9 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
         (request == nullptr || total < MailboxAdmission::min_checked_level ||
          cell.runtime->mailbox_admission.was_quick_for(cell, request->deadline));
     if (can_accept && total >= long_inbox) [[unlikely]] {
+        if (sent_envelopes == nullptr) {
+            return FastPath::not_taken;
+        }
         point_far_ahead(cell, *envelope, level);
     }
     // Try only once, because keeping the state for a retry would slow down every message.

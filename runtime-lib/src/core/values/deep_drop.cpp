@@ -5,6 +5,8 @@
 
 namespace janus::detail {
 
+thread_local constinit int shared_drop_depth = 0;
+
 namespace {
 
 struct PendingDrop {
