@@ -19,6 +19,10 @@ def start(name):
     return Node(name, "marketplace", *options, env=ENVIRONMENT)
 
 
+def site_of(node):
+    return "127.0.0.1", int(node.await_log(r"listening on \S+:(\d+)"))
+
+
 def await_more_orders():
     goal = shoppers.finished_count() + 2 * BUYER_COUNT
     wait_until(lambda: shoppers.finished_count() >= goal, f"{goal} orders have ended")
@@ -27,13 +31,21 @@ def await_more_orders():
 command = ["marketplace", "--store", "provider.db", "--port", 0, "provider"]
 provider_url = Process(command, "provider.log", ENVIRONMENT).await_log(r"listening on (\S+)")
 nodes = [start(name) for name in "abc"]
-sites = [("127.0.0.1", int(node.await_log(r"listening on \S+:(\d+)"))) for node in nodes]
+sites = [site_of(node) for node in nodes]
 
 shoppers = Shoppers(sites, BUYER_COUNT, period=0.1)
 await_more_orders()
 nodes[1].crash()
 await_more_orders()
 shoppers.stop()
+
+# With the other nodes killed too, the orders and everything that is audited come from the store.
+nodes[0].crash()
+nodes[2].crash()
+sites[:] = [site_of(start("d"))]
+for order in shoppers.orders:
+    status = order.buyer.get(order.path() + "/Track")["status"]
+    expect_equal((order.path(), status), (order.path(), order.status))
 
 order = shoppers.orders[0]
 other = next(buyer for buyer in shoppers.buyers if buyer is not order.buyer)
