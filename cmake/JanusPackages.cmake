@@ -72,6 +72,34 @@ macro(janus_find_packages)
   endif()
 endmacro()
 
+# Sets `result` to the version of a package that was found, if it is a C++ library that the runtime
+# calls without containing it, and otherwise to "". Such a library changes its ABI with its version.
+function(janus_shared_version result package)
+  set(version "")
+  if(package STREQUAL "absl")
+    set(version "version ${absl_VERSION}")
+  elseif(package STREQUAL "RE2") # RE2 does not state its version.
+    file(MD5 "${RE2_INCLUDE_DIR}/re2/re2.h" hash)
+    set(version "re2.h with the MD5 sum ${hash}")
+  endif()
+  set(${result} "${version}" PARENT_SCOPE)
+endfunction()
+
+# janus_version_problem(<result> <user> <package>...): sets <result> to a message if a package has
+# another shared version than janus_built_with_<package>, or to "".
+function(janus_version_problem result user)
+  set(problem "")
+  foreach(name IN LISTS ARGN)
+    janus_shared_version(found ${name})
+    if(NOT found STREQUAL "${janus_built_with_${name}}")
+      string(CONCAT problem "${user} must share one ${name} with the application. It was built "
+        "with ${janus_built_with_${name}}, but CMake has found ${found}. Build Janus and the "
+        "application with the same -D${name}_ROOT=FOLDER.")
+    endif()
+  endforeach()
+  set(${result} "${problem}" PARENT_SCOPE)
+endfunction()
+
 # janus_package_problem(<result> <user> <package>...): sets <result> to a message about the first
 # package that was not found, or to "". <user> names what needs the packages.
 function(janus_package_problem result user)
