@@ -6,7 +6,6 @@ foreach(source IN LISTS sources)
   cmake_path(GET source STEM name)
   add_executable(bench_${name} "${source}")
   janus_own_target(bench_${name})
-  # No program can link both libraries, because each contains Boost.JSON.
   if(name MATCHES "^(compiler|parse)$")
     target_link_libraries(bench_${name} PRIVATE janus_compiler benchmark::benchmark_main)
   else()
@@ -17,7 +16,7 @@ if(TARGET janus_allocation)
   target_link_libraries(bench_compiler PRIVATE janus_allocation)
 endif()
 target_compile_definitions(bench_compiler PRIVATE JANUSC="$<TARGET_FILE:janus::janusc>")
-target_link_libraries(bench_simulator PRIVATE janus_private_headers)
+target_link_libraries(bench_simulator PRIVATE janus_internals)
 add_subdirectory(actors)
 
 # The nodes of cluster.sh.

@@ -237,6 +237,9 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
   janus_inline_small_functions(${units})
+  # janus::core passes this option only to targets that CMake knows to be position-independent.
+  set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<STREQUAL:${scope},PUBLIC>>:-fno-gnu-unique>)
   if(arg_RELATIVE_PATHS)
     # Map both folders to `.`, the debugger's working directory. If one folder contains the other,
     # the inner one must come last, because the compiler uses the last mapping that matches.

@@ -130,14 +130,16 @@ function(janus_add_component_library name)
   janus_compile_together(${target})
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
   janus_include_fmt(${target})
+  janus_rename_library_symbols(${target})
   string(TOUPPER JANUS_HAS_${name} macro)
   target_compile_definitions(${target} PUBLIC ${macro}) # for janus/detail/values/components.hpp
+  target_compile_definitions(${target} PRIVATE JANUS_COMPILES_RUNTIME) # for abi_check.hpp
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:janus_private_headers>)
   target_compile_options(${target} PRIVATE
     # A local name in one file of a unit may equal a private name of another file.
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-shadow;-Wshadow=local>"
-    # This model accesses thread-local variables without a function call. It is safe because the
-    # library is linked into the program and is never loaded with dlopen.
+    # This model accesses thread-local variables without a function call. All plug-ins of a process
+    # share about 1.7 KB for such variables, so keep anything large on the heap.
     -ftls-model=initial-exec
     # g++ needs this option to inline calls in position-independent code.
     $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>

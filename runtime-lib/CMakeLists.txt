@@ -2,7 +2,6 @@
 
 option(JANUS_PLANTED_BUGS "Compile the deliberate bugs with which the simulator is tested" OFF)
 
-# Tools, tests and benchmarks that include the private headers link janus_private_headers.
 add_library(janus_private_headers INTERFACE)
 target_include_directories(janus_private_headers INTERFACE
   src src/core src/stdlib src/net src/grains src/cluster src/admin)
@@ -33,10 +32,19 @@ file(CONFIGURE OUTPUT empty.cpp CONTENT "")
 add_library(janus_runtime STATIC "${CMAKE_CURRENT_BINARY_DIR}/empty.cpp")
 target_link_libraries(janus_runtime PUBLIC janus_all_components)
 
+# Tools, tests and benchmarks that call private functions link janus_internals. It has the objects
+# of all components with their original symbols, because such calls pass types of Boost and fmt.
+# It precedes the components for the linker, so they contribute only their options and libraries.
+list(TRANSFORM components REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
+add_library(janus_internals STATIC ${objects} $<TARGET_OBJECTS:janus_fmt>)
+set_target_properties(janus_internals PROPERTIES
+  LINKER_LANGUAGE CXX ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+target_link_libraries(janus_internals PUBLIC janus_private_headers janus_all_components)
+
 # janus-state implements `janusc state`, `janusc call` and `janusc schema diff`.
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
 add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)
 janus_compile_together(janus-state ${tool_sources})
-target_link_libraries(janus-state PRIVATE janus_private_headers janus::runtime OpenSSL::Crypto)
+target_link_libraries(janus-state PRIVATE janus_internals OpenSSL::Crypto)
 janus_include_fmt(janus-state)

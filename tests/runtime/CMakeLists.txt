@@ -8,7 +8,7 @@ endif()
 janus_add_shared_header(runtime_test_header
   <catch2.hpp> <chrono> <future> <thread> <fmt/format.h> ${header} <janus/system.hpp>)
 target_compile_definitions(runtime_test_header PUBLIC JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-target_link_libraries(runtime_test_header PUBLIC janus_test_main janus_private_headers fmt::fmt
+target_link_libraries(runtime_test_header PUBLIC janus_test_main janus_internals fmt::fmt
   SQLite3::SQLite3 OpenSSL::SSL absl::time_zone)
 
 # The tests of several components send these messages.

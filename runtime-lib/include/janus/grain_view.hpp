@@ -6,6 +6,8 @@
 #include <span>
 #include <string_view>
 
+#include <janus/values/abi_check.hpp>
+
 namespace janus {
 
 /// Selects how a column is stored, compared and shown in SQL. An option has the type of its value.

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include <janus/values/abi_check.hpp>
+
 namespace janus {
 
 /// Provides the time. Any thread may call it.

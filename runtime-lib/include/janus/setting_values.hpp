@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include <janus/values/abi_check.hpp>
+
 namespace janus {
 
 namespace detail {

@@ -10,6 +10,7 @@
 
 #include <janus/detail/values/components.hpp>
 #include <janus/seams.hpp>
+#include <janus/values/abi_check.hpp>
 
 namespace janus {
 

@@ -17,6 +17,20 @@ target_compile_options(janus_core PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract
 target_compile_definitions(janus_core PUBLIC
   $<BUILD_INTERFACE:JANUS_PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>>)
 
+# g++ would share inline variables among all plug-ins of a process, although each plug-in has its
+# own copy of the other variables. A second plug-in would then take its types for registered.
+set(is_pic "$<BOOL:$<TARGET_PROPERTY:POSITION_INDEPENDENT_CODE>>")
+target_compile_options(janus_core PUBLIC
+  "$<$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,${is_pic}>:-fno-gnu-unique>")
+# dlclose must not unmap the runtime, because some of its threads and signal handlers outlive an
+# ActorSystem. macOS never unmaps a library that has thread-local variables.
+if(NOT APPLE)
+  set(is_executable "$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>")
+  target_link_options(janus_core INTERFACE "$<$<NOT:${is_executable}>:LINKER:-z,nodelete>")
+endif()
+# A target that takes the runtime from a shared library still links this file, and nothing else.
+set_source_files_properties(values/abi_check.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 janus_separate_unit(values values platform seams observe codec spans)
 # The files on the path of every message form a small unit, so that the compiler spends its budget
 # for inlining on the calls between them.

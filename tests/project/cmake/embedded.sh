@@ -12,6 +12,13 @@ configure_project "$TEST_FOLDER/embedded" "$build" "-DJANUS_SOURCE=$JANUS_SOURCE
 "$CMAKE" --build "$build" --target CMakeFiles/embedded.dir/embedded_janus/hello.jan.cpp.o
 expect "libraries that were built first" "" "$(find "$build" -name 'libjanus_*')"
 
+settings_of() { # FILE
+    grep "\"command\".* -c .*$1" "$build/compile_commands.json" |
+        grep -oE -e '-D(BOOST_ASIO_DISABLE_THREADS|(TOML|FMT)_EXCEPTIONS|CLI11_COMPILE)' | wc -l
+}
+expect "settings of the project" 4 "$(settings_of hello.jan.cpp)"
+expect "settings that reach Janus" 0 "$(settings_of runtime-lib/)"
+
 # As a subproject, Janus adds no tests, examples or install rules to the parent project.
 if grep -q "_tests:" "$build/build.ninja"; then
     expect "tests in a subproject" "none" "some"

@@ -15,7 +15,7 @@ janus_compile_together(mixed_tests ${sources})
 # A precompiled header would cost more than it saves for one module.
 set_target_properties(mixed_tests PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 janus_add_sources(mixed_tests SOURCES samples.jan)
-target_link_libraries(mixed_tests PRIVATE janus_private_headers)
+target_link_libraries(mixed_tests PRIVATE janus_internals)
 target_link_libraries(mixed_tests PRIVATE janus_test_main Boost::serialization)
 catch_discover_tests(mixed_tests
   TEST_PREFIX "${JANUS_TEST_PREFIX}mixed/"

@@ -6,7 +6,7 @@ function(add_simulation program) # SOURCE...
   # These programs include the library's private headers, so they use similar options.
   target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
     $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
-  target_link_libraries(${program} PRIVATE janus_private_headers janus::runtime)
+  target_link_libraries(${program} PRIVATE janus_internals)
   janus_include_fmt(${program})
 endfunction()
 

@@ -44,6 +44,12 @@ bool is_runtime_symbol(std::string const& symbol)
     return std::min(symbol.find("janus::"), symbol.find("std::")) < symbol.find('(');
 }
 
+/// Returns whether a symbol stands for a setting; see janus/values/abi_check.hpp.
+bool is_abi_check(std::string const& symbol)
+{
+    return symbol.starts_with("janus::abi_check::");
+}
+
 /// One attempt to build. Throws std::filesystem::filesystem_error if its folders are unusable.
 class Build {
 public:
@@ -351,6 +357,7 @@ private:
         std::string tool_output = run_jobs({&job, 1}, folder);
         built_.undefined_symbols = undefined_symbols(tool_output);
         built_.has_mistake = has_duplicate_symbol(tool_output) ||
+                             std::ranges::any_of(built_.undefined_symbols, is_abi_check) ||
                              !std::ranges::all_of(built_.undefined_symbols, is_runtime_symbol);
         return tool_output;
     }
@@ -362,7 +369,13 @@ private:
             std::string const last = flag.substr(flag.rfind(',') + 1);
             return !last.empty() && tool_output.find(last) != std::string::npos;
         };
-        if (!built_.undefined_symbols.empty()) {
+        auto const abi_check = std::ranges::find_if(built_.undefined_symbols, is_abi_check);
+        if (abi_check != built_.undefined_symbols.end()) {
+            problem = fmt::format("the program and Janus have different settings for the standard "
+                                  "library (`{}`); change `defines` in janus.toml or "
+                                  "JANUS_CXXFLAGS, or build Janus with the same setting",
+                                  *abi_check);
+        } else if (!built_.undefined_symbols.empty()) {
             problem = fmt::format("nothing defines `{}`; in janus.toml, add the library to `link` "
                                   "or `pkg_config`, or the C or C++ file to `sources`",
                                   fmt::join(built_.undefined_symbols, "`, `"));

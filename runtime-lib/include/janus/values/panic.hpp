@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include <janus/values/abi_check.hpp>
+
 namespace janus {
 
 /// The exception that a panic throws. In an actor it crashes only that actor, and in `main` it ends

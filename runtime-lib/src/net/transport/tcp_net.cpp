@@ -23,6 +23,11 @@
 #include "seams/poller.hpp"
 #include "seams/work_thread.hpp"
 
+// The application's macros are filtered out, unless they come with its copy of Boost.
+#ifndef BOOST_ASIO_HAS_THREADS
+#error "Janus cannot be built with BOOST_ASIO_DISABLE_THREADS; define it only for your own targets"
+#endif
+
 namespace janus::detail {
 
 namespace {

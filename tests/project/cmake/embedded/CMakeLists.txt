@@ -4,6 +4,12 @@
 cmake_minimum_required(VERSION 3.25)
 project(Embedded LANGUAGES CXX)
 
+# These settings are for the project's own use of the libraries, and must not reach Janus.
+add_compile_definitions(BOOST_ASIO_DISABLE_THREADS $<$<CONFIG:Debug>:TOML_EXCEPTIONS=0>)
+add_compile_options(-DFMT_EXCEPTIONS=0)
+string(APPEND CMAKE_CXX_FLAGS_DEBUG " -DCLI11_COMPILE")
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+
 include(FetchContent)
 FetchContent_Declare(Janus SOURCE_DIR "${JANUS_SOURCE}")
 FetchContent_MakeAvailable(Janus)

@@ -1,0 +1,8 @@
+#include <janus/values/abi_check.hpp>
+
+namespace janus::abi_check {
+
+void JANUS_ABI_LIBRARY() noexcept {}
+void JANUS_ABI_CONTAINERS() noexcept {}
+
+} // namespace janus::abi_check
