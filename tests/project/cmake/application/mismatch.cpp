@@ -1,0 +1,1 @@
+#include <janus/options.hpp>
