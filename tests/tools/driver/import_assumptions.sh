@@ -143,7 +143,7 @@ printf 'import library\nimport library.cart as inner\nlet sum = cart() + size()\
 expect_refusal '`library/cart` is also the name of a module'
 expect_repair 's/cart()/basket()/'
 
-# Only an impl of an actual type argument counts, and a write through a slice does not change `self`.
+# Only the impls of actual type arguments count, and not every write through a slice changes `self`.
 cat >library.jan <<'JAN'
 trait Hook { func fire(self) }
 func fire_once(hook: &dyn Hook) do hook.fire() end
@@ -160,5 +160,9 @@ func main() do (spawn Printer([Price {}])).send(1) end
 JAN
 expect_refusal '`Printer` shares a variable'
 expect_repair 's/\[Price {}\]/7/'
+
+echo 'trait Tick { func tick(&mut self); func tock(&mut self) do self.tick() end }' >library.jan
+printf 'import library\nfunc advance[T: Tick](clock: &mut T) do clock.tock() end\n' >main.jan
+expect_repair ''
 
 finish

@@ -144,8 +144,10 @@ private:
         for (auto& entity : entities) {
             module_ = entity.module;
             function_ = owner_as<Function>(&entity);
+            // A default method is translated only as a method of each impl.
             if (!module_ || module_->to_emit || module_->siblings ||
-                (function_ && function_->kind == FunctionKind::closure)) {
+                (function_ &&
+                 (function_->kind == FunctionKind::closure || is_trait_method(*function_)))) {
                 continue;
             }
             if (Actor const* const actor = owner_as<Actor>(&entity)) {
