@@ -3,6 +3,7 @@
 // call them.
 
 #include <array>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <type_traits>
@@ -41,7 +42,12 @@ template <class T> constexpr T max(T a, std::type_identity_t<T> b)
 /// Returns -1 if `a < b`, 1 if `b < a`, and otherwise 0.
 template <class T> constexpr std::int64_t compare(T const& a, std::type_identity_t<T> const& b)
 {
-    return a < b ? -1 : b < a ? 1 : 0;
+    if constexpr (requires { operator<=>(a, b); }) { // An `impl Ord` must run only once.
+        auto const order = operator<=>(a, b);
+        return order < 0 ? -1 : order > 0 ? 1 : 0;
+    } else {
+        return a < b ? -1 : b < a ? 1 : 0;
+    }
 }
 
 /// Returns `hash_of(value)` as a signed integer.
