@@ -141,7 +141,7 @@ public:
         handle_.promise().caller = caller;
         return true;
     }
-    /// Returns the result, or rethrows the task's exception.
+    /// Returns the result, or rethrows the task's exception. Destroys the call's parameters.
     T await_resume()
     {
         if constexpr (std::is_void_v<T>) {
@@ -149,10 +149,12 @@ public:
                 return;
             }
         }
-        if (handle_.promise().failure) {
-            std::rethrow_exception(std::exchange(handle_.promise().failure, nullptr));
+        Task const finished(std::move(*this));
+        promise_type& promise = finished.handle_.promise();
+        if (promise.failure) {
+            std::rethrow_exception(std::exchange(promise.failure, nullptr));
         }
-        return handle_.promise().take();
+        return promise.take();
     }
 
 private:
