@@ -74,6 +74,8 @@ step_plug-ins() {
     expect "separate runtimes" "1 1 1 2 2 2" "$(xargs <visits)"
     "$built/loader" global ./{a,b,c}.so >visits
     expect "one runtime" "3 3 3 4 4 4" "$(xargs <visits)"
+    "$built/host" local ./{a,b,c}.so >visits
+    expect "the host's runtime" "5 5 5 6 6 6" "$(xargs <visits)"
     rm ./*.so
 }
 

@@ -1,6 +1,7 @@
 #include "node/component.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,12 @@ std::vector<Component>& component_list()
 }
 
 } // namespace
+
+bool claim_registration(std::string_view component)
+{
+    static std::set<std::string_view> claimed;
+    return claimed.insert(component).second;
+}
 
 void add_component(Component component)
 {

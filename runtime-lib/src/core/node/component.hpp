@@ -42,6 +42,10 @@ template <class Module> std::unique_ptr<NodeModule> construct_module(Node& node)
     return std::make_unique<Module>(node);
 }
 
+/// Returns true only for the first call with a name. The core keeps this record, because plug-ins
+/// may share their host's core without seeing each other. Call it only from `JANUS_COMPONENT`.
+bool claim_registration(std::string_view component);
+
 /// Adds a component to `linked_components()`. Call it only from `JANUS_COMPONENT`.
 void add_component(Component component);
 
@@ -63,11 +67,9 @@ std::string absent_component_message(std::string_view component);
 /// contain the component.
 #define JANUS_COMPONENT(name)                                          \
     static void register_##name##_component();                         \
-    inline bool is_##name##_component_registered = false;              \
     extern "C" [[gnu::constructor(200)]] void janus_component_##name() \
     {                                                                  \
-        if (!is_##name##_component_registered) {                       \
-            is_##name##_component_registered = true;                   \
+        if (janus::detail::claim_registration(#name)) {                \
             register_##name##_component();                             \
         }                                                              \
     }                                                                  \

@@ -21,6 +21,11 @@ add_executable(loader plugin/loader.cpp)
 target_compile_features(loader PRIVATE cxx_std_20)
 target_link_libraries(loader PRIVATE ${CMAKE_DL_LIBS} Threads::Threads)
 
+# This loader exports a part of the runtime, which its plug-ins then share.
+add_executable(host $<TARGET_OBJECTS:loader>)
+set_target_properties(host PROPERTIES ENABLE_EXPORTS ON LINKER_LANGUAGE CXX)
+target_link_libraries(host PRIVATE janus::grains ${CMAKE_DL_LIBS})
+
 # These must fail to build, although a plug-in may have undefined symbols.
 function(add_mismatch name option)
   add_library(${name} MODULE EXCLUDE_FROM_ALL mismatch.cpp)

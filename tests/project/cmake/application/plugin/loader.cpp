@@ -1,5 +1,5 @@
 // loader local|global PLUG-IN...: loads the plug-ins, runs them at the same time and closes them,
-// and then does all that again. This program has no Janus of its own.
+// and then does all that again.
 
 #include <cstdint>
 #include <future>
