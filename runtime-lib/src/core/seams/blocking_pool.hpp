@@ -7,8 +7,9 @@
 
 namespace janus::detail {
 
-// Runs `work` on the pool. At most `max_blocking_threads` functions run at a time, and the others
-// queue. `work` must not throw.
+// Runs `work` on the pool. Up to `max_blocking_threads` functions run at a time, and the others
+// queue. Whenever the queue has not moved for half a second, the pool adds a thread. `work` must
+// not throw.
 void run_on_blocking_pool(std::function<void()> work);
 
 inline constexpr int max_blocking_threads = 32;
