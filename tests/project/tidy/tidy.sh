@@ -410,7 +410,9 @@ check_seams() {
     local random='(s?rand|random_device|getrandom|getentropy|mt19937(_64)?)'
     logic_files | find_in_code "$word${random}[ ({;]" \
         'randomness outside of src/seams'
+    # ThreadSanitizer ignores fences. Those of two files order only atomics, and have litmus tests.
     own_files runtime-lib transpiler tests -- .cpp .hpp |
+        grep -v -e '/mailbox/inbox_level.hpp$' -e '/seams/lock.cpp$' |
         find_in_code 'atomic_(thread|signal)_fence' 'a stand-alone fence'
     # Janus's own `sleep` is allowed, because it takes no real time on the virtual clock.
     own_files tests -- .cpp .hpp |
