@@ -7,6 +7,7 @@
 
 #include <janus/values/panic.hpp>
 
+#include "memory/charged_bytes.hpp"
 #include "memory/memory_scope.hpp"
 
 namespace janus::detail {
@@ -86,6 +87,7 @@ private:
         account().bytes += bytes;
         account().handler_bytes += account().handler == handler_ ? bytes : 0;
         ledger_.live_bytes_ += bytes;
+        all_charged_bytes.fetch_add(bytes, std::memory_order_relaxed);
         ledger_.pending_bytes_ += is_pending_ ? bytes : 0;
     }
     // Returns whether a refused handler has freed so much that the system should get it back.

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "memory/charged_bytes.hpp"
 #include "platform/platform.hpp"
+#include "platform/system_memory.hpp"
+#include "scheduler/burst_memory.hpp"
 #include "scheduler/scheduler.hpp"
 
 namespace janus::detail {
@@ -28,6 +31,27 @@ constexpr std::size_t max_sets_for_other_code = 2;
 // A lone worker gives up its queue too, so that the shared queue is in order of age for its spare.
 constexpr Duration max_lone_queue_wait = milliseconds(100);
 constexpr Duration start_retry_interval = milliseconds(500);
+
+std::int64_t unclaimed_bytes()
+{
+    platform::SystemMemory const memory = platform::system_memory();
+    return std::min(memory.available_bytes,
+                    memory.total_bytes - all_charged_bytes.load(std::memory_order_relaxed));
+}
+
+// Returns whether further long turns should wait for those that are running to free their memory.
+bool must_wait_for_memory(Scheduler& scheduler)
+{
+    thread_local constinit BurstMemory memory; // each TurnWatch has its own thread
+    if (scheduler.is_stopping() ||
+        memory.allows_more(nanoseconds(scheduler.elapsed_nanoseconds()), &unclaimed_bytes)) {
+        return false;
+    }
+    auto const long_turns = std::ranges::count_if(scheduler.workers(), [](Worker const* worker) {
+        return worker->is_replaced() && !worker->ended.load(std::memory_order_relaxed);
+    });
+    return static_cast<std::size_t>(long_turns) > scheduler.worker_count();
+}
 
 } // namespace
 
@@ -130,7 +154,7 @@ void TurnWatch::replace_if_stuck(Worker& worker, Seen& seen, Duration now)
         burst_.push_back(&worker);
         last_replaced_at_ = now;
         ++missing_spares_;
-        if (burst_.size() > scheduler_.worker_count()) {
+        if (must_wait_for_memory(scheduler_) || burst_.size() > scheduler_.worker_count()) {
             hold_suspects(*seen.runnable);
         }
     }
@@ -178,7 +202,8 @@ void TurnWatch::hold_suspects(Runnable const& stuck)
 // number doubles until another worker gets stuck, and all of them go when the burst is over.
 void TurnWatch::release_suspects()
 {
-    if (suspects_.empty() || (!burst_.empty() && scheduler_.has_shared())) {
+    if (suspects_.empty() || (!burst_.empty() && scheduler_.has_shared()) ||
+        must_wait_for_memory(scheduler_)) {
         return;
     }
     std::size_t const count =
