@@ -2,6 +2,8 @@
 
 #include "platform/code_address.hpp"
 
+#include <array>
+#include <atomic>
 #include <cstdint>
 
 #include <fmt/format.h>
@@ -15,13 +17,33 @@ bool is_c_function(void const* symbol) noexcept
     return platform::may_be_code(symbol);
 }
 
+// A variable is checked at every call, and the platform may read a file to answer.
+static bool is_callable_target(void const* target) noexcept
+{
+    static constinit std::array<std::atomic<void const*>, 1024> known{};
+    for (std::atomic<void const*>& slot : known) {
+        void const* const function = slot.load(std::memory_order_relaxed);
+        if (function == nullptr) {
+            bool const is_code = platform::may_be_code(target);
+            if (is_code) {
+                slot.store(target, std::memory_order_relaxed); // A lost entry is found again.
+            }
+            return is_code;
+        }
+        if (function == target) {
+            return true;
+        }
+    }
+    return platform::may_be_code(target);
+}
+
 // The variable may be smaller than a pointer, but an aligned word never leaves its page.
 [[gnu::no_sanitize_address]] void* function_in_c_variable(void const* variable, char const* name,
                                                           std::source_location where)
 {
     bool const is_aligned = reinterpret_cast<std::uintptr_t>(variable) % sizeof(void*) == 0;
     void* const function = is_aligned ? *static_cast<void* const*>(variable) : nullptr;
-    if (!platform::may_be_code(function)) {
+    if (!is_callable_target(function)) {
         panic("P004",
               fmt::format("error in an `extern`: the C symbol `{}` is a variable that does not "
                           "point to a function; write a C function that uses it",

@@ -1,13 +1,63 @@
-// Tells code from data by the ELF segments of the executable and its shared libraries.
+// Tells code from data by the ELF segments and sections of the executable and its shared libraries.
 
 #include "platform/code_address.hpp"
 
+#include <cerrno>
 #include <cstdint>
+#include <cstring>
 #include <span>
 
+#include <fcntl.h>
 #include <link.h>
+#include <unistd.h>
 
 namespace janus::detail::platform {
+
+template <class Entry>
+static bool read_elf_entry(int file, std::uint64_t table, std::size_t index, Entry& entry)
+{
+    auto const position = static_cast<off_t>(table + index * sizeof entry);
+    return ::pread(file, &entry, sizeof entry, position) == static_cast<ssize_t>(sizeof entry);
+}
+
+// Returns false if the file cannot be read, or has been replaced since `object` was loaded.
+static bool has_data_section_at(int file, dl_phdr_info const& object, std::uintptr_t offset)
+{
+    ElfW(Ehdr) header{};
+    if (!read_elf_entry(file, 0, 0, header)) {
+        return false;
+    }
+    for (std::size_t at = 0; at < object.dlpi_phnum; ++at) {
+        ElfW(Phdr) segment{};
+        if (!read_elf_entry(file, header.e_phoff, at, segment) ||
+            std::memcmp(&segment, &object.dlpi_phdr[at], sizeof segment) != 0) {
+            return false;
+        }
+    }
+    for (std::size_t at = 0; at < header.e_shnum; ++at) {
+        ElfW(Shdr) section{};
+        if (read_elf_entry(file, header.e_shoff, at, section) && section.sh_type == SHT_PROGBITS &&
+            (section.sh_flags & SHF_ALLOC) != 0 && offset - section.sh_addr < section.sh_size) {
+            return (section.sh_flags & SHF_EXECINSTR) == 0;
+        }
+    }
+    return false;
+}
+
+// Some linkers put constants into the segment of the code. Only the file lists the sections.
+static bool has_constant_at(dl_phdr_info const& object, std::uintptr_t offset)
+{
+    int const earlier_error = errno; // The C function that is about to run may read it.
+    bool const is_library = object.dlpi_name != nullptr && object.dlpi_name[0] != '\0';
+    int const file = ::open(is_library ? object.dlpi_name : "/proc/self/exe", O_RDONLY | O_CLOEXEC);
+    bool is_constant = false;
+    if (file >= 0) {
+        is_constant = has_data_section_at(file, object, offset);
+        ::close(file);
+    }
+    errno = earlier_error;
+    return is_constant;
+}
 
 static int has_code_at(dl_phdr_info* object, std::size_t, void* address)
 {
@@ -15,7 +65,7 @@ static int has_code_at(dl_phdr_info* object, std::size_t, void* address)
     for (auto const& segment : std::span(object->dlpi_phdr, object->dlpi_phnum)) {
         if (segment.p_type == PT_LOAD && (segment.p_flags & PF_X) != 0 &&
             offset - segment.p_vaddr < segment.p_memsz) {
-            return 1;
+            return has_constant_at(*object, offset) ? 0 : 1;
         }
     }
     return 0;
