@@ -299,6 +299,10 @@ void Declarer::extern_(ast::Extern const& syntax)
     made->blocking = find_annotation(syntax.annotations, "blocking") != nullptr;
     made->simulable = prelude || find_annotation(syntax.annotations, "simulable") != nullptr;
     made->foreign = prelude ? nullptr : read_foreign_function(environment_, syntax);
+    if (!prelude && !signature.owner.empty()) {
+        environment_.unsupported(signature.name.span, "an `extern` method",
+                                 "declare a plain `extern func`, and call it from a method");
+    }
     std::string_view name = made->name;
     if (!signature.owner.empty()) {
         name = environment_.keep(fmt::format("{}.{}", signature.owner[0].text, made->name));
