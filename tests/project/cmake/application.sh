@@ -74,8 +74,10 @@ step_plug-ins() {
     expect "separate runtimes" "1 1 1 2 2 2" "$(xargs <visits)"
     "$built/loader" global ./{a,b,c}.so >visits
     expect "one runtime" "3 3 3 4 4 4" "$(xargs <visits)"
-    "$built/host" local ./{a,b,c}.so >visits
-    expect "the host's runtime" "5 5 5 6 6 6" "$(xargs <visits)"
+    # Both plug-ins bring the SQLite engine, which the host lacks and must register only once.
+    cp "$built/libopener.so" opener.so
+    "$built/host" local ./opener.so ./a.so >visits
+    expect "the host's runtime" "1 5 1 6" "$(xargs <visits)"
     rm ./*.so
 }
 

@@ -17,6 +17,9 @@ janus_add_sources(bank MODULE_ROOT bank SOURCES bank/main.jan)
 add_library(plugin MODULE plugin/plugin.cpp)
 janus_add_sources(plugin MODULE_ROOT plugin SOURCES plugin/visits.jan)
 
+add_library(opener MODULE plugin/opener.cpp)
+target_link_libraries(opener PRIVATE janus::sqlite)
+
 add_executable(loader plugin/loader.cpp)
 target_compile_features(loader PRIVATE cxx_std_20)
 target_link_libraries(loader PRIVATE ${CMAKE_DL_LIBS} Threads::Threads)
