@@ -105,6 +105,12 @@ run run runaway.jan -- --store memory --workers 1 --shutdown 1s spin 40
 expect_code 0 "stuck: "
 expect_output true
 
+if grep -qs '^Seccomp:' /proc/self/status; then
+    timeout $limit python3 "$here/../../harness/without_membarrier.py" "$janusc" run runaway.jan \
+        -- --store memory --workers 1 --shutdown 1s spin 2 >output 2>error
+    expect_output true
+fi
+
 limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
 for how in list text map sorted deque nodes closures huge join waits task field hook; do
     run "${limited[@]}" nothing "$how"

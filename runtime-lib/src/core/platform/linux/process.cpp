@@ -16,6 +16,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "platform/signal_barrier.hpp"
 #include "platform/stack_estimate.hpp"
 
 namespace janus::detail::platform {
@@ -38,9 +39,11 @@ void wake(std::atomic<std::uint32_t>& word, int count) noexcept
     ::syscall(SYS_futex, &word, FUTEX_WAKE_PRIVATE, count, nullptr, nullptr, 0);
 }
 
-bool barrier_with(pthread_t) noexcept
+bool barrier_with(pthread_t other) noexcept
 {
-    return has_membarrier && ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0;
+    return (has_membarrier &&
+            ::syscall(SYS_membarrier, MEMBARRIER_CMD_PRIVATE_EXPEDITED, 0, 0) == 0) ||
+           signal_barrier(other);
 }
 
 unsigned processor_count() noexcept

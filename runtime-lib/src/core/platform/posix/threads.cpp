@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
-#include <csignal>
 #include <mutex>
 #include <thread>
 #include <vector>
 
+#include "platform/signal_barrier.hpp"
 #include "platform/stack_estimate.hpp"
 
 namespace janus::detail::platform {
@@ -32,28 +32,6 @@ Sleepers& sleepers()
 {
     static Sleepers* const all = new Sleepers;
     return *all;
-}
-
-// The thread whose signal handler `barrier_with` is waiting for, if any.
-std::atomic<pthread_t> awaited_thread{};
-
-// The handler runs between two instructions of its thread. It releases what the thread wrote before
-// them, and acquires what the caller of `barrier_with` wrote.
-extern "C" void janus_on_barrier_signal(int)
-{
-    pthread_t self = ::pthread_self();
-    awaited_thread.compare_exchange_strong(self, pthread_t{});
-}
-
-// SIGURG is ignored by default, and hardly any program has a use for it.
-constexpr int barrier_signal = SIGURG;
-
-bool install_barrier_handler()
-{
-    struct sigaction action = {};
-    action.sa_handler = &janus_on_barrier_signal;
-    action.sa_flags = SA_RESTART;
-    return ::sigaction(barrier_signal, &action, nullptr) == 0;
 }
 
 } // namespace
@@ -90,19 +68,7 @@ void wake(std::atomic<std::uint32_t>& word, int count) noexcept
 
 bool barrier_with(pthread_t other) noexcept
 {
-    // A thread that blocks the signal, or waits for a disk, must not hold up the caller for long.
-    constexpr std::chrono::milliseconds timeout(10);
-    static bool const has_handler = install_barrier_handler();
-    static auto* const one_at_a_time = new std::mutex;
-    std::lock_guard const guard(*one_at_a_time);
-    awaited_thread.store(other);
-    if (has_handler && ::pthread_kill(other, barrier_signal) == 0) {
-        auto const deadline = std::chrono::steady_clock::now() + timeout;
-        while (awaited_thread.load() == other && std::chrono::steady_clock::now() < deadline) {
-            std::this_thread::yield();
-        }
-    }
-    return awaited_thread.exchange(pthread_t{}) != other;
+    return signal_barrier(other);
 }
 
 unsigned processor_count() noexcept
