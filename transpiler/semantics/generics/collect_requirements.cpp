@@ -191,7 +191,7 @@ void RequirementCollector::add(Actor& actor)
     // The type arguments of a grain are part of the name that it is stored under.
     if (actor.grain) {
         for (TypeRef const parameter : made_.parameters) {
-            require(need::Storable{}, {parameter}, actor.span);
+            require(need::Storable{.is_in_name = true}, {parameter}, actor.span);
         }
     }
     if (actor.cache_key) {

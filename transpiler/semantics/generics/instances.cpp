@@ -225,7 +225,8 @@ std::size_t hash_of_need(Need const& need)
         return hash_value(std::tuple(fits->literal->low, fits->literal->high, fits->literal->huge));
     }
     if (auto const* const stored = std::get_if<need::Storable>(&need)) {
-        return hash_value(std::tuple(stored->may_be_transient, stored->is_key, stored->is_session));
+        return hash_value(std::tuple(stored->may_be_transient, stored->is_key, stored->is_session,
+                                     stored->is_in_name));
     }
     if (auto const* const printed = std::get_if<need::Printable>(&need)) {
         return std::hash<std::string_view>{}(printed->format);

@@ -27,6 +27,7 @@ struct Storable {
     bool may_be_transient = false; // `@transient` would lift the requirement
     bool is_key = false;           // the type is a grain's key, so its encoding must never change
     bool is_session = false;       // the type is that of a `Session.Replicated` field
+    bool is_in_name = false;       // the type's name is a part of a grain's stored name
 };
 /// Two values of the type, which is a grain's key, are equal exactly if their encodings are.
 struct CanonicalKey {};

@@ -6,6 +6,7 @@
 #include "semantics/environment/lost_errors.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/generics/collect_requirements.hpp"
+#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/format_spec.hpp"
 #include "semantics/program/json_support.hpp"
 #include "semantics/program/literal_range.hpp"
@@ -18,6 +19,12 @@
 namespace janus::semantics {
 
 namespace {
+
+bool names_anonymous_struct(TypeRef type)
+{
+    return is_anonymous_struct(type) ||
+           std::ranges::any_of(type->arguments, names_anonymous_struct);
+}
 
 /// The rules that depend on a single type.
 class TypeRules {
@@ -71,6 +78,11 @@ public:
         }
         if (found && need.may_be_transient) {
             found->suggest("write `@transient` before the field to leave it out");
+        }
+        if (!found && need.is_in_name && names_anonymous_struct(type_)) {
+            return problem(Code::S3002, "an anonymous struct cannot be a type argument of a grain")
+                .note("the grain would lose its stored state whenever a field is added or renamed")
+                .suggest("declare a struct with these fields");
         }
         if (!found && need.is_key) {
             return because(why_not_grain_key(environment_.types, type_), Code::S3002,
