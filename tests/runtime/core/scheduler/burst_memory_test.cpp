@@ -12,7 +12,7 @@ TEST_CASE("long turns stop starting while a quarter of the memory is taken", "[s
     CHECK(allows(2, 750));
     CHECK_FALSE(allows(3, 749));
     CHECK(allows(4, 800));
-    // Endless turns keep their memory, and must not hold back the others for ever.
+    // Endless turns keep their memory, and must not hold back the others forever.
     CHECK_FALSE(allows(33, 400));
     CHECK(allows(34, 400));
     CHECK_FALSE(allows(35, 299));
