@@ -89,7 +89,7 @@ endfunction()
 # Writes one toolchain file. `include` and `archives` are the folders of the runtime's files.
 function(janus_write_toolchain path include archives)
   set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
-    "flag -ffp-contract=off")
+    "flag -ffp-contract=off" "flag -fno-finite-loops")
   if(APPLE)
     list(APPEND lines "format mach-o")
   endif()

@@ -14,6 +14,8 @@ janus_folder_headers(headers "${include}")
 target_sources(janus_core PUBLIC FILE_SET HEADERS BASE_DIRS "${include}" FILES ${headers})
 # Fusing a multiplication with an addition would make results depend on the processor.
 target_compile_options(janus_core PUBLIC $<$<COMPILE_LANGUAGE:CXX>:-ffp-contract=off>)
+# An endless loop is defined in Janus, whereas C++ may assume that a loop without effects ends.
+target_compile_options(janus_core INTERFACE $<$<COMPILE_LANGUAGE:CXX>:-fno-finite-loops>)
 target_compile_definitions(janus_core PUBLIC
   $<BUILD_INTERFACE:JANUS_PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>>)
 

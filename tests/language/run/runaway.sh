@@ -111,6 +111,20 @@ if grep -qs '^Seccomp:' /proc/self/status; then
     expect_output true
 fi
 
+# C++ lets an optimiser assume that a loop without side effects ends.
+cat >optimised.jan <<'TEXT'
+func spin(mut capacity: i64) -> i64 do
+    while capacity < 5 do capacity *= 2 end
+    capacity
+end
+message Msg { Spin }
+actor Spinner implements Msg do receive do | Spin => println(spin(0)) end end
+func main() do println((spawn Spinner()).ask(.Spin, timeout: 100) == Err(AskError.Timeout)) end
+TEXT
+run run --release optimised.jan -- --shutdown 1s
+expect_code 0 "stuck: "
+expect_output true
+
 limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
 for how in list text map sorted deque nodes closures huge join waits task field hook; do
     run "${limited[@]}" nothing "$how"
