@@ -147,11 +147,14 @@ class Callbacks:
                 writer.may_be_refused = True
             else:
                 effect = WITHOUT_VARIABLES[-1]
-        writer.offer(self.impl_layer if trait in OWN_TRAITS else Layer.TYPES, trait,
+        # Operators and interpolations use a built-in trait without mentioning it.
+        is_implicit = trait in self.routes and trait not in OWN_TRAITS
+        mention = "Item" if is_implicit else trait
+        writer.offer(self.impl_layer if trait in OWN_TRAITS else Layer.TYPES, mention,
                      impl(trait, "Item", signature, writer.expand(effect),
                           self.store_effect if trait in OWN_TRAITS else "", body))
         if wrapped:
-            writer.offer(Layer.GENERICS, f"Wrap {trait}",
+            writer.offer(Layer.GENERICS, f"Wrap {mention}",
                          impl(trait, "Wrap[T]", signature, wrapped))
         # A harmless impl upstream may be mistaken for the only one.
         if harmless:
