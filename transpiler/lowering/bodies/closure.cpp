@@ -20,14 +20,18 @@ static FunctionShape shape_of_closure(Function const& closure, FunctionShape con
     return shape;
 }
 
-static bool is_captured_by_reference(Closure const& closure, Local const& local)
+/// A method that owns its `self` may move from it, so its closures need a copy. The copy is exact,
+/// because a method owns `self` only if nothing can change the receiver during the call.
+bool Closures::is_captured_by_reference(Closure const& closure, Local const& local) const
 {
-    return local.reference || (local.self && closure.borrows_self);
+    return local.reference || (local.self && closure.self_capture != SelfCapture::copy &&
+                               !body_.owned.contains(&local));
 }
 
 /// Returns the entry of the capture list for a local. A scalar constant is captured as `x = x`,
 /// because clang warns that a plain capture of it is unnecessary.
-static std::string capture_text(Closure const& closure, Local const& local, std::string const& name)
+std::string Closures::capture_text(Closure const& closure, Local const& local,
+                                   std::string const& name) const
 {
     if (is_captured_by_reference(closure, local)) {
         return "&" + name;
@@ -221,13 +225,18 @@ cpp::Expr Closures::recursive(Local const& itself, cpp::Expr self_taking)
 }
 
 /// Returns the type of the parameter through which a closure that waits receives a capture.
-static std::string capture_parameter_type(ModuleContext const& module, Closure const& written,
-                                          Local const& local)
+std::string Closures::capture_parameter_type(Closure const& closure, Local const& local) const
 {
-    std::string const type = module.spell(local.type);
-    return local.shared_cell                          ? fmt::format("std::shared_ptr<{}>", type)
-           : is_captured_by_reference(written, local) ? type + "&"
-                                                      : type;
+    std::string const type = module_.spell(local.type);
+    if (local.shared_cell) {
+        return fmt::format("std::shared_ptr<{}>", type);
+    }
+    if (!is_captured_by_reference(closure, local)) {
+        return type;
+    }
+    bool const is_mutable =
+        local.reference || closure.self_capture == SelfCapture::mutable_reference;
+    return type + (is_mutable ? "&" : " const&");
 }
 
 /// The frame of a coroutine may outlive its lambda object, so the lambda must not capture. It takes
@@ -253,8 +262,7 @@ cpp::Expr Closures::suspending_closure(Closure const& written, Captures const& c
             continue;
         }
         std::string const name = names_.take(local->name);
-        coroutine.parameters.push_back(
-            {capture_parameter_type(module_, written, *local), name, false});
+        coroutine.parameters.push_back({capture_parameter_type(written, *local), name, false});
         inner.bind(local, cpp::name(name));
         bound.push_back(cpp::name(captured.at(local)));
     }

@@ -24,6 +24,12 @@ private:
     using CapturedNames = std::map<semantics::Local const*, std::string>;
 
     Captures captures_of(semantics::Function& closure) const;
+    bool is_captured_by_reference(semantics::Closure const& closure,
+                                  semantics::Local const& local) const;
+    std::string capture_text(semantics::Closure const& closure, semantics::Local const& local,
+                             std::string const& name) const;
+    std::string capture_parameter_type(semantics::Closure const& closure,
+                                       semantics::Local const& local) const;
     CapturedNames name_captures(Captures const& captures, semantics::Closure const& closure);
     cpp::Expr suspending_closure(semantics::Closure const& written, Captures const& captures);
     /// Wraps a lambda whose first parameter is the function itself in a `janus::Function`.

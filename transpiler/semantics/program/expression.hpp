@@ -330,12 +330,14 @@ struct OptionChain : Expr {
     Local* local = nullptr;
     Expr* body = nullptr;
 };
+/// How a closure captures the `self` of the enclosing method.
+enum class SelfCapture : std::uint8_t { copy, const_reference, mutable_reference };
 struct Closure : Expr {
     Function* function = nullptr; // holds the parameters and the body
     NodeList<Local*> captures;
-    bool kept = false;         // may outlive the code that created it
-    bool borrows_self = false; // uses the `self` of the enclosing method instead of a copy
-    bool confined = false;     // is kept and shares variables, so it runs only where it was created
+    SelfCapture self_capture = SelfCapture::copy;
+    bool kept = false;     // may outlive the code that created it
+    bool confined = false; // is kept and shares variables, so it runs only where it was created
 };
 struct Let;
 /// Starts `closure`, which has no parameters, as a task. The expression has the type `Task[T]`.

@@ -369,7 +369,7 @@ bool SharedVariables::may_run_anywhere(Expr const& function) const
         return false;
     }
     auto const& closure = as<Closure>(function);
-    return !is_shared(closure) && !closure.borrows_self &&
+    return !is_shared(closure) && closure.self_capture == SelfCapture::copy &&
            std::none_of(
                closure.captures.begin(), closure.captures.end(),
                [this](Local const* local) { return may_alias_variables(program_, local->type); });

@@ -249,7 +249,7 @@ void AccessCollector::visit(Expr*& slot)
     read(*slot, operands_);
 }
 
-/// Making a closure copies the `self` that it uses. Its body runs later, but what it does to a
+/// Making a closure may copy the `self` that it uses. Its body runs later, but what it does to a
 /// `&mut` parameter happens before the function that makes it returns.
 void AccessCollector::visit_closure(Closure const& closure)
 {
@@ -258,7 +258,9 @@ void AccessCollector::visit_closure(Closure const& closure)
         Local* const local = access.path.local;
         if (local && local->self) {
             recorder.add({local, nullptr, local->type, {}},
-                         closure.borrows_self ? Access::Kind::count : Access::Kind::copy);
+                         closure.self_capture == SelfCapture::mutable_reference
+                             ? Access::Kind::count
+                             : Access::Kind::copy);
         } else if (local && local->reference) {
             recorder.add(access.path, access.kind);
         }

@@ -68,6 +68,7 @@ private:
     Local const* holder_ = nullptr; // the local that the closure visited next goes into
     bool borrowed_ = false;         // the closure visited next is an argument of the library
     std::vector<Made> made_;
+    std::unordered_set<Expr const*> run_by_other_actors_;
     std::unordered_set<Local const*> kept_; // locals that are used other than by calling them
     std::vector<std::pair<Local const*, Local const*>> passed_; // an argument and its parameter
 };
@@ -138,6 +139,9 @@ void CaptureFinder::visit_argument(Call& call, std::size_t at)
     if (argument->kind == ExprKind::closure) {
         borrowed_ = is_borrowed(call, at);
         holder_ = known ? callee.parameters[at] : nullptr;
+        if (callee.role == LibraryRole::serves_http || callee.cpp_name == "janus::sim_on") {
+            run_by_other_actors_.insert(argument);
+        }
     } else if (argument->kind == ExprKind::local && (known || is_borrowed(call, at))) {
         if (known) {
             passed_.emplace_back(as<LocalRef>(*argument).local, callee.parameters[at]);
@@ -228,7 +232,8 @@ void CaptureFinder::find_kept()
 }
 
 /// Lets closures borrow the `self` of their method. A closure that may outlive the call gets a copy
-/// instead, and it is an error to change that copy.
+/// instead, and it is an error to change that copy. A closure that runs in another actor gets a
+/// copy unless the method changes `self`, so that HTTP handlers can run in parallel.
 void CaptureFinder::borrow_self()
 {
     for (Made const& made : made_) {
@@ -245,7 +250,13 @@ void CaptureFinder::borrow_self()
                     .note("the closure may outlive the value that the method is called on")
                     .suggest("change a `var` in the closure, and copy it into `self` afterwards"));
         }
-        made.closure->borrows_self = !made.closure->kept && changed_.contains(*self);
+        if (made.closure->kept) {
+            made.closure->self_capture = SelfCapture::copy;
+        } else if (changed_.contains(*self)) {
+            made.closure->self_capture = SelfCapture::mutable_reference;
+        } else if (!run_by_other_actors_.contains(made.closure)) {
+            made.closure->self_capture = SelfCapture::const_reference;
+        }
     }
 }
 

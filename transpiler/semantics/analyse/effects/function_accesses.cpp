@@ -231,8 +231,8 @@ public:
         bool const makes_value =
             slot->kind == ExprKind::closure || slot->kind == ExprKind::function_reference;
         if (makes_value && !only_for_library_.contains(slot)) {
-            add(*named_function(*slot),
-                slot->kind == ExprKind::closure && as<Closure>(*slot).borrows_self);
+            add(*named_function(*slot), slot->kind == ExprKind::closure &&
+                                            as<Closure>(*slot).self_capture != SelfCapture::copy);
         }
         for_each_child(*slot, *this);
     }
