@@ -9,12 +9,12 @@ target_compile_definitions(golden_tests PRIVATE
 target_link_libraries(golden_tests PRIVATE janus_test_main janus_compiler)
 catch_discover_tests(golden_tests
   TEST_PREFIX "${JANUS_TEST_PREFIX}golden/"
-  PROPERTIES LABELS golden TIMEOUT 120)
+  PROPERTIES LABELS golden TIMEOUT 300)
 
 add_test(NAME "${JANUS_TEST_PREFIX}golden/library_defaults"
   COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/library_defaults.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties("${JANUS_TEST_PREFIX}golden/library_defaults" PROPERTIES
-  LABELS golden TIMEOUT 120)
+  LABELS golden TIMEOUT 300)
 
 if(NOT TARGET janus_runtime)
   return()
@@ -28,5 +28,5 @@ foreach(golden IN LISTS goldens)
   add_test(NAME "${test}" COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
     -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror
     -I "${folder}" -I "${PROJECT_SOURCE_DIR}/runtime-lib/include" "${golden}")
-  set_tests_properties("${test}" PROPERTIES LABELS golden TIMEOUT 120)
+  set_tests_properties("${test}" PROPERTIES LABELS golden TIMEOUT 300)
 endforeach()

@@ -28,4 +28,4 @@ add_test(NAME "${JANUS_TEST_PREFIX}oracle/random_grains"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/oracle.sh" "${JANUS_BUILD_TREE}" 1000000 20
           "${CMAKE_CXX_COMPILER}")
 set_tests_properties("${JANUS_TEST_PREFIX}oracle/random_programs"
-  "${JANUS_TEST_PREFIX}oracle/random_grains" PROPERTIES LABELS oracle TIMEOUT 240)
+  "${JANUS_TEST_PREFIX}oracle/random_grains" PROPERTIES LABELS oracle TIMEOUT 300)

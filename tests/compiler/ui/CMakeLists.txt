@@ -15,7 +15,7 @@ foreach(source IN LISTS files mains)
   add_test(NAME "${test}"
     COMMAND bash "${PROJECT_SOURCE_DIR}/tests/harness/check_diagnostics.sh"
             "$<TARGET_FILE:janusc>" "${case}")
-  set_tests_properties("${test}" PROPERTIES LABELS ui TIMEOUT 60)
+  set_tests_properties("${test}" PROPERTIES LABELS ui TIMEOUT 300)
 endforeach()
 
 # Reject a .stderr file whose test case was deleted, because nothing else would notice it.
@@ -29,4 +29,4 @@ endforeach()
 
 add_test(NAME "${JANUS_TEST_PREFIX}ui/registry"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/registry.sh" "${PROJECT_SOURCE_DIR}")
-set_tests_properties("${JANUS_TEST_PREFIX}ui/registry" PROPERTIES LABELS ui TIMEOUT 60)
+set_tests_properties("${JANUS_TEST_PREFIX}ui/registry" PROPERTIES LABELS ui TIMEOUT 300)

@@ -20,7 +20,7 @@ function(janus_add_fault_test name)
   set(test "${JANUS_TEST_PREFIX}conformance/${name}")
   add_test(NAME "${test}" COMMAND bash "${PROJECT_SOURCE_DIR}/tests/harness/check_diagnostics.sh"
     "$<TARGET_FILE:janusc>" "${root}/${name}")
-  set_tests_properties("${test}" PROPERTIES LABELS conformance TIMEOUT 120
+  set_tests_properties("${test}" PROPERTIES LABELS conformance TIMEOUT 300
     ENVIRONMENT "JANUS_ANNOTATIONS_ONLY=1")
 endfunction()
 

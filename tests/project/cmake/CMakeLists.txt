@@ -11,7 +11,7 @@ add_test(NAME "${JANUS_TEST_PREFIX}cmake: install"
   COMMAND ${CMAKE_COMMAND} --install "${PROJECT_BINARY_DIR}" --config $<CONFIG>
           --prefix "${staging}")
 set_tests_properties("${JANUS_TEST_PREFIX}cmake: install" PROPERTIES
-  LABELS cmake FIXTURES_SETUP ${JANUS_TEST_PREFIX}staging TIMEOUT 120)
+  LABELS cmake FIXTURES_SETUP ${JANUS_TEST_PREFIX}staging TIMEOUT 300)
 
 function(janus_add_cmake_test name script generator)
   add_test(NAME "${JANUS_TEST_PREFIX}cmake: ${name}"

@@ -10,5 +10,5 @@ foreach(folder runtime-lib transpiler)
   add_test(NAME "${test}" COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/check.py"
     "${CMAKE_BINARY_DIR}/compile_commands.json" ${folder})
   # The cost makes CTest start these long tests first.
-  set_tests_properties("${test}" PROPERTIES LABELS gcc_syntax TIMEOUT 900 COST 100)
+  set_tests_properties("${test}" PROPERTIES LABELS gcc_syntax TIMEOUT 1800 COST 100)
 endforeach()

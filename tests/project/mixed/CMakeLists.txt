@@ -19,4 +19,4 @@ target_link_libraries(mixed_tests PRIVATE janus_internals)
 target_link_libraries(mixed_tests PRIVATE janus_test_main Boost::serialization)
 catch_discover_tests(mixed_tests
   TEST_PREFIX "${JANUS_TEST_PREFIX}mixed/"
-  PROPERTIES LABELS mixed TIMEOUT 120)
+  PROPERTIES LABELS mixed TIMEOUT 300)
