@@ -319,6 +319,9 @@ janus_printers = {
     "janus::Nursery": lambda value: JanusValue("Nursery"),
     "janus::Pid": janus_pid,
     "janus::Duration": lambda value: JanusValue(f"{int(value['nanoseconds_']) / 1e6:g} ms"),
+    "janus::Timestamp": lambda value: JanusValue(
+        f"{int(value['microseconds_']) / 1e3:.3f} ms since 1970"
+    ),
     "janus::OneOf": janus_sum,
 }
 

@@ -53,7 +53,11 @@ std::optional<ColumnValue> column_value_of(ColumnType column, Type const& declar
         (value.is_uint64() || (value.is_int64() && value.get_int64() >= 0))) {
         return value.to_number<std::uint64_t>();
     }
-    if ((column == ColumnType::integer || column == ColumnType::timestamp) && value.is_int64()) {
+    if (column == ColumnType::timestamp) {
+        std::optional<Timestamp> const time = timestamp_of_json(value);
+        return time ? std::optional<ColumnValue>(time->micros()) : std::nullopt;
+    }
+    if (column == ColumnType::integer && value.is_int64()) {
         return value.get_int64();
     }
     if (column != ColumnType::text || !value.is_string()) {

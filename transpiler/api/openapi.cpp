@@ -83,7 +83,7 @@ public:
             return {{"anyOf", json::array{json::object{{"type", "number"}},
                                           strings({"NaN", "Infinity", "-Infinity"})}}};
         case timestamp:
-            return described(integer_schema("i64"), "Milliseconds since 1970.");
+            return described({{"type", "number"}}, "Milliseconds since 1970.");
         case duration:
             return described({{"type", "number"}}, "Milliseconds.");
         case string:

@@ -26,6 +26,7 @@ JANUS_NEEDS_API void write_api_scalar(std::string& out, std::int64_t value);
 JANUS_NEEDS_API void write_api_scalar(std::string& out, double value);
 JANUS_NEEDS_API void write_api_scalar(std::string& out, float value);
 JANUS_NEEDS_API void write_api_scalar(std::string& out, Duration value);
+JANUS_NEEDS_API void write_api_scalar(std::string& out, Timestamp value);
 JANUS_NEEDS_API void write_api_scalar(std::string& out, JsonValue const& value);
 /// Turns the value that begins at `start` into a delta that replaces any other value.
 JANUS_NEEDS_API void make_replacement(std::string& out, std::size_t start);
@@ -129,10 +130,8 @@ template <class T> void write_api_sum(std::string& out, T const& sum)
 
 template <class T> void write_api(std::string& out, T const& value)
 {
-    if constexpr (std::is_floating_point_v<T> || Among<T, Duration, JsonValue>) {
+    if constexpr (std::is_floating_point_v<T> || Among<T, Duration, Timestamp, JsonValue>) {
         write_api_scalar(out, value);
-    } else if constexpr (std::is_same_v<T, Timestamp>) {
-        write_api_scalar(out, value.millis());
     } else if constexpr (Integer<T>) {
         if constexpr (sizeof(T) < 8 || (sizeof(T) == 8 && is_signed<T>)) {
             write_api_scalar(out, static_cast<std::int64_t>(value));

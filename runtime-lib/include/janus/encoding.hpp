@@ -92,7 +92,7 @@ JANUS_NEEDS_STDLIB String url_query(HashMap<String, String> const& fields);
 /// Decodes the first 10,000 fields of a query string. A repeated name has its last value.
 JANUS_NEEDS_STDLIB HashMap<String, String> url_parse_query(String const& text);
 
-/// Formats a time in UTC like `2026-12-25T10:30:00.250Z` (RFC 3339).
+/// Formats a time in UTC like `2026-12-25T10:30:00.250Z` (RFC 3339), with six decimals if needed.
 JANUS_NEEDS_STDLIB String date_to_iso(Timestamp time);
 /// Formats a time like `Fri, 25 Dec 2026 10:30:00 GMT` (RFC 9110).
 JANUS_NEEDS_STDLIB String date_to_http(Timestamp time);
@@ -100,7 +100,7 @@ JANUS_NEEDS_STDLIB String date_to_http(Timestamp time);
 JANUS_NEEDS_STDLIB String date_format(Timestamp time, String const& pattern);
 /// Reads a date and time of RFC 3339 with any offset, a day alone (as midnight in UTC), or an HTTP
 /// date in the form that `date_to_http` writes. Fails unless every field has its exact width and is
-/// in range, and the weekday of an HTTP date is right. Fractions of a millisecond are dropped.
+/// in range, and the weekday of an HTTP date is right. Fractions of a microsecond are dropped.
 JANUS_NEEDS_STDLIB Result<Timestamp, DecodeError> date_parse(String const& text);
 
 } // namespace janus

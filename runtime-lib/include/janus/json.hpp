@@ -125,6 +125,10 @@ JANUS_NEEDS_STDLIB void write_json_float(std::string& out, float value);
 /// Writes milliseconds, with a fraction if there is one. The number is written in a string if an
 /// `f64` would lose some of its digits.
 JANUS_NEEDS_STDLIB void write_json_duration(std::string& out, Duration duration);
+/// Writes the milliseconds since 1970 in the same way.
+JANUS_NEEDS_STDLIB void write_json_timestamp(std::string& out, Timestamp time);
+/// Reverses `write_json_timestamp`. Returns nothing for a value that is not such a time.
+JANUS_NEEDS_STDLIB Option<Timestamp> read_json_timestamp(JsonValue const& value);
 // Reformats compact JSON with line breaks and two spaces for each level.
 JANUS_NEEDS_STDLIB std::string indented_json(std::string_view compact);
 // Parses what `write_json` has written. Panics with P008 if that nests too deeply.
@@ -335,7 +339,7 @@ template <class T> void write_json(std::string& out, T const& value)
     } else if constexpr (std::is_same_v<T, Duration>) {
         write_json_duration(out, value);
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        write_number(out, value.millis());
+        write_json_timestamp(out, value);
     } else if constexpr (ListLike<T> || ArrayShape<T> || SetShape<T> || SliceShape<T>) {
         write_json_elements(out, value);
     } else if constexpr (MapShape<T>) {

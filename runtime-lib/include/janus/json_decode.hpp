@@ -39,6 +39,7 @@ struct JsonPlace {
     /// Reads the bits of a 128-bit integer from a number or from a string of digits.
     u128 wide_integer(bool is_signed) const;
     Duration duration() const;
+    Timestamp timestamp() const;
     double number() const;
     /// Reads a number and rounds it. One that would become infinite is an error.
     float single_precision() const;
@@ -246,7 +247,7 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
     } else if constexpr (std::is_same_v<T, Unit>) {
         into = from.expect(from.value.is_null() ? some(Unit{}) : none, "null");
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        into = Timestamp::from_milliseconds(read_json_as<std::int64_t>(from));
+        into = from.timestamp();
     } else if constexpr (OptionShape<T> || BoxShape<T> || ListLike<T> || SetShape<T>) {
         read_json_content(into, from);
     } else if constexpr (UniqueShape<T>) {

@@ -6,6 +6,7 @@
 
 #include "admin/grain_json.hpp"
 #include "admin/grain_listing.hpp"
+#include "schema/state_json.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -48,8 +49,9 @@ try {
     switch (column.type) {
     case ColumnType::boolean:
         return schema::parse(text).as_bool();
-    case ColumnType::integer:
     case ColumnType::timestamp:
+        return schema::timestamp_of_json(schema::parse(text)).value().micros();
+    case ColumnType::integer:
         return schema::parse(text).as_int64();
     case ColumnType::u64:
         return schema::parse(text).to_number<std::uint64_t>();
@@ -74,6 +76,10 @@ try {
 json::value found_value_json(schema::Schema const& known, ViewColumn const& column,
                              ColumnValue const& value)
 {
+    if (Option<Timestamp> time;
+        column.type == ColumnType::timestamp && from_column(value, time) && time.is_some()) {
+        return schema::json_of_timestamp(*time);
+    }
     auto const convert = [&]<class Held>([[maybe_unused]] Held const& held) {
         if constexpr (std::is_same_v<Held, std::monostate>) {
             return json::value();

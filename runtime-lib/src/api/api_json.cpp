@@ -64,6 +64,14 @@ void write_api_scalar(std::string& out, Duration value)
     }
 }
 
+void write_api_scalar(std::string& out, Timestamp value)
+{
+    write_json_timestamp(out, value);
+    if (out.ends_with('"') || std::abs(value.millis()) > max_safe_integer) {
+        throw UnsafeNumber{};
+    }
+}
+
 void write_api_scalar(std::string& out, JsonValue const& value)
 {
     check_integers_in(value);

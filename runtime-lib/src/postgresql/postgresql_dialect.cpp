@@ -77,7 +77,8 @@ public:
     std::string shown(ColumnType type, std::string const& value) const override
     {
         if (type == ColumnType::timestamp) {
-            return fmt::format("to_timestamp({0} / 1000) + {0} % 1000 * interval '1 ms'", value);
+            return fmt::format("to_timestamp({0} / 1000000) + {0} % 1000000 * interval '1 us'",
+                               value);
         }
         return value;
     }

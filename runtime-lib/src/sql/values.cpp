@@ -44,7 +44,7 @@ std::string_view kind_of_sql_value(SqlValue const& value)
 
 // A time that was cut off would no longer equal its column, so a query that continues after it
 // would repeat or skip rows.
-bool has_fraction_of_millisecond(SqlValue const& time)
+bool has_fraction_of_microsecond(SqlValue const& time)
 {
     auto const* const text = std::get_if<String>(&time.content);
     std::size_t const point = text != nullptr ? text->view().find('.') : std::string_view::npos;
@@ -52,7 +52,7 @@ bool has_fraction_of_millisecond(SqlValue const& time)
         return false;
     }
     std::string_view const rest = text->view().substr(point + 1);
-    return rest.find_first_not_of('0', 3) <
+    return rest.find_first_not_of('0', 6) <
            std::min(rest.find_first_not_of("0123456789"), rest.size());
 }
 
@@ -66,9 +66,8 @@ bool is_sqlite_default_time(SqlValue const& time)
 
 std::string_view remedy_for(SqlValue const& value, String const& type)
 {
-    if (type.contains("Timestamp") && has_fraction_of_millisecond(value)) {
-        return "a `Timestamp` has only milliseconds, so declare or CAST the column as "
-               "timestamptz(3), or read it as a `String`";
+    if (type.contains("Timestamp") && has_fraction_of_microsecond(value)) {
+        return "a `Timestamp` has only microseconds, so read the column as a `String`";
     }
     if (type.contains("Timestamp") && is_sqlite_default_time(value)) {
         return "without milliseconds it would not equal the same `Timestamp` in SQLite, so store "
@@ -109,8 +108,9 @@ String without_sql_parameters(String message, List<SqlValue> const& parameters)
 
 std::string sql_time_text(Timestamp time)
 {
-    return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}", time.year(), time.month(),
-                       time.day(), time.hour(), time.minute(), time.second(), time.millisecond());
+    std::string text = date_to_iso(time).replace("T", " ").to_std();
+    text.pop_back(); // the offset `Z`
+    return text;
 }
 
 // SQLite has no booleans, and uses 0 and 1.
@@ -187,7 +187,7 @@ bool try_read_sql(SqlValue const& from, Timestamp& into)
     for (char const* const ending : {":00", "Z", ""}) {
         if (auto const time = date_parse(text->replace(" ", "T") + ending)) {
             into = *time;
-            return !has_fraction_of_millisecond(from) && !is_sqlite_default_time(from);
+            return !has_fraction_of_microsecond(from) && !is_sqlite_default_time(from);
         }
     }
     return false;

@@ -59,8 +59,11 @@ public:
     std::string shown(ColumnType type, std::string const& value) const override
     {
         if (type == ColumnType::timestamp) {
-            return fmt::format(
-                "CAST(strftime('%Y-%m-%d %H:%M:%f', {} / 1000.0, 'unixepoch') AS TEXT)", value);
+            // The text must equal that of `sql_time_text`, and `strftime` has only milliseconds.
+            return fmt::format("CAST(datetime(({0} - {1}) / 1000000, 'unixepoch') || "
+                               "substr(printf('.%06d', {1}), 1, CASE {0} % 1000 WHEN 0 THEN 4 ELSE "
+                               "7 END) AS TEXT)",
+                               value, fmt::format("(({} % 1000000 + 1000000) % 1000000)", value));
         }
         if (type == ColumnType::u64) {
             return fmt::format("CAST(substr({0}, min(20, 21 - length(ltrim({0}, '0')))) AS TEXT)",

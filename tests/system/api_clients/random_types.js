@@ -43,7 +43,7 @@ function generator(seed) {
     () => scalar("f32", [0, 0.5, -1024, NaN, Infinity]),
     () => scalar("char", ["a", "é", "😀"]),
     () => scalar("Bytes", ["", "AA==", "AAEC", "AAEC/w=="]),
-    () => scalar("Timestamp", [0, -1, 1700000000000]),
+    () => scalar("Timestamp", [0, -1, 1700000000000.123]),
     () => scalar("Duration", [0, 1.5, -20, 86400000]),
     () => scalar("JsonValue", [null, 1, "NaN", [], [[]], [1, 2, []], ["+", "a"], {}, { a: [] }, { a: { b: 1 } }]),
     () => scalar(declare((name) => `flags ${name} { Read, Write }`), ["none", "Read", "Write", "Read | Write"]),

@@ -34,9 +34,9 @@ bool is_called_by_runtime(std::string_view name)
         "write_char", "write_elements", "write_enum", "write_fields", "write_flags", "write_float",
         "write_generic", "write_json", "write_json_duration", "write_json_elements",
         "write_json_enum", "write_json_fields", "write_json_float", "write_json_integer",
-        "write_json_map", "write_json_sum", "write_json_text", "write_map", "write_number",
-        "write_quoted", "write_record", "write_result", "write_signed", "write_spelled_list",
-        "write_sum", "write_text", "write_tuple", "write_unsigned",
+        "write_json_map", "write_json_sum", "write_json_text", "write_json_timestamp", "write_map",
+        "write_number", "write_quoted", "write_record", "write_result", "write_signed",
+        "write_spelled_list", "write_sum", "write_text", "write_tuple", "write_unsigned",
     };
     // clang-format on
     return names.contains(name);

@@ -174,23 +174,29 @@ constexpr Duration abs(Duration time, detail::Place where = detail::Place::curre
     return time.nanoseconds() < 0 ? negate(time, where) : time;
 }
 
-/// A point in time, counted in milliseconds since the start of 1970 in UTC.
+/// A point in time, counted in microseconds since the start of 1970 in UTC. It reaches about
+/// 292,000 years in each direction. Arithmetic ignores a duration's fraction of a microsecond.
 class Timestamp {
 public:
     constexpr Timestamp() = default;
-    /// Returns the time `count` milliseconds after the start of 1970.
-    static constexpr Timestamp from_milliseconds(std::int64_t count)
+    /// Returns the time `count` microseconds after the start of 1970.
+    static constexpr Timestamp from_microseconds(std::int64_t count)
     {
         Timestamp made;
-        made.milliseconds_ = count;
+        made.microseconds_ = count;
         return made;
     }
-
+    /// Returns the time `count` milliseconds after the start of 1970. Panics with P002 on overflow.
+    static constexpr Timestamp from_milliseconds(std::int64_t count,
+                                                 detail::Place where = detail::Place::current())
+    {
+        return from_microseconds(multiply(count, 1'000, where));
+    }
     /// Returns the time `count` seconds after the start of 1970. Panics with P002 on overflow.
     static constexpr Timestamp from_seconds(std::int64_t count,
                                             detail::Place where = detail::Place::current())
     {
-        return from_milliseconds(multiply(count, 1'000, where));
+        return from_microseconds(multiply(count, 1'000'000, where));
     }
     /// Returns the time of a date in UTC, or nothing if there is no such date or time of day. The
     /// year must lie between -32767 and 32767.
@@ -198,13 +204,12 @@ public:
                                        std::int64_t hour = 0, std::int64_t minute = 0,
                                        std::int64_t second = 0);
 
-    /// Returns the milliseconds since the start of 1970.
-    constexpr std::int64_t millis() const { return milliseconds_; }
+    /// Returns the microseconds since the start of 1970.
+    constexpr std::int64_t micros() const { return microseconds_; }
+    /// Returns the whole milliseconds since 1970, rounded down also before 1970.
+    constexpr std::int64_t millis() const { return whole_units(1'000); }
     /// Returns the whole seconds since 1970, rounded down also before 1970.
-    constexpr std::int64_t seconds() const
-    {
-        return milliseconds_ / 1'000 - (milliseconds_ % 1'000 < 0 ? 1 : 0);
-    }
+    constexpr std::int64_t seconds() const { return whole_units(1'000'000); }
 
     /// Returns the year in UTC, by the proleptic Gregorian calendar, which has a year 0.
     std::int64_t year() const;
@@ -223,7 +228,12 @@ public:
     /// Returns the second, from 0 to 59.
     std::int64_t second() const;
     /// Returns the millisecond, from 0 to 999.
-    constexpr std::int64_t millisecond() const { return (milliseconds_ % 1'000 + 1'000) % 1'000; }
+    constexpr std::int64_t millisecond() const { return microsecond() / 1'000; }
+    /// Returns the microsecond within the second, from 0 to 999,999.
+    constexpr std::int64_t microsecond() const
+    {
+        return (microseconds_ % 1'000'000 + 1'000'000) % 1'000'000;
+    }
 
     constexpr Timestamp& operator+=(Duration time) { return *this = *this + time; }
 
@@ -231,24 +241,37 @@ public:
     friend constexpr std::strong_ordering operator<=>(Timestamp, Timestamp) = default;
     friend constexpr Timestamp operator+(Timestamp a, Duration b)
     {
-        return from_milliseconds(add(a.milliseconds_, b.millis()));
+        return from_microseconds(add(a.microseconds_, b.micros()));
     }
     friend constexpr Timestamp operator-(Timestamp a, Duration b)
     {
-        return from_milliseconds(subtract(a.milliseconds_, b.millis()));
+        return from_microseconds(subtract(a.microseconds_, b.micros()));
     }
     friend constexpr Duration operator-(Timestamp a, Timestamp b)
     {
-        return janus::milliseconds(subtract(a.milliseconds_, b.milliseconds_));
+        return janus::microseconds(subtract(a.microseconds_, b.microseconds_));
     }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& boost::serialization::make_nvp("milliseconds", milliseconds_);
+        archive& boost::serialization::make_nvp("microseconds", microseconds_);
     }
 
 private:
-    std::int64_t milliseconds_ = 0;
+    constexpr std::int64_t whole_units(std::int64_t unit) const
+    {
+        return microseconds_ / unit - (microseconds_ % unit < 0 ? 1 : 0);
+    }
+
+    std::int64_t microseconds_ = 0;
 };
+
+namespace detail {
+// Stored due times count milliseconds. They are rounded up, so that nothing happens early.
+constexpr std::int64_t millis_rounded_up(Timestamp time)
+{
+    return time.millis() + (time.micros() % 1'000 != 0 ? 1 : 0);
+}
+} // namespace detail
 
 /// Returns the point in time that is `time` after `start`.
 constexpr Timestamp add(Duration time, Timestamp start)

@@ -69,7 +69,7 @@ void exit(std::int64_t code)
 
 Timestamp now()
 {
-    return Timestamp::from_milliseconds(time_now_millis());
+    return Timestamp::from_microseconds(time_now_micros());
 }
 
 std::int64_t time_now_seconds()

@@ -89,7 +89,7 @@ struct CancelToken::State {
     {
         detail::Cell const* const cell = detail::current().cell;
         return deadline.is_some() && cell != nullptr &&
-               cell->runtime->clock().wall_nanoseconds() / 1'000'000 >= deadline->millis();
+               cell->runtime->clock().wall_nanoseconds() / 1'000 >= deadline->micros();
     }
 };
 

@@ -45,13 +45,13 @@ Context Context::with_deadline(Timestamp deadline) const
 
 Context Context::with_timeout(std::int64_t milliseconds) const
 {
-    std::int64_t const now = detail::current_cell().runtime->clock().wall_nanoseconds() / 1'000'000;
-    return with_deadline(Timestamp::from_milliseconds(add(now, milliseconds)));
+    return with_timeout(clamped_milliseconds(milliseconds));
 }
 
 Context Context::with_timeout(Duration timeout) const
 {
-    return with_timeout(timeout.millis());
+    std::int64_t const now = detail::current_cell().runtime->clock().wall_nanoseconds() / 1'000;
+    return with_deadline(Timestamp::from_microseconds(now) + timeout);
 }
 
 Context Context::with_cancel(CancelToken token) const

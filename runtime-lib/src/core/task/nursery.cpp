@@ -30,9 +30,9 @@ public:
             }
         };
         if (Option<Timestamp> const deadline = token_.deadline(); deadline.is_some()) {
-            std::int64_t const now =
-                group->parent().runtime->clock().wall_nanoseconds() / 1'000'000;
-            Duration const left = milliseconds(std::max<std::int64_t>(deadline->millis() - now, 0));
+            Timestamp const now = Timestamp::from_microseconds(
+                group->parent().runtime->clock().wall_nanoseconds() / 1'000);
+            Duration const left = std::clamp(*deadline, now, now + detail::max_timer_delay) - now;
             alarm_.emplace(spawn_task([left, cancel]() -> Task<> {
                 auto sleeping = sleep(left);
                 co_await sleeping;

@@ -254,7 +254,7 @@ void ValueReader::read_number(WireKind kind, u128 number, void* value, WireType 
         break;
     case WireForm::timestamp:
         fits = store_number<std::int64_t>(&count, kind, number);
-        *static_cast<Timestamp*>(value) = Timestamp::from_milliseconds(count);
+        *static_cast<Timestamp*>(value) = Timestamp::from_microseconds(count);
         break;
     default:
         fits = (type.form != WireForm::boolean || number <= 1) &&

@@ -128,7 +128,7 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
         append_varint(bytes_, zigzag(static_cast<Duration const*>(value)->nanoseconds()));
         return type.kind;
     case WireForm::timestamp:
-        append_varint(bytes_, zigzag(static_cast<Timestamp const*>(value)->millis()));
+        append_varint(bytes_, zigzag(static_cast<Timestamp const*>(value)->micros()));
         return type.kind;
     case WireForm::option:
         return write_option(value, type);

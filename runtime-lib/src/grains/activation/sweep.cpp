@@ -8,16 +8,16 @@
 
 namespace janus {
 
-void cluster::sweep(Timestamp now)
+void cluster::sweep(std::int64_t now_ms)
 {
     detail::Runtime& runtime = detail::current_runtime();
     std::int64_t const wall = runtime.clock().wall_nanoseconds() / 1'000'000;
-    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now.millis() - wall);
+    detail::host_of(runtime).sweep(runtime.elapsed_milliseconds() + now_ms - wall);
 }
 
-void cluster::sweep(std::int64_t now_ms)
+void cluster::sweep(Timestamp now)
 {
-    sweep(Timestamp::from_milliseconds(now_ms));
+    sweep(now.millis());
 }
 
 } // namespace janus

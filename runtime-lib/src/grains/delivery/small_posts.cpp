@@ -70,7 +70,7 @@ private:
         } else if constexpr (std::is_same_v<T, std::int64_t>) {
             write_varint(static_cast<std::uint64_t>(zigzag(value)));
         } else if constexpr (std::is_same_v<T, Timestamp>) {
-            write_value(value.millis());
+            write_value(value.micros());
         } else if constexpr (TextShape<T>) {
             std::string_view const text = value.view();
             write_varint(text.size());

@@ -7,6 +7,7 @@
 #include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
 #include <janus/detail/codec/enum_names.hpp>
+#include <janus/json.hpp>
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
 
@@ -52,6 +53,11 @@ i128 number_of(Type const& type, json::value const& value)
             value.is_string() ? member_named(type, string_of(value)) : nullptr;
         expect(named != nullptr, type, value, names_in(type));
         return named->number;
+    }
+    if (form == "Timestamp") {
+        std::optional<Timestamp> const time = timestamp_of_json(value);
+        expect(time.has_value(), type, value, "; write the milliseconds since 1970");
+        return time->micros();
     }
     expect(value.is_int64() || value.is_uint64(), type, value);
     i128 const number = value.is_int64() ? i128{value.as_int64()} : i128{value.as_uint64()};
@@ -272,6 +278,13 @@ std::optional<std::string> omitted_field(Member const& field)
         return field_of_json(field.tag, field.type, nullptr);
     }
     return std::nullopt;
+}
+
+std::optional<Timestamp> timestamp_of_json(json::value const& value)
+{
+    Option<Timestamp> const time = detail::read_json_timestamp(
+        JsonValue::parse(json::serialize(value)).unwrap_or(JsonValue()));
+    return time.is_some() ? std::optional(*time) : std::nullopt;
 }
 
 std::string from_hexadecimal(std::string const& digits)

@@ -5,6 +5,8 @@
 // strings. Fields that the schema lacks are named "#TAG". The `key` of a `GrainRef` is the array of
 // its parts, or else bytes. All functions throw Problem on invalid input.
 
+#include <janus/values/time_values.hpp>
+
 #include "schema/schema.hpp"
 
 namespace janus::schema {
@@ -37,6 +39,10 @@ void refuse_mask(std::string_view field, json::value const& value);
 
 // Returns whether bytes of an unknown type may contain a `GrainRef`, whose key may be secret.
 bool may_hold_grain_ref(std::string_view bytes);
+
+json::value json_of_timestamp(Timestamp time);
+// Returns nothing if the value is not a time.
+std::optional<Timestamp> timestamp_of_json(json::value const& value);
 
 std::string hexadecimal(std::string_view bytes);
 std::string from_hexadecimal(std::string const& digits);

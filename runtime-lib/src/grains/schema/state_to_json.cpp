@@ -6,6 +6,7 @@
 #include <map>
 
 #include <boost/algorithm/hex.hpp>
+#include <janus/json.hpp>
 #include <janus/values/checked.hpp>
 #include <janus/values/error_value.hpp>
 #include <janus/values/text.hpp>
@@ -27,6 +28,9 @@ template <class T> json::value json_of_number(Type const& type, T number)
                                                    : json::value(to_text(number).to_std());
     }
     auto const small = static_cast<std::int64_t>(number);
+    if (type.form() == "Timestamp") {
+        return json_of_timestamp(Timestamp::from_microseconds(small));
+    }
     if (Member const* const named =
             type.form() == "enum" ? member_numbered(type, small) : nullptr) {
         return json::value(named->name);
@@ -262,6 +266,13 @@ bool may_hold_grain_ref(std::string_view bytes)
 json::value json_of_record(Type const& type, std::string_view fields, Secrets secrets)
 {
     return Decoder(secrets).record(type, fields);
+}
+
+json::value json_of_timestamp(Timestamp time)
+{
+    std::string text;
+    detail::write_json_timestamp(text, time);
+    return parse(text);
 }
 
 std::string hexadecimal(std::string_view bytes)

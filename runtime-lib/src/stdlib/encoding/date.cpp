@@ -28,7 +28,7 @@ struct DateFields {
     int hour = 0;
     int minute = 0;
     int second = 0;
-    int millisecond = 0;
+    int microsecond = 0;
     std::chrono::minutes offset{0}; // ahead of UTC
 };
 
@@ -56,16 +56,16 @@ public:
         return true;
     }
 
-    // Takes one digit or more. Digits after the third are dropped.
-    bool take_fraction(int& milliseconds)
+    // Takes one digit or more. Digits after the sixth are dropped.
+    bool take_fraction(int& microseconds)
     {
         std::string digits(rest_.substr(0, leading_digits()));
         if (digits.empty()) {
             return false;
         }
         rest_.remove_prefix(digits.size());
-        digits.resize(3, '0');
-        milliseconds = std::stoi(digits);
+        digits.resize(6, '0');
+        microseconds = std::stoi(digits);
         return true;
     }
 
@@ -108,8 +108,8 @@ Option<Timestamp> timestamp_of(DateFields const& date)
         return none;
     }
     auto const time =
-        minute + chrono::seconds(date.second) + chrono::milliseconds(date.millisecond);
-    return Timestamp::from_milliseconds(time.time_since_epoch().count());
+        minute + chrono::seconds(date.second) + chrono::microseconds(date.microsecond);
+    return Timestamp::from_microseconds(time.time_since_epoch().count());
 }
 
 bool take_time_of_day(DateScanner& text, DateFields& date)
@@ -142,7 +142,7 @@ Option<Timestamp> parse_rfc_3339(DateScanner text)
     if (matches && !text.at_end()) {
         matches =
             (text.take("T") || text.take("t") || text.take(" ")) && take_time_of_day(text, date) &&
-            (!text.take(".") || text.take_fraction(date.millisecond)) && take_offset(text, date);
+            (!text.take(".") || text.take_fraction(date.microsecond)) && take_offset(text, date);
     }
     return matches && text.at_end() ? timestamp_of(date) : none;
 }
@@ -181,7 +181,9 @@ String date_format(Timestamp time, String const& pattern)
 
 String date_to_iso(Timestamp time)
 {
-    return date_format(time, fmt::format("%4Y-%m-%dT%H:%M:%S.{:03}Z", time.millisecond()));
+    std::string fraction = fmt::format("{:06}", time.microsecond());
+    fraction.resize(fraction.ends_with("000") ? 3 : 6);
+    return date_format(time, fmt::format("%4Y-%m-%dT%H:%M:%S.{}Z", fraction));
 }
 
 String date_to_http(Timestamp time)

@@ -1,4 +1,4 @@
-// The values that JSON has no exact form for: durations and 128-bit integers.
+// The values that JSON has no exact form for: times and 128-bit integers.
 
 #include <janus/json_decode.hpp>
 
@@ -15,6 +15,8 @@ constexpr std::size_t millisecond_decimals = 6;
 
 /// An `f64` keeps every decimal number of up to 15 digits.
 constexpr std::int64_t exact_in_double = 1'000'000'000'000'000;
+/// Below this many milliseconds, which is the year 2248, an `f64` tells all microseconds apart.
+constexpr std::int64_t exact_milliseconds = std::int64_t{1} << 43;
 
 /// Parses an optional `-` and decimal digits into the bits of a 128-bit integer. Returns none if
 /// the text is anything else, or if the number is out of range.
@@ -50,25 +52,66 @@ Option<i128> parse_milliseconds(std::string_view text)
     return parse_wide_integer(digits, true).map([](u128 bits) { return static_cast<i128>(bits); });
 }
 
-} // namespace
-
-void write_json_duration(std::string& out, Duration duration)
+/// A number with a fraction is written in a string unless it `fits_double`.
+void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanoseconds,
+                        bool fits_double)
 {
-    std::int64_t const nanoseconds = duration.nanoseconds();
-    std::int64_t const fraction = nanoseconds % nanoseconds_per_millisecond;
-    if (fraction == 0) {
-        write_number(out, duration.millis());
+    if (nanoseconds == 0) {
+        write_number(out, whole);
         return;
     }
-    std::string text =
-        fmt::format("{}{}.{:0{}}", nanoseconds < 0 ? "-" : "", std::abs(duration.millis()),
-                    std::abs(fraction), millisecond_decimals);
+    std::string text = fmt::format("{}{}.{:0{}}", nanoseconds < 0 ? "-" : "", std::abs(whole),
+                                   std::abs(nanoseconds), millisecond_decimals);
     text.erase(text.find_last_not_of('0') + 1);
-    if (nanoseconds > -exact_in_double && nanoseconds < exact_in_double) {
+    if (fits_double) {
         out += text;
     } else {
         write_json_text(out, text);
     }
+}
+
+} // namespace
+
+void write_json_duration(std::string& out, Duration duration)
+{
+    std::int64_t const count = duration.nanoseconds();
+    write_milliseconds(out, duration.millis(), count % nanoseconds_per_millisecond,
+                       count > -exact_in_double && count < exact_in_double);
+}
+
+void write_json_timestamp(std::string& out, Timestamp time)
+{
+    std::int64_t const whole = time.micros() / 1'000;
+    write_milliseconds(out, whole, time.micros() % 1'000 * 1'000,
+                       std::abs(whole) < exact_milliseconds);
+}
+
+Option<Timestamp> read_json_timestamp(JsonValue const& value)
+{
+    Option<i128> count;
+    if (Option<std::int64_t> const whole = value.as_int()) {
+        count = i128{*whole} * 1'000;
+    } else if (Option<double> const number = value.as_number()) {
+        // Scaling the whole number at once would round it a second time.
+        if (double const part = std::trunc(*number); std::abs(part) < double{exact_milliseconds}) {
+            count = static_cast<i128>(part) * 1'000 + std::llround((*number - part) * 1'000);
+        }
+    } else if (Option<String> const text = value.as_string()) {
+        count = parse_milliseconds(text->view()).map([](i128 nanos) { return nanos / 1'000; });
+    }
+    if (count.is_none() || !fits<std::int64_t>(*count)) {
+        return none;
+    }
+    return Timestamp::from_microseconds(static_cast<std::int64_t>(*count));
+}
+
+Timestamp JsonPlace::timestamp() const
+{
+    // An API does not accept a time that it could not send back.
+    bool const is_unsafe =
+        has_api_numbers() && std::abs(value.as_number().unwrap_or(0x1p53)) >= 0x1p53;
+    return expect(is_unsafe ? Option<Timestamp>() : read_json_timestamp(value),
+                  "a number of milliseconds since 1970");
 }
 
 u128 JsonPlace::wide_integer(bool is_signed) const

@@ -84,7 +84,7 @@ State full_state()
     state.shapes = {{Shape::Rect{3, "r"}}, {Shape::Circle{4}}, {Shape::Empty{}}};
     state.level = sample::Level::High;
     state.result = janus::Error("broken", "why");
-    state.at = janus::Timestamp::from_milliseconds(1700000000000);
+    state.at = janus::Timestamp::from_microseconds(1700000000000001);
     state.time = janus::seconds(-3);
     state.id = janus::Unique<String, IdTag>("ann");
     state.chain = {1, janus::Box<Chain>(Chain{2, janus::none})};

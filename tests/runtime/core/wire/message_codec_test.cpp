@@ -63,7 +63,7 @@ Cargo full_cargo()
     cargo.shapes = {{sample::Shape::Rect{3, String("r")}}, {sample::Shape::Empty{}}};
     cargo.level = sample::Level::High;
     cargo.result = janus::Error("bad_day", String("rain"));
-    cargo.at = janus::Timestamp::from_milliseconds(-5);
+    cargo.at = janus::Timestamp::from_microseconds(-5);
     cargo.time = janus::seconds(3);
     cargo.id = janus::Unique<String, struct wire_sample::IdTag>(String("id"));
     cargo.chain = {1, janus::Box<sample::Chain>(sample::Chain{2, {}})};

@@ -143,7 +143,7 @@ TEST_CASE("the search for an occurrence starts in the years 1970 to 9999", "[cal
 {
     expect("0 9 1 7 *", "Europe/Berlin", "9998-12-31T00:00Z", {"9999-07-01T09:00+02:00"});
     CHECK(janus::calendar_next(Timestamp::from_milliseconds(-1), "@daily").is_error());
-    CHECK(janus::calendar_next(Timestamp::from_milliseconds(INT64_MAX), "@daily").is_error());
+    CHECK(janus::calendar_next(Timestamp::from_microseconds(INT64_MAX), "@daily").is_error());
 }
 
 } // namespace schedule_test

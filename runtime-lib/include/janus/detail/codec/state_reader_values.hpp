@@ -156,7 +156,7 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
     } else if constexpr (std::is_same_v<T, Timestamp>) {
         std::int64_t count = 0;
         read_number(kind, from, count);
-        value = Timestamp::from_milliseconds(count);
+        value = Timestamp::from_microseconds(count);
     } else if constexpr (std::is_enum_v<T>) {
         read_enum(kind, from, value);
     } else if constexpr (std::is_floating_point_v<T>) {

@@ -175,7 +175,7 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
     } else if constexpr (std::is_same_v<T, Duration>) {
         append_varint(bytes_, zigzag(value.nanoseconds()));
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        append_varint(bytes_, zigzag(value.millis()));
+        append_varint(bytes_, zigzag(value.micros()));
     } else {
         std::size_t const start = bytes_.size();
         if (descend()) {

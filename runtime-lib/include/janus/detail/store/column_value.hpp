@@ -17,7 +17,7 @@
 
 namespace janus::detail {
 
-// The first alternative is null. A timestamp is a signed number of milliseconds since 1970.
+// The first alternative is null. A timestamp is a signed number of microseconds since 1970.
 using ColumnValue =
     std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double, std::string>;
 // Holds one value for each column of a view, in the order of `GrainView::columns`.
@@ -38,7 +38,7 @@ template <class T> ColumnValue to_column([[maybe_unused]] T const& value)
     } else if constexpr (std::is_same_v<T, String>) {
         return value.to_std();
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        return value.millis();
+        return value.micros();
     } else {
         if constexpr (NamedEnum<T>) {
             for (std::size_t i = 0; i < std::size(type_info<T>::cases); ++i) {
@@ -73,7 +73,7 @@ template <class T> bool from_column(ColumnValue const& value, T& field)
         field = String(std::get<std::string>(value));
         return true;
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        field = Timestamp::from_milliseconds(std::get<std::int64_t>(value));
+        field = Timestamp::from_microseconds(std::get<std::int64_t>(value));
         return true;
     } else {
         for (std::size_t i = 0; i < std::size(type_info<T>::cases); ++i) {

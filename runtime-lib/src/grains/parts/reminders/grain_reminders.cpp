@@ -86,7 +86,7 @@ public:
     }
     void set_after(String const& name, std::int64_t delay, std::int64_t period)
     {
-        std::int64_t const time = now();
+        std::int64_t const time = millis_rounded_up(Timestamp() + wall_time(grain_));
         if (!reminders().has_interval(name, delay, period) ||
             is_due_after(name, time + std::max(delay, period) + max_clock_difference.millis())) {
             reminders().set_after({name, time + delay, period}, time);
@@ -426,7 +426,8 @@ void grain_remind(String const& name, Duration after, Duration every)
 
 void grain_remind(String const& name, Timestamp at, Duration every)
 {
-    std::int64_t const due = std::clamp(at.millis(), detail::min_due_time, detail::max_due_time);
+    std::int64_t const due =
+        std::clamp(detail::millis_rounded_up(at), detail::min_due_time, detail::max_due_time);
     detail::Reminder const first{name, due, detail::period_of(every)};
     if (auto& part = detail::own_reminders(); !part.reminders().has_series(first, part.now())) {
         part.set(first);

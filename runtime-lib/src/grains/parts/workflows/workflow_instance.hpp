@@ -25,6 +25,12 @@ public:
     /// Copies the status, the step and the error to the grain's object.
     void update_columns() const;
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
+    Timestamp exact_now() const { return Timestamp() + wall_time(grain_); }
+    /// Returns the stored due time of a wait that ends at `end`, or at once if that has passed.
+    std::int64_t due_time_for(Timestamp end) const
+    {
+        return end <= exact_now() ? now() : millis_rounded_up(end);
+    }
     bool is_due() const;
     bool has_full_outbox() const;
 

@@ -297,8 +297,7 @@ void workflow_run(String name, bool is_deferred, std::int64_t attempts, Duration
 
 void workflow_sleep(String name, bool is_deferred, Duration time)
 {
-    std::int64_t const end = detail::advancing_workflow().now() + detail::whole_milliseconds(time);
-    workflow_sleep(std::move(name), is_deferred, Timestamp::from_milliseconds(end));
+    workflow_sleep(std::move(name), is_deferred, detail::advancing_workflow().exact_now() + time);
 }
 
 void workflow_sleep(String name, bool is_deferred, Timestamp time)
@@ -307,7 +306,7 @@ void workflow_sleep(String name, bool is_deferred, Timestamp time)
     if (workflow.enter({.name = std::move(name),
                         .kind = detail::StepKind::sleep,
                         .is_deferred = is_deferred,
-                        .due_at = std::max(time.millis(), workflow.now())}) &&
+                        .due_at = workflow.due_time_for(time)}) &&
         workflow.is_due()) {
         workflow.end_step({});
     }
@@ -319,7 +318,7 @@ void workflow_until(String name, bool is_deferred, Option<Duration> timeout)
     detail::StoredStep step{std::move(name), detail::StepKind::until, is_deferred};
     if (timeout.is_some()) {
         step.timeout_ms = detail::whole_milliseconds(*timeout);
-        step.due_at = workflow.now() + step.timeout_ms;
+        step.due_at = workflow.due_time_for(workflow.exact_now() + *timeout);
     }
     workflow.enter(std::move(step));
 }

@@ -83,8 +83,9 @@ std::string ViewSql::shown_value_of(ViewColumn const& column) const
                                                                      json_name(view_, column)));
     std::string shown = dialect_.shown(column.type, value);
     if (column.type == ColumnType::timestamp) {
-        return fmt::format("CASE WHEN {} BETWEEN -62135596800000 AND 253402300799999 THEN {} END",
-                           value, shown);
+        return fmt::format(
+            "CASE WHEN {} BETWEEN -62135596800000000 AND 253402300799999999 THEN {} END", value,
+            shown);
     }
     return shown;
 }
