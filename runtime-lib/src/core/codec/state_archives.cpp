@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include <janus/detail/codec/archive_error.hpp>
+#include <janus/detail/codec/state_parts.hpp>
 
+#include "codec/encoded_fields.hpp"
 #include "values/assertion.hpp"
 
 namespace janus {
@@ -190,6 +192,19 @@ bool StateReader::load_error(std::string_view& bytes)
     return true;
 }
 
+void StateReader::remaining_fields(Bytes& fields)
+{
+    std::string bytes;
+    for (RawField const& passed : frame_.passed) {
+        bytes += passed.field;
+    }
+    frame_.passed.clear();
+    for (RawField found{}; next(found);) {
+        bytes += found.field;
+    }
+    fields = bytes.empty() ? Bytes() : Bytes(std::string_view(bytes));
+}
+
 void StateReader::close()
 {
     RawField found{};
@@ -212,6 +227,16 @@ void StateReader::close()
         }
     }
     frame_.passed.clear();
+}
+
+void detail::StateParts::remaining_fields(Bytes const& fields)
+{
+    auto const copy = [](StateWriter& writer, std::uint32_t, void const* field) {
+        writer.remaining_fields(Bytes(*static_cast<std::string_view const*>(field)));
+    };
+    for (FieldCursor cursor(fields.view()); auto field = cursor.next();) {
+        show_part(field->tag, {&field->bytes, copy});
+    }
 }
 
 } // namespace janus

@@ -46,8 +46,8 @@ struct OnlyReplies {
 bool has_only_replies(StoredPosts const& stored)
 {
     // This fails to compile if a field is added, whose changes would otherwise be lost.
-    auto const& [sender_type, clock, recover_at, outbox, dead_letters, marks, floor, replies] =
-        stored;
+    auto const& [sender_type, clock, recover_at, outbox, dead_letters, marks, floor, replies,
+                 newer] = stored;
     return clock == 0 && floor == 0 && recover_at == 0 && sender_type.is_empty() &&
            outbox.is_empty() && dead_letters.is_empty() && marks.is_empty();
 }
@@ -163,7 +163,7 @@ bool PostState::has_too_many_dead_letters() const
 void PostState::roll_back(StateReader& written)
 {
     StoredPosts ignored;
-    written.read_field(StoredPosts::tag, ignored);
+    written.read_hidden_field(StoredPosts::tag, ignored);
     for (auto const& [number, post] : stored_.outbox.range(written_clock_ + 1, INT64_MAX)) {
         remove(number);
     }

@@ -20,6 +20,7 @@ public:
     {
         write_field(field_tag(field.key), field.const_value());
     }
+    void remaining_fields(Bytes const& fields) { failed_ = failed_ || !fields.is_empty(); }
 
     Option<Bytes> result() const
     {

@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include <janus/detail/codec/codec_format.hpp>
+#include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/grain_ref.hpp>
 #include <janus/sorted_map.hpp>
@@ -31,6 +32,7 @@ struct StoredMessage {
     std::uint32_t revision = 1;
     String case_name; ///< For the log and for `janusc state`.
     Bytes bytes;
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -38,6 +40,7 @@ struct StoredMessage {
         archive& stored_field("revision", revision, "#2");
         archive& stored_field("case_name", case_name, "#3");
         archive& stored_field("bytes", bytes, "#4");
+        newer.serialize_with(archive);
     }
 };
 
@@ -59,6 +62,7 @@ struct StoredPost {
     std::uint32_t crashes = 0;
     Timestamp retry_at = {};     ///< The next attempt after a crash waits for this time.
     Option<AskError> error = {}; ///< Is set once the receiver has returned the post.
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -67,6 +71,7 @@ struct StoredPost {
         archive& stored_field("crashes", crashes, "#3");
         archive& stored_field("retry_at", retry_at, "#4");
         archive& stored_field("error", error, "#5");
+        newer.serialize_with(archive);
     }
 };
 
@@ -91,11 +96,13 @@ struct PostMark {
     Option<AskError> error = {}; ///< Is set if that post was returned instead of handled.
     /// This member is not stored, and so setting it must not count as a change of the state.
     mutable AwaitedReport report = {};
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("number", number, "#1");
         archive& stored_field("error", error, "#2");
+        newer.serialize_with(archive);
     }
 };
 
@@ -152,6 +159,7 @@ struct StoredPosts {
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
     PostNumber floor = 0;
     HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
+    NewerFields newer = {};
 
     /// Returns when the oldest reply expires, in milliseconds since 1970, or 0 if there is none.
     std::int64_t next_reply_expiry() const
@@ -175,6 +183,7 @@ struct StoredPosts {
         archive& stored_field("marks", marks, "#6");
         archive& stored_field("floor", floor, "#7");
         archive& stored_field("replies", replies, "#8");
+        newer.serialize_with(archive);
     }
 };
 

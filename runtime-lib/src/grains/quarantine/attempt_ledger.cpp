@@ -3,12 +3,36 @@
 #include <fmt/format.h>
 
 #include <janus/codec.hpp>
-#include <janus/detail/codec/old_state.hpp>
 #include <janus/list.hpp>
 
 #include "store/checksum.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+struct StoredLedger {
+    List<LedgerEntry> entries;
+    NewerFields newer;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("entries", entries);
+        newer.serialize_with(archive);
+    }
+};
+
+StoredLedger stored_ledger_in(StoreRow const& row)
+{
+    StoredLedger stored;
+    StateReader reader(row.bytes, Unknown::skip);
+    if (row.has_state && row.checksum == checksum_of(row.bytes)) {
+        reader.read_record(stored);
+    }
+    return reader.failed() ? StoredLedger() : stored;
+}
+
+} // namespace
 
 std::string LedgerEntry::id() const
 {
@@ -57,29 +81,26 @@ StoreKey ledger_key()
 
 AttemptLedger ledger_in(StoreRow const& row)
 {
-    List<LedgerEntry> entries;
-    if (row.has_state && row.checksum == checksum_of(row.bytes)) {
-        OldState(row.bytes).read("entries", entries);
-    }
+    List<LedgerEntry> const entries = stored_ledger_in(row).entries;
     return {entries.begin(), entries.end()};
 }
 
 void replace_ledger(Store& store, StoreRow const& read, AttemptLedger const& ledger,
                     std::int64_t now, Store::Committed done)
 {
+    StoredLedger stored{{}, stored_ledger_in(read).newer};
     StoreWrite write{.key = ledger_key(),
                      .expect_etag = read.etag,
                      .epoch = read.epoch,
                      .write_id = store.owner() ^ static_cast<std::uint64_t>(now),
                      .stored_at = now,
-                     .erase = ledger.empty()};
+                     .erase = ledger.empty() && stored.newer.encoded.is_empty()};
     if (!write.erase) {
-        List<LedgerEntry> entries;
         for (LedgerEntry const& entry : ledger) {
-            entries.push(entry);
+            stored.entries.push(entry);
         }
         StateWriter writer;
-        writer.write_field(field_tag("entries"), entries);
+        writer.write_record(stored);
         write.bytes = writer.take();
         write.checksum = checksum_of(write.bytes);
     }

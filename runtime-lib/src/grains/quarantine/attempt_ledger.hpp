@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/store.hpp>
 #include <janus/string.hpp>
@@ -41,6 +42,7 @@ struct LedgerEntry {
     std::int64_t at = 0;       ///< When it got its state, in milliseconds since 1970.
     std::uint64_t slot = 0;    ///< In the Scoreboard of the process, or 0.
     String text = {};          ///< Describes quarantined work, without secrets.
+    NewerFields newer = {};
 
     /// Returns the name by which operators refer to the entry.
     std::string id() const;
@@ -59,6 +61,7 @@ struct LedgerEntry {
         archive& stored_field("at", at, "#7");
         archive& stored_field("slot", slot, "#8");
         archive& stored_field("text", text, "#9");
+        newer.serialize_with(archive);
     }
 };
 

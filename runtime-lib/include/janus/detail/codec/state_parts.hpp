@@ -168,6 +168,10 @@ public:
         path_.pop_back();
     }
 
+    // Visits each of a record's NewerFields as a part. A record that replaces this one lacks those
+    // parts, which causes a snapshot without them.
+    void remaining_fields(Bytes const& fields);
+
 protected:
     ~StateParts() = default;
 

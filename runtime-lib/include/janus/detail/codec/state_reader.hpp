@@ -61,6 +61,18 @@ public:
     // Reads the field with this tag. `name` is used only in error messages.
     template <class T>
     void read_field(std::uint32_t tag, T& value, std::string_view name = std::string_view());
+    // Reads a field that the runtime keeps in a state. The policy and the reports of unknown and
+    // absent fields concern only the program's own fields, so they do not apply inside this one.
+    template <class T> void read_hidden_field(std::uint32_t tag, T& value)
+    {
+        if (RawField found{}; find(tag, found)) {
+            StateReader hidden(found.field, Unknown::skip);
+            hidden.read_field(tag, value);
+            if (hidden.failed_ && !std::exchange(failed_, true)) {
+                reason_ = std::move(hidden.reason_);
+            }
+        }
+    }
     // Reads a single value as `encode` writes it. Returns false if the value is absent or
     // malformed, or if the input has unknown fields.
     template <class T> bool read_single(T& value)
@@ -71,6 +83,8 @@ public:
         return is_there && !failed_ && !saw_unknown_;
     }
 
+    // Takes all fields of the current record that have not been requested; see NewerFields.
+    void remaining_fields(Bytes& fields);
     // See `ErrorValue::serialize_with`. Call it before reading any field of the record.
     bool load_error(std::string_view& bytes);
 

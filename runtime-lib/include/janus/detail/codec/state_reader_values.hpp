@@ -206,7 +206,7 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
     }
 }
 
-// An enum is a number in the key of a grain, and in a state that an earlier Janus has stored.
+// An enum is a number in the key of a grain.
 template <class T> void StateReader::read_enum(Kind kind, detail::ByteCursor& from, T& value)
 {
     if constexpr (detail::NamedEnum<T>) {

@@ -104,6 +104,8 @@ public:
         bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
     }
 
+    // See NewerFields.
+    void remaining_fields(Bytes const& fields) { bytes_ += fields.view(); }
     // See `ErrorValue::serialize_with`.
     void save_error(detail::ErrorValue const& error, String const& known_text);
 

@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <utility>
 
+#include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/grain.hpp>
 #include <janus/keyed_ask.hpp>
@@ -27,11 +28,13 @@ enum class StepKind : std::uint8_t { start, run, ask, sleep, until, join };
 struct StepOutcome {
     Option<Error> error;
     Bytes value = {}; ///< For `load_reply`. It is empty if the step yields nothing.
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("error", error, "#1");
         archive& stored_field("value", value, "#2");
+        newer.serialize_with(archive);
     }
 };
 

@@ -343,7 +343,7 @@ public:
     void read_fields(StateReader& reader, GrainState& state) const override
     {
         Option<StoredPosts> stored;
-        reader.read_field(StoredPosts::tag, stored);
+        reader.read_hidden_field(StoredPosts::tag, stored);
         if (stored.is_some()) { // the object stays, because a delivery may already refer to it
             state.ensure_field<PostState>() = PostState(*std::move(stored));
         }

@@ -1,30 +1,10 @@
 #include "parts/reminders/reminder_list.hpp"
 #include <janus/codec.hpp>
 #include <janus/list.hpp>
-#include <tuple>
 
 namespace janus::detail {
 
 namespace {
-
-auto as_timed(Reminder const& reminder)
-{
-    return std::tuple(reminder.name, reminder.due, reminder.period);
-}
-
-auto as_scheduled(Reminder const& reminder)
-{
-    return std::tuple(reminder.name, reminder.due, reminder.rule->cron, reminder.rule->zone,
-                      reminder.local_seconds);
-}
-
-template <class Element>
-List<Element> stored_reminders(ReminderList const& list, Element (*convert)(Reminder const&))
-{
-    List<Element> elements;
-    list.for_each([&](Reminder const& reminder) { elements.push(convert(reminder)); });
-    return elements;
-}
 
 ReminderList const& reminder_list_at(void const* place)
 {
@@ -72,27 +52,23 @@ void ReminderList::close_gaps()
 {
     journal_.close();
     if (slots_.size() != by_time_.size()) {
-        ReminderList const former = std::exchange(*this, ReminderList(format_));
+        ReminderList const former = std::exchange(*this, ReminderList());
         former.for_each([this](Reminder const& reminder) { add(reminder); });
     }
 }
 
 void ReminderList::write(StateWriter& writer, std::uint32_t tag) const
 {
-    if (format_ == Format::timed) {
-        writer.write_field(tag, stored_reminders(*this, &as_timed));
-    } else {
-        writer.write_field(tag, stored_reminders(*this, &as_scheduled));
-    }
+    List<Reminder> elements;
+    for_each([&](Reminder const& reminder) { elements.push(reminder); });
+    writer.write_field(tag, elements);
 }
 
 bool ReminderList::write_element(StateWriter& writer, Position position) const
 {
     std::optional<Reminder> const& slot = slots_[position];
-    if (slot && format_ == Format::timed) {
-        writer.write_element(as_timed(*slot));
-    } else if (slot) {
-        writer.write_element(as_scheduled(*slot));
+    if (slot) {
+        writer.write_element(*slot);
     }
     return slot.has_value();
 }

@@ -3,6 +3,7 @@
 // its commit take logarithmic time. It is not thread-safe.
 
 #include <cstdint>
+#include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/string.hpp>
 #include <optional>
@@ -25,18 +26,27 @@ struct Reminder {
     std::int64_t period = 0; // milliseconds, or 0 if the reminder has no fixed period
     std::optional<CronRule> rule = {};
     std::int64_t local_seconds = 0; // with a rule, the local time that `due` stands for
+    NewerFields newer = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("name", name, "#1");
+        archive& stored_field("due", due, "#2");
+        if (rule) {
+            archive& stored_field("cron", rule->cron, "#3");
+            archive& stored_field("zone", rule->zone, "#4");
+            archive& stored_field("local_seconds", local_seconds, "#5");
+        } else {
+            archive& stored_field("period", period, "#3");
+        }
+        newer.serialize_with(archive);
+    }
 };
 
 class ReminderList {
 public:
     /// Identifies a reminder until the next `add` or commit. Later reminders have higher positions.
     using Position = std::size_t;
-    enum class Format : std::uint8_t {
-        timed,    ///< An element has the name, the due time and the period.
-        scheduled ///< An element has the name, due time, expression, zone and local time.
-    };
-
-    explicit ReminderList(Format format) : format_(format) {}
 
     bool is_empty() const { return by_time_.empty(); }
     Reminder const& operator[](Position position) const { return *slots_[position]; }
@@ -66,7 +76,6 @@ private:
     bool write_element(StateWriter& writer, Position position) const;
     std::uint64_t begin_journal(bool renumber);
 
-    Format format_;
     // A removal leaves a gap, because the position is the element's number in the change log.
     std::vector<std::optional<Reminder>> slots_;
     std::set<std::pair<std::int64_t, Position>> by_time_;

@@ -9,7 +9,6 @@
 
 #include "calendar/schedule.hpp"
 #include "commit/hidden_field.hpp"
-#include <tuple>
 
 namespace janus::detail {
 
@@ -19,6 +18,11 @@ namespace {
 constexpr std::uint32_t timed_tag = field_tag("@reminders");
 constexpr std::uint32_t scheduled_tag = field_tag("@schedules");
 constexpr std::uint32_t delays_tag = field_tag("@delays");
+
+// An element of `@schedules`. It begins with an empty rule, so that the rule's fields are read.
+struct ScheduledReminder : Reminder {
+    ScheduledReminder() { rule.emplace(); }
+};
 
 // A reminder whose zone is missing keeps its due time, and reports the error when it fires.
 std::int64_t current_due_time(Reminder const& reminder)
@@ -53,13 +57,17 @@ std::optional<Reminder> next_occurrence(Reminder const& fired, std::int64_t now)
 {
     std::int64_t const time = std::max(now, fired.due); // the wall clock may have gone back
     if (fired.rule) {
-        return next_cron_reminder(fired.name, *fired.rule, time).unwrap();
+        Reminder next = next_cron_reminder(fired.name, *fired.rule, time).unwrap();
+        next.newer = fired.newer;
+        return next;
     }
     if (fired.period <= 0) {
         return std::nullopt;
     }
     std::int64_t const missed = (time - fired.due) / fired.period;
-    return Reminder{fired.name, fired.due + (missed + 1) * fired.period, fired.period};
+    Reminder next = fired;
+    next.due += (missed + 1) * fired.period;
+    return next;
 }
 
 } // namespace
@@ -258,17 +266,17 @@ void Reminders::read(StateReader& reader)
     if (!is_empty()) {
         clear();
     }
-    List<std::tuple<String, std::int64_t, std::int64_t>> timed;
-    reader.read_field(timed_tag, timed);
-    for (auto const& [name, due, period] : std::as_const(timed)) {
-        add({name, due, period});
+    List<Reminder> timed;
+    reader.read_hidden_field(timed_tag, timed);
+    for (Reminder const& reminder : std::as_const(timed)) {
+        add(reminder);
     }
-    List<std::tuple<String, std::int64_t, String, String, std::int64_t>> scheduled;
-    reader.read_field(scheduled_tag, scheduled);
-    for (auto const& [name, due, cron, zone, local_seconds] : std::as_const(scheduled)) {
-        add({name, due, 0, CronRule{cron, zone}, local_seconds});
+    List<ScheduledReminder> scheduled;
+    reader.read_hidden_field(scheduled_tag, scheduled);
+    for (Reminder const& reminder : std::as_const(scheduled)) {
+        add(reminder);
     }
-    reader.read_field(delays_tag, delays_);
+    reader.read_hidden_field(delays_tag, delays_);
 }
 
 } // namespace janus::detail

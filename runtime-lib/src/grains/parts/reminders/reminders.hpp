@@ -86,8 +86,8 @@ private:
     void add(Reminder const& reminder);
     void before_change(String const& name);
 
-    ReminderList timed_{ReminderList::Format::timed};         // the field `@reminders`
-    ReminderList scheduled_{ReminderList::Format::scheduled}; // the field `@schedules`
+    ReminderList timed_;     // the field `@reminders`
+    ReminderList scheduled_; // the field `@schedules`
     // The field `@delays` has the first delay of each recurring reminder, unless that is its
     // period. The delay is 0 for a reminder that starts at a given time.
     HashMap<String, std::int64_t> delays_;

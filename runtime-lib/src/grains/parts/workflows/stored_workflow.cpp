@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "codec/encoded_fields.hpp"
+#include "codec/records.hpp"
 #include "values/error_text.hpp"
 
 namespace janus::detail {
@@ -11,40 +13,6 @@ namespace {
 // The history has a bound, so that a workflow can loop forever.
 constexpr std::int64_t max_past_steps = 32;
 constexpr std::size_t max_error_text_bytes = 1'000;
-
-// Reads the packed history. Missing bytes count as zeros.
-struct HistoryReader {
-    std::int64_t number()
-    {
-        std::uint64_t value = 0;
-        for (unsigned shift = 0; shift < 64 && !rest.empty(); shift += 7) {
-            auto const byte = static_cast<unsigned char>(rest.front());
-            rest.remove_prefix(1);
-            value |= std::uint64_t{byte & 0x7fU} << shift;
-            if (byte < 0x80) {
-                break;
-            }
-        }
-        return static_cast<std::int64_t>(value);
-    }
-    std::string_view text()
-    {
-        auto const size = static_cast<std::size_t>(number());
-        std::string_view const taken = rest.substr(0, size);
-        rest.remove_prefix(taken.size());
-        return taken;
-    }
-    PastStep step(std::int64_t started_at)
-    {
-        std::int64_t const flags = number();
-        return {text(),         static_cast<StepKind>(flags / 2),
-                flags % 2 != 0, started_at + number(),
-                number(),       number(),
-                text()};
-    }
-
-    std::string_view rest;
-};
 
 } // namespace
 
@@ -104,33 +72,29 @@ void StoredWorkflow::leave_step(std::int64_t now)
     if (left.kind == StepKind::start) {
         return;
     }
-    HistoryReader kept{history.view()};
+    FieldCursor kept(history.view());
     if (counter > max_past_steps) {
-        kept.step(started_at);
+        kept.next();
     }
-    std::string bytes(kept.rest);
-    auto const add_number = [&](std::int64_t number) { // the clocks of nodes may differ
-        append_varint(bytes, static_cast<std::uint64_t>(std::max<std::int64_t>(number, 0)));
-    };
-    auto const add_text = [&](String const& text) {
-        add_number(std::ssize(text.view()));
-        bytes += text.view();
-    };
-    add_number(static_cast<int>(left.kind) * 2 + (left.is_deferred ? 1 : 0));
-    add_text(left.name);
-    add_number(left.entered_at - started_at);
-    add_number(now - left.entered_at);
-    add_number(left.attempts);
-    add_text(left.outcome.error.is_some() ? shorten_error_text(left.outcome.error->name().view())
-                                          : String());
+    // The clocks of nodes may differ.
+    PastStep past{left.name,
+                  left.kind,
+                  left.is_deferred,
+                  std::max(left.entered_at, started_at),
+                  std::max<std::int64_t>(now - left.entered_at, 0),
+                  left.attempts};
+    if (left.outcome.error.is_some()) {
+        past.error = shorten_error_text(left.outcome.error->name().view());
+    }
+    std::string const bytes = std::string(kept.rest()) + encode(past).unwrap();
     history = Bytes(std::string_view(bytes));
 }
 
 std::vector<PastStep> StoredWorkflow::past_steps() const
 {
     std::vector<PastStep> steps;
-    for (HistoryReader reader{history.view()}; !reader.rest.empty();) {
-        steps.push_back(reader.step(started_at));
+    for (FieldCursor cursor(history.view()); auto const past = cursor.next();) {
+        steps.push_back(decode_record<PastStep>(past->bytes).unwrap_or(PastStep()));
     }
     return steps;
 }
@@ -172,7 +136,7 @@ void WorkflowField::show(StateParts& parts) const
 void WorkflowField::roll_back(StateReader& written)
 {
     Option<StoredWorkflow> found;
-    written.read_field(StoredWorkflow::tag, found);
+    written.read_hidden_field(StoredWorkflow::tag, found);
     stored_ = std::move(found).unwrap_or(StoredWorkflow());
     is_changed_ = false;
     ++resets;

@@ -31,6 +31,7 @@ struct StoredStep {
     Option<StoredPost> request = {}; ///< The post of a join or a deferred step, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
     std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -47,6 +48,7 @@ struct StoredStep {
         archive& stored_field("request", request, "#11");
         archive& stored_field("outcome", outcome, "#12");
         archive& stored_field("losses", losses, "#13");
+        newer.serialize_with(archive);
     }
 };
 
@@ -56,6 +58,7 @@ struct StoredFailure {
     std::int64_t count = 0;    ///< Of the consecutive failures.
     std::int64_t retry_at = 0; ///< It is 0 once the next try has begun.
     bool blames_step = false;  ///< A deferred step has failed, and not the segment after it.
+    NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -63,18 +66,30 @@ struct StoredFailure {
         archive& stored_field("count", count, "#2");
         archive& stored_field("retry_at", retry_at, "#3");
         archive& stored_field("blames_step", blames_step, "#4");
+        newer.serialize_with(archive);
     }
 };
 
 /// Describes a step that the workflow has left.
 struct PastStep {
-    std::string_view name;
+    String name;
     StepKind kind = StepKind::start;
     bool is_deferred = false;
     std::int64_t entered_at = 0;
     std::int64_t duration_ms = 0;
     std::int64_t attempts = 0;
-    std::string_view error = {}; ///< The name of the error, or empty.
+    String error = {}; ///< The name of the error, or empty.
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("name", name, "#1");
+        archive& stored_field("kind", kind, "#2");
+        archive& stored_field("is_deferred", is_deferred, "#3");
+        archive& stored_field("entered_at", entered_at, "#4");
+        archive& stored_field("duration_ms", duration_ms, "#5");
+        archive& stored_field("attempts", attempts, "#6");
+        archive& stored_field("error", error, "#7");
+    }
 };
 
 struct StoredWorkflow {
@@ -90,11 +105,12 @@ struct StoredWorkflow {
     Option<StoredFailure> stuck;
     Option<Error> error;              ///< With which the workflow has ended.
     HashMap<GrainId, String> joiners; ///< The ids of the steps that wait for the result.
-    Bytes history; ///< The latest PastSteps. They are packed, so that a commit merely copies them.
+    Bytes history; ///< The latest PastSteps. They stay encoded, so that a commit only copies them.
     Bytes trace;   ///< The span of `Start`; see `SpanContext::to_bytes`.
     std::int64_t ignored_cancellations = 0;      ///< How often a loop has repeated since `Cancel`.
     String start_post;                           ///< The `post_id()` of `Start`, or empty.
     HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
+    NewerFields newer = {};
 
     bool has_ended() const { return ended_at != 0; }
     bool is_live() const { return started_at != 0 && !has_ended(); }
@@ -115,7 +131,7 @@ struct StoredWorkflow {
     String effect_id() const;
     /// Moves the present step to the history.
     void leave_step(std::int64_t now);
-    /// Returns the history, the oldest step first. The strings point into this object.
+    /// Returns the history, the oldest step first.
     std::vector<PastStep> past_steps() const;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -134,6 +150,7 @@ struct StoredWorkflow {
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
         archive& stored_field("start_post", start_post, "#13");
         archive& stored_field("effect_counts", effect_counts, "#14");
+        newer.serialize_with(archive);
     }
 };
 

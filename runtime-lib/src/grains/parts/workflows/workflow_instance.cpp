@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
+#include "codec/records.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
@@ -215,7 +216,7 @@ void WorkflowInstance::recover_call()
 
 bool WorkflowInstance::on_notice(StoredMessage const& notice)
 {
-    Option<JoinNotice> const content = decode<JoinNotice>(notice.bytes.view());
+    Option<JoinNotice> const content = decode_record<JoinNotice>(notice.bytes.view());
     if (notice.type_names.view() != join_protocol || content.is_none()) {
         return false;
     }

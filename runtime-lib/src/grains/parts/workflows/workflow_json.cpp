@@ -10,20 +10,17 @@ namespace {
 
 schema::json::object step_json(PastStep const& step)
 {
-    return {{"name", step.name},
-            {"kind", name_of_step_kind(step.kind)},
-            {"is_deferred", step.is_deferred},
-            {"entered_at_ms", step.entered_at},
-            {"attempts", step.attempts},
-            {"error", step.error}};
+    return {{"name", step.name.view()},        {"kind", name_of_step_kind(step.kind)},
+            {"is_deferred", step.is_deferred}, {"entered_at_ms", step.entered_at},
+            {"attempts", step.attempts},       {"error", step.error.view()}};
 }
 
 schema::json::object present_step_json(StoredWorkflow const& workflow)
 {
     StoredStep const& step = workflow.step;
     String const error = step.outcome.error.is_some() ? step.outcome.error->name() : String();
-    schema::json::object described = step_json({step.name.view(), step.kind, step.is_deferred,
-                                                step.entered_at, 0, step.attempts, error.view()});
+    schema::json::object described = step_json(
+        {step.name, step.kind, step.is_deferred, step.entered_at, 0, step.attempts, error});
     described["id"] = workflow.effect_id().view();
     described["max_attempts"] = step.max_attempts;
     bool const has_deadline = step.phase == StepPhase::waiting && step.kind != StepKind::join;

@@ -33,7 +33,7 @@ public:
     void read_fields(StateReader& reader, GrainState& state) const override
     {
         Option<StoredWorkflow> stored;
-        reader.read_field(StoredWorkflow::tag, stored);
+        reader.read_hidden_field(StoredWorkflow::tag, stored);
         if (stored.is_some()) {
             auto& field = state.ensure_field<WorkflowField>();
             field.edit() = *std::move(stored);
