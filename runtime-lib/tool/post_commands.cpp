@@ -61,12 +61,13 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
                               {"to_key", to},
                               {"message", message},
                               {"crashes", post.crashes},
+                              {"is_recalled", post.is_recalled},
                               {"error", error.empty() ? json::value() : json::value(error)}})
                   << '\n';
         return;
     }
-    std::cout << fmt::format("{} {} {}: {} to {} {}{}{}\n", sender.type, text_of(from), number,
-                             message, receiver, text_of(to),
+    std::cout << fmt::format("{} {} {}: {} to {} {}{}{}{}\n", sender.type, text_of(from), number,
+                             message, receiver, text_of(to), post.is_recalled ? ", recalled" : "",
                              error.empty() ? "" : ", returned with " + error,
                              post.crashes == 0 ? "" : fmt::format(", crashes: {}", post.crashes));
 }
@@ -132,7 +133,7 @@ int manage_outbox(Command const& command)
     }
     if (is_action(command, "drop")) {
         return change_post(command, &StoredPosts::outbox, [](auto&, auto, StoredPost post) {
-            if (detail::is_durable_call(post.message)) {
+            if (post.kind == detail::PostKind::call) {
                 throw Problem("a workflow would wait for this call forever; use `return` instead");
             }
         });
@@ -144,10 +145,10 @@ int manage_outbox(Command const& command)
     // The receiver may have handled the post already, which the sender finds out when it runs.
     return change_post(command, &StoredPosts::outbox,
                        [](StoredPosts& posts, PostNumber number, StoredPost post) {
-                           if (post.error.is_some()) {
+                           if (post.outcome.is_some()) {
                                throw Problem("this post has already been returned to its sender");
                            }
-                           post.crashes = StoredPost::recalled;
+                           post.is_recalled = true;
                            post.retry_at = {};
                            posts.outbox.set(number, std::move(post));
                        });
@@ -164,12 +165,11 @@ int manage_dead_letters(Command const& command)
     if (!is_action(command, "retry")) {
         throw Problem("usage: janusc state dead ls [TYPE], or dead retry|drop TYPE KEY... NUMBER");
     }
-    // The post gets a new number, because the receiver takes the old one for a duplicate.
     return change_post(command, &StoredPosts::dead_letters,
                        [&](StoredPosts& posts, PostNumber, StoredPost const& post) {
                            detail::PostState state(posts);
-                           state.add({post.receiver, post.message}, command.words[1],
-                                     nanoseconds(detail::RealClock().wall_nanoseconds()));
+                           state.add_again(post, command.words[1],
+                                           nanoseconds(detail::RealClock().wall_nanoseconds()));
                            posts = state.stored();
                        });
 }

@@ -86,11 +86,11 @@ bool is_credited(std::vector<WalletRow> const& wallets, WalletRow const& sender,
 {
     janus::detail::StoredPost const& post = sender.posts.outbox.at(number);
     auto const receiver = std::ranges::find(wallets, post.receiver.key.view(), &WalletRow::key);
-    if (receiver == wallets.end() || post.error.is_some()) {
+    if (receiver == wallets.end() || post.outcome.is_some()) {
         return false;
     }
     auto const mark = receiver->posts.marks.get_or(origin_of(sender), janus::detail::PostMark{});
-    return number < mark.number || (number == mark.number && mark.error.is_none());
+    return number < mark.number || (number == mark.number && mark.outcome.is_handled());
 }
 
 struct LateDelivery {
@@ -292,7 +292,7 @@ private:
             return;
         }
         auto const oldest = sender.posts.outbox.first();
-        if (oldest.is_none() || std::get<1>(*oldest).error.is_some()) {
+        if (oldest.is_none() || std::get<1>(*oldest).outcome.is_some()) {
             return;
         }
         auto const& [number, post] = *oldest;
@@ -300,7 +300,7 @@ private:
         if (world_.settings().faults.planted == janus::detail::bugs::delivers_unstored_clock) {
             delivery.clock = sim_.clock.wall_nanoseconds() / 1'000;
         }
-        delivery.posts.push({number, post.crashes, post.message});
+        delivery.posts.push(janus::detail::DeliveredPost::of(number, post));
         auto const receiver = janus::decode<std::tuple<std::int64_t>>(post.receiver.key.view());
         copies_.push_back({std::get<0>(*receiver), std::move(delivery)});
     }

@@ -13,10 +13,9 @@ inline constexpr std::string_view request = "#4"; // index of the call that this
 inline constexpr std::string_view acknowledged = "#5"; // whether the handler's return is the reply
 inline constexpr std::string_view time_left = "#6";    // milliseconds until the request times out
 inline constexpr std::string_view padding = "#7";      // never read; see `bytes_needed_for`
-// The SpanContext of the sender. Nodes that do not trace, and older ones, skip it.
+// The SpanContext of the sender. Nodes that do not trace skip it.
 inline constexpr std::string_view span = "#8";
 inline constexpr std::string_view layout = "#9";       // see `append_value_layout`
 inline constexpr std::string_view fingerprint = "#10"; // see StoredReply
-inline constexpr std::string_view made_at = "#11";     // see `append_time_of_post`
 
 } // namespace janus::detail::wire_field

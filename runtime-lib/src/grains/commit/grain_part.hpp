@@ -17,6 +17,7 @@
 namespace janus::detail {
 
 struct StoredMessage;
+struct TurnOutcome;
 
 /// Describes how an incarnation has ended.
 struct IncarnationEnd {
@@ -89,7 +90,7 @@ public:
     virtual bool defers_requests() const { return false; }
     /// These two return true if the part has taken what the next commit removes from an outbox or
     /// acknowledges. They are called between two handlers; see delivery/durable_call.hpp.
-    virtual bool accept_reply(std::int64_t /*call*/, AskError const& /*outcome*/) { return false; }
+    virtual bool accept_reply(std::int64_t /*call*/, TurnOutcome const&) { return false; }
     virtual bool accept_notice(StoredMessage const&) { return false; }
     /// Returns true if an ask with this message must fail with `MailboxFull`.
     virtual bool refuses(Envelope& /*message*/, ReplySlot const& /*request*/) const

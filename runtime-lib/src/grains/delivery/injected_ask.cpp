@@ -87,19 +87,23 @@ Option<AskError> InjectedAsk::refusal() const
     return none;
 }
 
-AskError InjectedAsk::outcome_of_call() const
+TurnOutcome InjectedAsk::outcome(bool is_call) const
 {
+    if (Option<AskError> const error = refusal()) {
+        return TurnOutcome::refused(*error);
+    }
+    if (!is_call) {
+        return {};
+    }
     if (!slot_->has_reply()) {
         panic("P004", "the handler of a `step.ask` must reply before it returns, because the reply "
                       "is stored with its changes; do not keep or forward the `Reply`");
     }
     AskError const* error = nullptr;
     void const* const value = type_->inspect(*slot_, error);
-    if (value == nullptr) {
-        return *error;
-    }
     Option<Bytes> const reply = try_store_reply(value, *type_->content);
-    return reply.is_some() ? pack_reply(*reply) : message_too_large();
+    return reply.is_some() ? TurnOutcome::replied(*reply)
+                           : TurnOutcome::refused(message_too_large());
 }
 
 KeyedReply InjectedAsk::stored_reply() const

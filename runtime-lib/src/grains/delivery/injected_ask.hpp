@@ -27,8 +27,8 @@ public:
     /// Returns the reply of a handler that has returned. Panics if it has not replied, or if the
     /// reply cannot be stored.
     KeyedReply stored_reply() const;
-    /// Returns the packed reply or the refusal of a durable call. Panics if there is neither.
-    AskError outcome_of_call() const;
+    /// Returns the outcome of a post. Panics if the post is a call, and has not got its reply.
+    TurnOutcome outcome(bool is_call) const;
 
 private:
     void open_slot_for(Envelope& message, bool fills_reply_field);

@@ -8,7 +8,6 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "codec/baseline.hpp"
-#include "delivery/durable_call.hpp"
 #include "delivery/small_posts.hpp"
 #include "values/assertion.hpp"
 
@@ -109,15 +108,20 @@ void PostState::add(StoredPost post, std::string_view sender_type, Duration wall
     // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
     std::int64_t const now = wall_time.nanoseconds() / 1'000;
     stored_.clock = std::max(stored_.clock + 1, now);
-    constexpr std::int64_t max_lead = 100'000; // less than any restore or failover takes
-    if (stored_.clock - now > max_lead && !is_notice(post.message)) {
-        append_time_of_post(post.message, now);
-    }
+    post.made_at = Timestamp::from_milliseconds(wall_time.millis());
     // The time changes only once a second, because a change also updates an index of the store.
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
     outbox_bytes_ += size_of(post);
     stored_.outbox.set(stored_.clock, std::move(post));
     is_changed_ = true;
+}
+
+void PostState::add_again(StoredPost post, std::string_view sender_type, Duration wall_time)
+{
+    post.crashes = 0;
+    post.retry_at = {};
+    post.outcome.reset();
+    add(std::move(post), sender_type, wall_time);
 }
 
 void PostState::update(PostNumber number, StoredPost post)

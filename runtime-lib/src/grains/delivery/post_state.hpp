@@ -40,6 +40,8 @@ public:
 
     /// Gives the post the next number, and adds it to the outbox.
     void add(StoredPost post, std::string_view sender_type, Duration wall_time);
+    /// Adds a dead letter under a new number, because its receiver ignores the old one.
+    void add_again(StoredPost post, std::string_view sender_type, Duration wall_time);
     /// Replaces a post in the outbox by one with the same message.
     void update(PostNumber number, StoredPost post);
     void remove(PostNumber number);

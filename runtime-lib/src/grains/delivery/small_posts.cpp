@@ -66,8 +66,8 @@ private:
 
     template <class T> void write_value(T const& value)
     {
-        if constexpr (std::is_unsigned_v<T>) {
-            write_varint(value);
+        if constexpr (std::is_unsigned_v<T> || std::is_same_v<T, PostKind>) {
+            write_varint(static_cast<std::uint64_t>(value));
         } else if constexpr (std::is_same_v<T, std::int64_t>) {
             write_varint(static_cast<std::uint64_t>(zigzag(value)));
         } else if constexpr (std::is_same_v<T, Timestamp>) {
@@ -92,6 +92,10 @@ private:
             for (auto entry = value.begin(); entry != value.end() && !failed_; ++entry) {
                 write_value(*entry);
             }
+        } else if constexpr (std::is_same_v<T, TurnOutcome>) {
+            auto const* const handled = get_if<TurnOutcome::Handled>(&value.value);
+            failed_ = failed_ || handled == nullptr || !handled->newer.encoded.is_empty();
+            write_varint(field_tag(case_key<T>(0)));
         } else if constexpr (TupleShape<T>) {
             auto const& [key, mapped] = value;
             write_field(1, key);

@@ -7,7 +7,8 @@
 namespace janus::detail {
 
 /// Returns what StateWriter would write as the body of this record. Returns null if the result
-/// would exceed about `large_value`, or if the posts hold an error. Any thread may call it.
+/// would exceed about `large_value`, or if the posts hold a reply, an error or NewerFields. Any
+/// thread may call it.
 Option<Bytes> try_encode_small(StoredPosts const& posts);
 
 } // namespace janus::detail

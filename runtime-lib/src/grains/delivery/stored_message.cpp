@@ -6,7 +6,6 @@
 #include <janus/keyed_ask.hpp>
 #include <janus/values/panic.hpp>
 
-#include "delivery/durable_call.hpp"
 #include "message/runtime.hpp"
 #include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
@@ -105,8 +104,8 @@ StoredMessage store_post(Envelope& message, SpanContext const* span, std::size_t
 LoadedMessage load_message(Runtime const& runtime, StoredMessage const& message,
                            Protocols const& protocols)
 {
-    WireMessage const* const type = find_message_type(
-        message.type_names.view(), message.revision & ~durable_call_flag, runtime.types);
+    WireMessage const* const type =
+        find_message_type(message.type_names.view(), message.revision, runtime.types);
     if (type == nullptr || !takes_all(protocols, {&type->payload})) {
         return {nullptr, fmt::format("it does not accept {}", text_of_message(message))};
     }

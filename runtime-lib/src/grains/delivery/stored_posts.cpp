@@ -25,22 +25,6 @@ UnpackedReply unpack_reply(std::string_view packed)
 
 } // namespace
 
-void append_time_of_post(StoredMessage& message, std::int64_t wall_microseconds)
-{
-    std::string time;
-    append_fixed(time, static_cast<std::uint64_t>(wall_microseconds), 8);
-    std::string bytes(message.bytes.view());
-    append_counted_field(bytes, field_tag(wire_field::made_at), time);
-    message.bytes = Bytes(std::string_view(bytes));
-}
-
-std::uint64_t time_of_post(StoredMessage const& message)
-{
-    auto const time =
-        find_encoded_field(message.bytes.view(), field_tag(wire_field::made_at)).content;
-    return time ? ByteCursor(*time).fixed(8) : 0;
-}
-
 KeyedReply StoredReply::pack(KeyedReply reply, std::string_view fingerprint)
 {
     constexpr std::size_t usual_header_bytes = 8; // the key and the length of the fingerprint

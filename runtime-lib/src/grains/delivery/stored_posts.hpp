@@ -14,6 +14,7 @@
 #include <janus/values/ask_error.hpp>
 
 #include "delivery/awaited_report.hpp"
+#include "delivery/turn_outcome.hpp"
 
 namespace janus::detail {
 
@@ -44,24 +45,26 @@ struct StoredMessage {
     }
 };
 
-/// Adds the wall time to a post whose number is far ahead of it. A restore can make the sender use
-/// such a number again, so the time is a part of `post_id()`. It goes into the message's bytes,
-/// because an earlier Janus would refuse a row with a further field.
-void append_time_of_post(StoredMessage& message, std::int64_t wall_microseconds);
-/// Returns that time, or 0.
-std::uint64_t time_of_post(StoredMessage const& message);
+/// The values are stored.
+enum class PostKind : std::uint8_t {
+    message, ///< Made by `post`. The sender learns only of a refusal.
+    call,    ///< Made by `step.ask`. The sender's workflow gets the reply.
+    notice   ///< Goes to the receiver's workflow, instead of to the grain's code.
+};
 
 struct StoredPost {
-    /// The value of `crashes` in a post that an operator wants to be returned.
-    static constexpr std::uint32_t recalled = UINT32_MAX;
-
     GrainId receiver;
     StoredMessage message;
+    PostKind kind = PostKind::message;
+    /// It is a part of `post_id()`, because a restore can make the sender use a number again.
+    Timestamp made_at = {};
     /// Counts the crashes of the receiver's handler. Once the post has been returned, it counts the
     /// attempts to run `on_returned` instead.
     std::uint32_t crashes = 0;
-    Timestamp retry_at = {};     ///< The next attempt after a crash waits for this time.
-    Option<AskError> error = {}; ///< Is set once the receiver has returned the post.
+    Timestamp retry_at = {};  ///< The next attempt after a crash waits for this time.
+    bool is_recalled = false; ///< An operator wants the post to be returned.
+    /// Is set once the receiver has returned the post with a reply or a refusal.
+    Option<TurnOutcome> outcome = {};
     NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -70,7 +73,10 @@ struct StoredPost {
         archive& stored_field("message", message, "#2");
         archive& stored_field("crashes", crashes, "#3");
         archive& stored_field("retry_at", retry_at, "#4");
-        archive& stored_field("error", error, "#5");
+        archive& stored_field("is_recalled", is_recalled, "#5");
+        archive& stored_field("kind", kind, "#6");
+        archive& stored_field("made_at", made_at, "#7");
+        archive& stored_field("outcome", outcome, "#8");
         newer.serialize_with(archive);
     }
 };
@@ -93,7 +99,7 @@ struct PostOrigin {
 /// The high-water mark of one sequence: the last post that the receiver has committed.
 struct PostMark {
     PostNumber number = 0;
-    Option<AskError> error = {}; ///< Is set if that post was returned instead of handled.
+    TurnOutcome outcome = {};
     /// This member is not stored, and so setting it must not count as a change of the state.
     mutable AwaitedReport report = {};
     NewerFields newer = {};
@@ -101,7 +107,7 @@ struct PostMark {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("number", number, "#1");
-        archive& stored_field("error", error, "#2");
+        archive& stored_field("outcome", outcome, "#2");
         newer.serialize_with(archive);
     }
 };

@@ -5,7 +5,6 @@
 #include "activation/grain_host.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_state.hpp"
-#include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "sim/rehearsal/steps.hpp"
 #include "sim/rehearsal/successor.hpp"
@@ -82,10 +81,10 @@ private:
                 result_.grains[grain->name].is_in_post = true;
             }
         }
-        if (post.error.is_some()) {
+        if (post.outcome.is_some()) {
             return; // It becomes a dead letter if `on_returned` cannot read it.
         }
-        if (is_notice(post.message) && receiver.type != nullptr) {
+        if (post.kind == PostKind::notice && receiver.type != nullptr) {
             return; // A part reads it, and `work` reports it if none does.
         }
         LoadedMessage loaded{nullptr, "this version has no such grain"};

@@ -119,7 +119,7 @@ private:
         StoredPosts const posts = posts_in(row);
         for (auto const& [number, post] : posts.outbox) {
             std::string const occasion =
-                (post.error.is_some() ? "return " : "post ") + text_of_message(post.message);
+                (post.outcome.is_some() ? "return " : "post ") + text_of_message(post.message);
             if (PostNumber& newest = newest_posts_[key][occasion]; number > newest) {
                 newest = number;
                 offer(occasion);

@@ -109,9 +109,11 @@ private:
         StoredPosts const posts = posts_in(sender.row_in(rows()));
         pending_posts_ -= std::erase_if(watched, [&](auto const& entry) {
             Option<StoredPost> const post = posts.outbox.get(entry.first);
-            if (post.is_some() && post->error.is_some() && entry.second.error.is_none()) {
+            if (post.is_some() && post->outcome.is_some() && post->outcome->refusal() != nullptr &&
+                entry.second.outcome.is_none()) {
                 report(sender.defect(DefectKind::returned_post, *post,
-                                     "is returned with " + to_text(*post->error).to_std()));
+                                     "is returned with " +
+                                         to_text(*post->outcome->refusal()).to_std()));
             }
             return post.is_none();
         });

@@ -14,30 +14,32 @@ namespace janus::detail {
 
 struct PostReceipt {
     enum Kind : std::uint8_t {
-        handled,  ///< The posts up to `number` are committed.
-        returned, ///< The same, but the post `number` itself was returned with `error`.
-        blocked,  ///< The same as `handled`, but the next post must wait because of `reason`.
-        full,     ///< The same as `blocked`, because the receiver's own outbox is full.
-        crashed,  ///< The handler of the post `number` has crashed. Nothing is acknowledged.
-        stale     ///< The delivery's clock is not above the floor, which is `number`.
+        committed, ///< The posts up to `number` are committed, and the last one has `outcome`.
+        blocked,   ///< The posts up to `number` are committed, and the next waits for `reason`.
+        full,      ///< The same as `blocked`, because the receiver's own outbox is full.
+        crashed,   ///< The handler of the post `number` has crashed. Nothing is acknowledged.
+        stale      ///< The delivery's clock is not above `floor`.
     };
 
-    std::uint8_t kind = handled;
+    std::uint8_t kind = committed;
     PostNumber number = 0;
-    Option<AskError> error = {}; ///< With `crashed`, it is set if that was the last attempt.
+    TurnOutcome outcome = {};
     String reason = {};
-    /// With `handled`, the sender may reply here once the posts up to `number` have left its stored
-    /// outbox. The value is a clock that no delivery of those posts exceeds. An earlier Janus drops
-    /// this request, and is then sent an OutboxQuery.
+    bool was_last_attempt = false; ///< With `crashed`, the next delivery returns the post.
+    PostNumber floor = 0;
+    /// With `committed`, the sender may reply here once the posts up to `number` have left its
+    /// stored outbox. The value is a clock that no delivery of those posts exceeds.
     Reply<PostNumber> report = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("kind", kind, "#1");
         archive& stored_field("number", number, "#2");
-        archive& stored_field("error", error, "#3");
+        archive& stored_field("outcome", outcome, "#3");
         archive& stored_field("reason", reason, "#4");
         archive& stored_field("report", report, "#5");
+        archive& stored_field("was_last_attempt", was_last_attempt, "#6");
+        archive& stored_field("floor", floor, "#7");
     }
 };
 
@@ -45,12 +47,22 @@ struct DeliveredPost {
     PostNumber number = 0;
     std::uint32_t crashes = 0;
     StoredMessage message;
+    PostKind kind = PostKind::message;
+    Timestamp made_at = {};
+    bool is_recalled = false;
 
+    static DeliveredPost of(PostNumber number, StoredPost const& post)
+    {
+        return {number, post.crashes, post.message, post.kind, post.made_at, post.is_recalled};
+    }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("number", number, "#1");
         archive& stored_field("crashes", crashes, "#2");
         archive& stored_field("message", message, "#3");
+        archive& stored_field("kind", kind, "#4");
+        archive& stored_field("made_at", made_at, "#5");
+        archive& stored_field("is_recalled", is_recalled, "#6");
     }
 };
 
@@ -102,7 +114,6 @@ struct OutboxQuery {
 
 template <> struct janus::type_info<janus::detail::PostDelivery> {
     static constexpr std::string_view name = "@PostDelivery";
-    static constexpr std::string_view defaults[]{"is_sender_stalled"}; // an earlier Janus omits it
     static constexpr bool is_for_runtime = true;
     static WireMessage const wire;
 };

@@ -95,7 +95,7 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
             stale_sender_ = std::make_unique<StaleSender>(
                 StaleSender{delivery.origin, grain_.now() + max_wait_for_stale_sender});
         }
-        return PostReceipt{PostReceipt::stale, state_.stored().floor};
+        return PostReceipt{.kind = PostReceipt::stale, .floor = state_.stored().floor};
     }
     // The mark may have been deleted with the row. The sender must raise its clock well
     // beyond the horizon, because the next activation has a later one.
@@ -103,7 +103,8 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
         PurgePeriod const& period = runtime.get<PurgePeriod>();
         horizon_ = horizon_.value_or(period.horizon().nanoseconds() / 1'000);
         if (delivery.clock <= *horizon_) {
-            return PostReceipt{PostReceipt::stale, period.now().nanoseconds() / 1'000};
+            return PostReceipt{.kind = PostReceipt::stale,
+                               .floor = period.now().nanoseconds() / 1'000};
         }
     }
     if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {
@@ -112,10 +113,10 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     auto const next =
         std::ranges::upper_bound(delivery.posts, mark->number, {}, &DeliveredPost::number);
     // The mark remembers only one returned post. The sequence therefore stops there until a
-    // delivery begins after it, which proves that the sender has stored the error.
-    if (mark->error.is_some() && next != delivery.posts.begin()) {
-        PostReceipt receipt{PostReceipt::returned, mark->number, mark->error};
-        if (busy_since_ && next == delivery.posts.end() && is_packed_reply(*mark->error)) {
+    // delivery begins after it, which proves that the sender has stored the outcome.
+    if (!mark->outcome.is_handled() && next != delivery.posts.begin()) {
+        PostReceipt receipt{PostReceipt::committed, mark->number, mark->outcome};
+        if (busy_since_ && next == delivery.posts.end() && mark->outcome.reply() != nullptr) {
             receipt.report = request_report();
         }
         return receipt;
@@ -123,7 +124,7 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     ReplySlot const* const request = delivery.reply.reply_slot();
     if (next == delivery.posts.end() || request == nullptr || request->is_abandoned() ||
         (busy_since_ && grain_.now() - *busy_since_ > max_time_per_delivery)) {
-        PostReceipt receipt{PostReceipt::handled, mark->number};
+        PostReceipt receipt{PostReceipt::committed, mark->number};
         if (busy_since_ && next == delivery.posts.end()) {
             receipt.report = request_report();
         }
@@ -152,12 +153,12 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
                                                           PostNumber mark)
 {
     chosen_ = &post;
-    if (crashed_.is_uncounted(deliveries_.front().origin, post)) {
+    if (!post.is_recalled && crashed_.is_uncounted(deliveries_.front().origin, post)) {
         return crash_receipt();
     }
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
     // post will still be handled.
-    if (post.crashes >= grain_.type().max_post_attempts) {
+    if (post.is_recalled || post.crashes >= grain_.type().max_post_attempts) {
         return give_up();
     }
     // The oldest post of the whole cluster passes this check everywhere, so a cycle of full
@@ -169,7 +170,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
          grain_.runtime().should_inject(bugs::blocks_oldest_post))) {
         return PostReceipt{PostReceipt::full, mark, {}, String("its own outbox is full")};
     }
-    if (is_notice(post.message)) {
+    if (post.kind == PostKind::notice) {
         return pass_notice_on(mark);
     }
     LoadedMessage loaded =
@@ -191,7 +192,7 @@ std::optional<PostReceipt> PostReceiver::pass_notice_on(PostNumber mark)
     if (!activation_of(grain_.cell()).parts.any(takes_it)) {
         return PostReceipt{PostReceipt::blocked, mark, {}, String("it does not accept that post")};
     }
-    finish_turn(none);
+    finish_turn({});
     busy_since_ = busy_since_.value_or(grain_.now());
     return examine(deliveries_.front());
 }
@@ -220,9 +221,9 @@ AttemptVerdict PostReceiver::request_attempt()
 
 PostReceipt PostReceiver::give_up()
 {
-    AskError const error{AskError::ActorCrashed{}};
-    finish_turn(error);
-    return PostReceipt{PostReceipt::returned, chosen_->number, error};
+    auto const outcome = TurnOutcome::refused(AskError{AskError::ActorCrashed{}});
+    finish_turn(outcome);
+    return PostReceipt{PostReceipt::committed, chosen_->number, outcome};
 }
 
 OwnedEnvelope PostReceiver::begin_turn()
@@ -252,12 +253,13 @@ String PostReceiver::id_of_turn() const
 {
     GrainId const& sender = deliveries_.front().origin.sender;
     std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
-    return String(fmt::format("{:x}-{}", hash ^ time_of_post(chosen_->message), chosen_->number));
+    auto const time = static_cast<std::uint64_t>(chosen_->made_at.millis());
+    return String(fmt::format("{:x}-{}", hash ^ time, chosen_->number));
 }
 
-void PostReceiver::finish_turn(Option<AskError> outcome)
+void PostReceiver::finish_turn(TurnOutcome outcome)
 {
-    bool const is_refused = outcome.is_some() && !is_packed_reply(*outcome);
+    bool const is_refused = outcome.refusal() != nullptr;
     grain_.runtime().get<GrainMetrics>().posts.increment(is_refused ? "returned" : "handled");
     Accepted& delivery = deliveries_.front();
     std::int64_t const marks_before = state_.stored().marks.len();
@@ -269,9 +271,7 @@ void PostReceiver::finish_turn(Option<AskError> outcome)
 PostReceipt PostReceiver::crash_receipt() const
 {
     PostReceipt receipt{PostReceipt::crashed, chosen_->number};
-    if (chosen_->crashes >= grain_.type().max_post_attempts - 1) {
-        receipt.error = AskError{AskError::ActorCrashed{}};
-    }
+    receipt.was_last_attempt = chosen_->crashes >= grain_.type().max_post_attempts - 1;
     return receipt;
 }
 

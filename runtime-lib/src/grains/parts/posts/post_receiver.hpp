@@ -44,9 +44,9 @@ public:
     /// Returns `PostDelivery::is_sender_stalled` for that post.
     bool is_sender_stalled() const { return deliveries_.front().is_sender_stalled; }
     /// Returns whether the sender of that post wants the reply.
-    bool is_call() const { return is_durable_call(chosen_->message); }
-    /// Records that the post was handled. `outcome` is its refusal or its packed reply, if any.
-    void finish_turn(Option<AskError> outcome);
+    bool is_call() const { return chosen_->kind == PostKind::call; }
+    /// Records the outcome of that post in its sender's mark.
+    void finish_turn(TurnOutcome outcome);
     /// Notifies the sender that the handler of the post has crashed.
     void report_crash();
 

@@ -89,7 +89,7 @@ void PostSender::distribute_new_posts()
     }
     for (; entry != stored.outbox.end(); ++entry) {
         auto const& [number, post] = *entry;
-        if (post.error.is_some()) {
+        if (post.outcome.is_some()) {
             progress_.returned.push_back(number);
             continue;
         }

@@ -85,7 +85,7 @@ PolledTask<> PostSequence::return_recalled_posts()
 {
     std::vector<PostNumber> const numbers(pending().begin(), pending().end());
     for (PostNumber const number : numbers) {
-        if (state_.stored().outbox.at(number).crashes != StoredPost::recalled) {
+        if (!state_.stored().outbox.at(number).is_recalled) {
             continue;
         }
         StoredPost const post = state_.stored().outbox.at(number);
@@ -97,21 +97,24 @@ PolledTask<> PostSequence::return_recalled_posts()
         GrainId const sender{state_.stored().sender_type, Bytes(std::string_view(grain_.key()))};
         PostMark const mark =
             receiver->marks.get(PostOrigin{sender, post.receiver.type}).unwrap_or(PostMark());
-        Option<AskError> error = number == mark.number ? mark.error : Option<AskError>();
+        TurnOutcome outcome = number == mark.number ? mark.outcome : TurnOutcome();
         if (number > mark.number) {
-            error = AskError{AskError::ActorCrashed{}};
+            outcome = TurnOutcome::refused(AskError{AskError::ActorCrashed{}});
         }
-        acknowledge(number, error);
+        acknowledge(number, outcome);
         std::erase(numbers_, number);
     }
 }
 
-// The post was returned with `error`, or else handled.
-void PostSequence::acknowledge(PostNumber number, Option<AskError> const& error)
+void PostSequence::acknowledge(PostNumber number, TurnOutcome const& outcome)
 {
-    if (error.is_some()) {
-        StoredPost const& post = state_.stored().outbox.at(number);
-        state_.update(number, {post.receiver, post.message, 0, {}, error});
+    if (!outcome.is_handled()) {
+        StoredPost post = state_.stored().outbox.at(number);
+        post.crashes = 0;
+        post.retry_at = {};
+        post.is_recalled = false;
+        post.outcome = outcome;
+        state_.update(number, std::move(post));
         progress_.returned.push_back(number);
     } else {
         progress_.handled.push_back(number);
@@ -140,7 +143,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
         if (!fits && !delivery.posts.is_empty()) {
             break;
         }
-        delivery.posts.push({number, post.crashes, post.message});
+        delivery.posts.push(DeliveredPost::of(number, post));
     }
     if (delivery.posts.len() > 1 && grain_.runtime().should_inject(bugs::skips_post)) {
         delivery.posts.remove(0);
@@ -152,17 +155,17 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
 Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber last_delivered)
 {
     if (receipt.kind == PostReceipt::stale) {
-        state_.raise_clock(receipt.number + 1);
+        state_.raise_clock(receipt.floor + 1);
         return none;
     }
     if (receipt.kind == PostReceipt::crashed) {
-        count_crash(receipt.number, receipt.error.is_some());
+        count_crash(receipt.number, receipt.was_last_attempt);
         return none;
     }
     PostNumber const first = pending().front();
     while (!pending().empty() && pending().front() <= std::min(receipt.number, last_delivered)) {
         acknowledge(pending().front(),
-                    pending().front() == receipt.number ? receipt.error : Option<AskError>());
+                    pending().front() == receipt.number ? receipt.outcome : TurnOutcome());
         ++acknowledged_;
     }
     if (acknowledged_ >= pending().size()) {
@@ -212,7 +215,7 @@ void PostSequence::count_crash(PostNumber number, bool was_last_attempt)
         return;
     }
     StoredPost post = state_.stored().outbox.at(number);
-    post.crashes = std::max(post.crashes, post.crashes + 1); // saturates
+    ++post.crashes;
     post.retry_at = was_last_attempt ? Timestamp() : retry_time_after(grain_, post.crashes);
     state_.update(number, std::move(post));
 }

@@ -60,7 +60,7 @@ private:
     Option<String> on_receipt(PostReceipt const& receipt, PostNumber last_delivered);
     String on_failure(AskError const& error);
     PolledTask<> return_recalled_posts();
-    void acknowledge(PostNumber number, Option<AskError> const& error);
+    void acknowledge(PostNumber number, TurnOutcome const& outcome);
     void report_delay();
     void count_crash(PostNumber number, bool was_last_attempt);
     Duration next_backoff(String const& reason, Duration max_backoff);

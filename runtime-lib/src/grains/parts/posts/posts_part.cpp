@@ -241,8 +241,8 @@ void PostsPart::before_commit(Moment moment)
 bool PostsPart::try_end_call(PostNumber number)
 {
     StoredPost const& post = active_->state.stored().outbox.at(number);
-    auto const takes_it = [&](GrainPart& part) { return part.accept_reply(number, *post.error); };
-    if (!is_durable_call(post.message) || !grain_.parts.any(takes_it)) {
+    auto const takes_it = [&](GrainPart& part) { return part.accept_reply(number, *post.outcome); };
+    if (post.kind != PostKind::call || !grain_.parts.any(takes_it)) {
         return false;
     }
     active_->state.remove(number);
@@ -250,13 +250,12 @@ bool PostsPart::try_end_call(PostNumber number)
     return true;
 }
 
-// The post gets a new number, because the receiver takes the old one for a duplicate. The reply and
-// the delivery leave after the commit.
+// The reply and the delivery leave after the commit.
 void PostsPart::repair_dead_letter(DeadLetterCommand& command)
 {
     Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
     if (post.is_some() && command.retries) {
-        active_->state.add({post->receiver, post->message}, grain_.type().name, wall_time(grain_));
+        active_->state.add_again(*post, grain_.type().name, wall_time(grain_));
         if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
             active_->sender.poll();
         }
@@ -283,11 +282,10 @@ void PostsPart::end_turn()
 {
     if (is_in_post()) {
         auto const& ask = std::get<InjectedAsk>(active_->turn);
-        Option<AskError> outcome =
-            active_->receiver.is_call() ? Option<AskError>(ask.outcome_of_call()) : ask.refusal();
-        if (outcome.is_some() && !is_packed_reply(*outcome) &&
+        TurnOutcome outcome = ask.outcome(active_->receiver.is_call());
+        if (outcome.refusal() != nullptr &&
             !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
-            committer().undo_turn(*outcome);
+            committer().undo_turn(*outcome.refusal());
         }
         active_->receiver.finish_turn(std::move(outcome));
     } else {

@@ -68,7 +68,7 @@ void ReturnedPosts::try_to_choose(PostNumber number)
     LoadedMessage loaded;
     if (type.returned_protocols == nullptr) {
         loaded.reason = "the grain has no such hook";
-    } else if (is_durable_call(post.message)) {
+    } else if (post.kind == PostKind::call || post.outcome->refusal() == nullptr) {
         loaded.reason = "it is the call of a workflow, which this version lacks";
     } else if (attempt_.verdict() != AttemptVerdict::run) {
         loaded.reason = "it is quarantined";
@@ -128,11 +128,11 @@ Behaviour ReturnedPosts::begin_turn(Grain& object)
     StoredPost const& post = state_.stored().outbox.at(chosen_);
     auto const describe = [&] {
         return fmt::format("gets a returned post from {} with {}",
-                           text_of_id(grain_.host(), post.receiver), post.error->name().view());
+                           text_of_id(grain_.host(), post.receiver), shown_error_of(post));
     };
     add_to_history(grain_.cell(), describe, message_.get());
     return object.on_returned(with_present_name(grain_.host(), post.receiver), message_.release(),
-                              *post.error);
+                              *post.outcome->refusal());
 }
 
 } // namespace janus::detail

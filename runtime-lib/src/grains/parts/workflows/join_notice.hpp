@@ -21,12 +21,14 @@ struct JoinNotice {
     static StoredPost of_removed_child(GrainId const& parent, String const& step_id)
     {
         JoinNotice const notice{step_id, {}, {Error(AskError{AskError::ActorDead{}})}};
-        return {parent, notice.to_message("Joined")};
+        return notice.to_post(parent, "Joined");
     }
-    StoredMessage to_message(char const* case_name) const
+    StoredPost to_post(GrainId const& receiver, char const* case_name) const
     {
         std::string const bytes = encode(*this).unwrap();
-        return {String(join_protocol), 1, String(case_name), Bytes(std::string_view(bytes))};
+        return {receiver,
+                {String(join_protocol), 1, String(case_name), Bytes(std::string_view(bytes))},
+                PostKind::notice};
     }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -47,6 +47,14 @@ bool is_too_large(StepOutcome const& outcome)
     return outcome.error.is_some() && outcome.error->name() == message_too_large().name();
 }
 
+StepOutcome step_outcome_of(TurnOutcome const& outcome)
+{
+    if (AskError const* const refusal = outcome.refusal()) {
+        return {Error(*refusal)};
+    }
+    return {none, outcome.reply() != nullptr ? *outcome.reply() : Bytes()};
+}
+
 bool is_start(StoredMessage const& message)
 {
     return message.case_name.view() == "Start" && message.type_names.view().starts_with("Workflow");
@@ -170,11 +178,10 @@ bool WorkflowInstance::handle_command(std::uint8_t action)
     return true;
 }
 
-void WorkflowInstance::on_reply(PostNumber call, AskError const& outcome)
+void WorkflowInstance::on_reply(PostNumber call, TurnOutcome const& outcome)
 {
     if (stored().is_at(StepKind::ask, StepPhase::in_flight) && stored().step.call == call) {
-        Option<Bytes> const reply = unpack_reply(outcome);
-        end_step(reply.is_some() ? StepOutcome{none, *reply} : StepOutcome{Error(outcome)});
+        end_step(step_outcome_of(outcome));
     }
 }
 
@@ -184,7 +191,7 @@ bool WorkflowInstance::has_pending_call() const
     return posts != nullptr && posts->stored().outbox.contains(stored().step.call);
 }
 
-Option<AskError> WorkflowInstance::take_refusal()
+Option<TurnOutcome> WorkflowInstance::take_dead_letter()
 {
     auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
     if (posts == nullptr) {
@@ -200,16 +207,17 @@ Option<AskError> WorkflowInstance::take_refusal()
         }
     }
     Option<StoredPost> const post = posts->take_dead_letter(refused);
-    return post.is_some() ? post->error : none;
+    return post.is_some() ? post->outcome : none;
 }
 
 void WorkflowInstance::recover_call()
 {
     if (stored().is_at(StepKind::ask, StepPhase::in_flight) && !has_pending_call()) {
-        on_reply(stored().step.call, take_refusal().unwrap_or(AskError{AskError::NodeLost{}}));
+        auto const lost = TurnOutcome::refused(AskError{AskError::NodeLost{}});
+        on_reply(stored().step.call, take_dead_letter().unwrap_or(lost));
     } else if (stored().is_at(StepKind::join, StepPhase::waiting)) {
-        if (Option<AskError> const refusal = take_refusal()) {
-            end_step({Error(*refusal)});
+        if (Option<TurnOutcome> const refusal = take_dead_letter()) {
+            end_step(step_outcome_of(*refusal));
         }
     }
 }
@@ -289,7 +297,7 @@ void WorkflowInstance::join(GrainId const& child)
     if (child == self) {
         panic("P004", "a workflow cannot join itself, because it would wait forever");
     }
-    call({child, JoinNotice{stored().step_id(), self}.to_message("Join")});
+    call(JoinNotice{stored().step_id(), self}.to_post(child, "Join"));
 }
 
 void WorkflowInstance::repeat_join()
@@ -468,7 +476,7 @@ void WorkflowInstance::notify_joiners()
         if (has_full_outbox()) {
             break;
         }
-        add_stored_post(grain_, {parent, JoinNotice{step_id, {}, outcome}.to_message("Joined")});
+        add_stored_post(grain_, JoinNotice{step_id, {}, outcome}.to_post(parent, "Joined"));
         field_.edit().joiners.remove(parent);
     }
     wake(grain_.cell()); // the part for posts has already looked at the outbox

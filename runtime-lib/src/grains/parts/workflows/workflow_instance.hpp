@@ -39,7 +39,7 @@ public:
     void cancel();
     /// Applies a `WorkflowCommand::Action`, and returns whether that was possible.
     bool handle_command(std::uint8_t action);
-    void on_reply(PostNumber call, AskError const& outcome);
+    void on_reply(PostNumber call, TurnOutcome const& outcome);
     /// Returns false if the notice is not about a join.
     bool on_notice(StoredMessage const& notice);
 
@@ -77,9 +77,9 @@ private:
     bool may_repeat_step() const;
     /// Returns true while the post of the present step is in the outbox.
     bool has_pending_call() const;
-    /// Removes the dead letter that concerns the present step, and returns its error. That is the
+    /// Removes the dead letter that concerns the present step, and returns its outcome. That is the
     /// step's own post, or the `Start` of the child that the step joins.
-    Option<AskError> take_refusal();
+    Option<TurnOutcome> take_dead_letter();
     void on_join(JoinNotice const& join, bool is_repeated);
 
     GrainActivation& grain_;

@@ -397,7 +397,7 @@ bool WorkflowPart::defers_requests() const
     return active_ && active_->before_timeout && active_->before_timeout->are_taken();
 }
 
-bool WorkflowPart::accept_reply(std::int64_t call, AskError const& outcome)
+bool WorkflowPart::accept_reply(std::int64_t call, TurnOutcome const& outcome)
 {
     if (active_) {
         active_->instance.on_reply(call, outcome);

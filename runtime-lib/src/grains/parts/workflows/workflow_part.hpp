@@ -59,7 +59,7 @@ public:
     void add_to_commit(Commit& commit) override;
     bool accept(Envelope& request, bool) override;
     bool defers_requests() const override;
-    bool accept_reply(std::int64_t call, AskError const& outcome) override;
+    bool accept_reply(std::int64_t call, TurnOutcome const& outcome) override;
     bool accept_notice(StoredMessage const& notice) override;
 
     bool has_requests() const override { return !commands_.empty(); }

@@ -216,8 +216,7 @@ void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope
     if (stored.bytes.view().size() > max_stored_message_bytes) {
         return workflow.end_step({Error(message_too_large())});
     }
-    stored.revision |= durable_call_flag;
-    workflow.call({receiver, std::move(stored)});
+    workflow.call({receiver, std::move(stored), PostKind::call});
 }
 
 void enter_join(String name, bool is_deferred, GrainId const& child)
