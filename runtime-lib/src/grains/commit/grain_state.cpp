@@ -135,6 +135,15 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
     return write;
 }
 
+void GrainState::extend_write(StoreWrite& write)
+{
+    StoreWrite const later = take_write(Moment::mid_turn, true).value();
+    write.bytes = later.appends ? write.bytes + later.bytes : later.bytes;
+    write.appends = write.appends && later.appends;
+    write.checksum = later.checksum;
+    write.next_reminder = earliest_due_time(write.next_reminder, later.next_reminder);
+}
+
 bool GrainState::keeps_layout() const
 {
     return !kept_layout.empty() && (newer_revision != 0 || !unknown.is_empty());

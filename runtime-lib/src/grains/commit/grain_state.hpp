@@ -49,6 +49,8 @@ public:
     bool is_erased() const { return erased_ != nullptr; }
     /// Returns the encoded fields as `erase` left them. The state must be erased.
     std::string const& erased_fields() const { return erased_->fields; }
+    /// Adds the changes of hidden fields since `take_write` to the write that it has returned.
+    void extend_write(StoreWrite& write);
     /// Returns the write that brings the row up to date, if one is needed, and assumes that it will
     /// succeed. Without `includes_changes`, only an `erase` is written.
     std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);

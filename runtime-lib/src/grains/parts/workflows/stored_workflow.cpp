@@ -119,6 +119,12 @@ String shorten_error_text(std::string_view text)
     return String(fmt::format("{}…", text.substr(0, size)));
 }
 
+std::int64_t WorkflowField::due_time() const
+{
+    return earliest_due_time(stored_.due_time(),
+                             stored_.has_untested_condition() ? stored_.step.untested_since : 0);
+}
+
 void WorkflowField::write(StateWriter& writer) const
 {
     if (!is_empty()) {

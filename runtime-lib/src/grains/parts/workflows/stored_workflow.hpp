@@ -31,6 +31,8 @@ struct StoredStep {
     Option<StoredPost> request = {}; ///< The post of a join or a deferred step, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
     std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
+    /// When a change was committed that the step's condition has not seen, or 0 if there is none.
+    std::int64_t untested_since = 0;
     NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -48,6 +50,7 @@ struct StoredStep {
         archive& stored_field("request", request, "#11");
         archive& stored_field("outcome", outcome, "#12");
         archive& stored_field("losses", losses, "#13");
+        archive& stored_field("untested_since", untested_since, "#14");
         newer.serialize_with(archive);
     }
 };
@@ -120,6 +123,11 @@ struct StoredWorkflow {
     {
         return is_live() && step.kind == kind && step.phase == phase;
     }
+    bool awaits_condition() const
+    {
+        return is_at(StepKind::until, StepPhase::waiting) && !is_paused();
+    }
+    bool has_untested_condition() const { return step.untested_since != 0 && awaits_condition(); }
     WorkflowStatus status() const;
     /// Returns the text for the column `error`.
     String error_text() const;
@@ -178,7 +186,7 @@ public:
     {
         return stored_.is_live() || !stored_.joiners.is_empty();
     }
-    std::int64_t due_time() const override { return stored_.due_time(); }
+    std::int64_t due_time() const override;
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override { is_changed_ = false; }

@@ -30,15 +30,13 @@ bool is_scanned(GrainContext const& grain)
 
 } // namespace
 
-void WorkflowPart::on_restore(StoreRow const& row)
+void WorkflowPart::on_restore(StoreRow const&)
 {
     if (workflow_type_of(grain_.type()) == nullptr) {
         return; // a command has reached a version without `on_run`
     }
     active_.emplace(grain_);
     active_->is_recovering = stored().is_live();
-    GrainState const& state = grain_.incarnation().state();
-    active_->owes_probe = awaits_condition() && row.next_reminder != state.due_time();
     if (attempt_ && attempt_->belongs_to(stored())) {
         attempt_->confirm();
     } else {
@@ -72,7 +70,7 @@ std::optional<Duration> WorkflowPart::on_end(IncarnationEnd const& end)
     bool const is_unsure = end.state == IncarnationEnd::State::commit_unknown ||
                            field.is_changed() || (end.reason.is_abnormal() && field.resets != 0);
     std::int64_t const now = active_->instance.now();
-    std::int64_t const due = is_unsure || attempt_ || active_->owes_probe ? now : field.due_time();
+    std::int64_t const due = is_unsure || attempt_ ? now : field.due_time();
     active_.reset();
     Duration const delay = bounded_time(due - now);
     if (due == 0 || is_stopping || (delay > max_workflow_alarm && is_scanned(grain_))) {
@@ -95,11 +93,6 @@ bool WorkflowPart::may_progress() const
                             (grain_.route() != nullptr && !grain_.route()->is_settled());
     return stored().is_live() && !stored().is_paused() && !grain_.host().is_stopping() &&
            !(is_leaving && active_->has_progressed);
-}
-
-bool WorkflowPart::awaits_condition() const
-{
-    return stored().is_at(StepKind::until, StepPhase::waiting) && !stored().is_paused();
 }
 
 bool WorkflowPart::awaits_attempt() const
@@ -162,8 +155,8 @@ bool WorkflowPart::extends_commit()
     }
     active_->times_out = try_time_out();
     if (awaits_condition()) {
-        return !has_only_own_changes() || active_->owes_probe || stored().stuck.is_some() ||
-               active_->times_out || !active_->has_probed;
+        return !has_only_own_changes() || stored().has_untested_condition() ||
+               stored().stuck.is_some() || active_->times_out || !active_->has_probed;
     }
     return active_->instance.field().is_changed() && has_only_own_changes() &&
            try_prepare_segment();
@@ -351,7 +344,9 @@ Behaviour WorkflowPart::run_segment()
     }
     active_->times_out = false;
     active_->has_probed = active_->has_just_run = true;
-    grain_.incarnation().state().must_write |= std::exchange(active_->owes_probe, false);
+    if (stored().step.untested_since != 0) {
+        active_->instance.field().edit().step.untested_since = 0;
+    }
 }
 
 void WorkflowPart::on_message_end()
@@ -371,12 +366,10 @@ void WorkflowPart::add_to_commit(Commit& commit)
     active_->assign_input = nullptr;
     bool const is_probed = std::exchange(active_->has_just_run, false) || !grain_.is_in_use() ||
                            grain_.incarnation().state().is_untouched;
-    if (commit.stores_fields() && awaits_condition() && (!is_probed || active_->owes_probe)) {
-        // `on_restore` recognises the time because it precedes that of any other part.
-        commit.row->next_reminder =
-            earliest_due_time(commit.row->next_reminder, active_->instance.now()) - 1;
-        commit.row->next_reminder = std::max<std::int64_t>(commit.row->next_reminder, 1);
-        active_->owes_probe = true;
+    if (commit.stores_fields() && awaits_condition() && !is_probed &&
+        !stored().has_untested_condition()) {
+        active_->instance.field().edit().step.untested_since = active_->instance.now();
+        grain_.incarnation().state().extend_write(*commit.row);
     }
 }
 
@@ -422,7 +415,7 @@ bool WorkflowPart::prevents_leaving() const
 
 bool WorkflowPart::needs_code() const
 {
-    return active_ && (attempt_ || active_->owes_probe || active_->instance.is_due());
+    return active_ && (attempt_ || stored().has_untested_condition() || active_->instance.is_due());
 }
 
 } // namespace janus::detail

@@ -28,8 +28,6 @@ struct ActiveWorkflow {
     bool times_out = false; ///< The probe that is about to run fails the step, or ends it.
     /// The workflow's code has been the last to run, and the commit has yet to follow.
     bool has_just_run = false;
-    /// The row is due only because it has changes that the condition has not seen.
-    bool owes_probe = false;
     bool has_probed = false;         ///< This version of the condition has been tested.
     bool yields_to_messages = false; ///< No message has had its chance since the last segment.
     /// The last incarnation may have ended because it could not store the next segment.
@@ -47,7 +45,7 @@ public:
     ActiveWorkflow& active() { return *active_; }
     ResultWaiters& waiters() { return waiters_; }
 
-    void on_restore(StoreRow const& row) override;
+    void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     void on_leave() override { attempt_.reset(); }
 
@@ -72,7 +70,7 @@ private:
     StoredWorkflow const& stored() const { return active_->instance.stored(); }
     bool is_between_turns() const;
     bool may_progress() const;
-    bool awaits_condition() const;
+    bool awaits_condition() const { return stored().awaits_condition(); }
     bool awaits_attempt() const;
     bool has_only_own_changes() const;
     bool has_waiting_message() const;
