@@ -13,14 +13,12 @@ namespace janus::detail {
 
 namespace {
 
-// No field of a grain can have this name.
+// No field of a grain can have these names.
 constexpr std::uint32_t change_tag = field_tag("@change");
+constexpr std::uint32_t layout_tag = field_tag("@layout");
 constexpr std::uint64_t change_key = counted_field_key(change_tag);
 
 constexpr std::size_t max_change_header_bytes = 11; // the key, the length and `supersedes`
-
-// Takes the place of `supersedes` in the change that holds a layout.
-constexpr unsigned holds_layout = 2;
 
 enum Operation : unsigned { replace_field, put_element, remove_element };
 
@@ -185,16 +183,13 @@ std::string layout_trailer(std::string_view layout)
         return {};
     }
     std::string trailer;
-    append_varint(trailer, change_key);
-    append_varint(trailer, layout.size() + 1);
-    append_varint(trailer, holds_layout);
-    return trailer.append(layout).append(change_of({}, true));
+    append_counted_field(trailer, layout_tag, layout);
+    return trailer;
 }
 
 bool has_layout_trailer(std::string_view stored)
 {
-    auto const first_change = find_encoded_field(stored, change_tag).content;
-    return first_change && ByteCursor(*first_change).varint() == holds_layout;
+    return find_encoded_field(stored, layout_tag).content.has_value();
 }
 
 Folded fold_changes(std::string& stored, std::string* layout)
@@ -208,26 +203,28 @@ Folded fold_changes(std::string& stored, std::string* layout)
         if (key == change_key) {
             ByteCursor change(from.counted());
             u128 const supersedes = change.varint();
-            if (supersedes == holds_layout) {
-                has_trailer = true;
-                if (layout != nullptr) {
-                    *layout = change.rest();
-                }
+            if (supersedes > 1) {
+                from.fail();
             } else if (supersedes == 1 && !changes.empty()) {
                 changes.pop_back();
             }
             changes.push_back(change.rest());
-        } else if (changes.empty()) {
+        } else if (has_trailer || !changes.empty()) {
+            from.fail();
+        } else if (key == counted_field_key(layout_tag)) {
+            has_trailer = true;
+            if (std::string_view const found = from.counted(); layout != nullptr) {
+                *layout = found;
+            }
+        } else {
             from.skip(static_cast<WireKind>(key & 7));
             snapshot = passed(stored, from);
-        } else {
-            from.fail();
         }
     }
-    if (changes.empty()) {
+    if (changes.empty() && !has_trailer) {
         return Folded::nothing; // StateReader reports any damage in more detail
     }
-    if (has_trailer && !from.failed() && changes.size() == 1 && changes.front().empty()) {
+    if (changes.empty() && !from.failed()) {
         stored.resize(snapshot.size());
         return Folded::nothing;
     }

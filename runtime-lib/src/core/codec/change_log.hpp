@@ -31,8 +31,7 @@ void append_remove(std::string& operations, FieldPath path, std::int64_t number)
 // Returns the bytes to append to the stored state.
 std::string change_of(std::string_view operations, bool supersedes);
 
-/// Returns the bytes that follow a snapshot to record its encoded layout. To an earlier Janus they
-/// are a change that an empty one supersedes, so it drops the layout, which can never be outdated.
+/// Returns the field `@layout`, which follows a snapshot and precedes its changes.
 std::string layout_trailer(std::string_view layout);
 bool has_layout_trailer(std::string_view stored);
 

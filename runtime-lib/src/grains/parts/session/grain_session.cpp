@@ -86,7 +86,7 @@ PolledTask<bool> GrainSession::open(std::uint64_t write_id)
 std::string GrainSession::decode(std::string_view bytes)
 {
     StateReader reader(bytes);
-    if (std::string conflict = layout_.read(grain_.type(), bytes, reader); !conflict.empty()) {
+    if (std::string conflict = layout_.read(grain_.type(), reader); !conflict.empty()) {
         return conflict;
     }
     GrainState const& state = grain_.incarnation().state();

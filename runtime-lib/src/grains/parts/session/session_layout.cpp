@@ -12,14 +12,13 @@ constexpr std::uint32_t session_layout_tag = field_tag("@layout");
 
 } // namespace
 
-std::string SessionLayout::read(GrainType const& type, std::string_view bytes, StateReader& reader)
+std::string SessionLayout::read(GrainType const& type, StateReader& reader)
 {
     kept_.clear();
     Bytes written;
     reader.read_field(session_layout_tag, written);
     StateTypes const* const types = state_types_of(type);
-    if (types == nullptr || ByteCursor(bytes).varint() >> 3 != session_layout_tag ||
-        written.view() == types->encoded_session) {
+    if (types == nullptr || written.is_empty() || written.view() == types->encoded_session) {
         return {};
     }
     std::optional<Layout> const stored = Layout::decode(written.view());

@@ -1,10 +1,8 @@
 #pragma once
 // SessionLayout keeps a session from being read as other types than it was written with. The layout
-// is the session's first field. An earlier Janus writes it back as an unknown field, after the
-// fields that it knows, so a layout in any other position may be outdated and is ignored.
+// is the session's first field.
 
 #include <string>
-#include <string_view>
 
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/grain/grain_base.hpp>
@@ -13,9 +11,9 @@ namespace janus::detail {
 
 class SessionLayout {
 public:
-    /// Takes the layout from `reader`, which holds `bytes`. Returns why the program cannot read the
-    /// other fields, or an empty string.
-    std::string read(GrainType const& type, std::string_view bytes, StateReader& reader);
+    /// Takes the layout from `reader`. Returns why the program cannot read the other fields,
+    /// or an empty string.
+    std::string read(GrainType const& type, StateReader& reader);
     /// Call it before the other fields are written.
     void write(GrainType const& type, bool has_unknown_fields, StateWriter& writer) const;
 

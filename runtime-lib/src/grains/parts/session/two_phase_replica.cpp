@@ -4,7 +4,6 @@
 #include <janus/codec.hpp>
 
 #include "codec/encoded_fields.hpp"
-#include "store/checksum.hpp"
 
 namespace janus::detail {
 
@@ -15,14 +14,11 @@ struct PreparedSession {
 
     std::uint64_t write_id = 0;
     Bytes fields;
-    // An earlier version of Janus keeps this field as an unknown one while it changes the others.
-    std::uint64_t former_checksum = 0;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("write_id", write_id, "#1");
         archive& stored_field("fields", fields, "#2");
-        archive& stored_field("former_checksum", former_checksum, "#3");
     }
 };
 
@@ -42,8 +38,7 @@ TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_vi
         }
     }
     committed_ += fields.rest(); // so that the session's decoder reports the damage
-    if (prepared.is_some() && prepared->write_id == write_id &&
-        prepared->former_checksum == checksum_of(committed_)) {
+    if (prepared.is_some() && prepared->write_id == write_id) {
         committed_ = prepared->fields.view();
     }
 }
@@ -51,9 +46,8 @@ TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_vi
 void TwoPhaseReplica::prepare(ReplicaWrite const& write, std::uint64_t write_id, Done done)
 {
     StateWriter writer;
-    writer.write_field(
-        PreparedSession::tag,
-        PreparedSession{write_id, Bytes(std::string_view(write.bytes)), checksum_of(committed_)});
+    writer.write_field(PreparedSession::tag,
+                       PreparedSession{write_id, Bytes(std::string_view(write.bytes))});
     copies_->write({copies_, committed_ + writer.take()}, std::move(done));
 }
 
