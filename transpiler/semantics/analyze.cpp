@@ -5,6 +5,7 @@
 #include "semantics/analyse/effects/function_accesses.hpp"
 #include "semantics/analyse/effects/global_order.hpp"
 #include "semantics/analyse/effects/recursion.hpp"
+#include "semantics/analyse/effects/refusals.hpp"
 #include "semantics/analyse/grains/replaced_state.hpp"
 #include "semantics/analyse/grains/unchanged_state.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
@@ -71,6 +72,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);
         find_unchanged_state(*program);
+        find_refusals(*program);
         find_replaced_state(*program);
         find_varying_state(*program);
         find_shared_variables(*program, diagnostics);

@@ -269,6 +269,9 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
         read_json_enum(into, from);
     } else if constexpr (Sum<T> && HasTypeInfo<T>) {
         read_json_case(into, from);
+        if constexpr (std::is_same_v<T, AskError>) {
+            into.set_maybe_executed(); // JSON does not carry that field.
+        }
     } else {
         // janusc refuses the other types (S2030).
         static_assert(HasTypeInfo<T>, "this type cannot be read from JSON");

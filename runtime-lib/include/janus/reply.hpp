@@ -112,8 +112,8 @@ public:
     {
         complete(static_cast<Value>(std::forward<U>(value)));
     }
-    /// Fails the request. The caller gets an `AskError` unchanged, and any other error as
-    /// `AskError::Failed` that holds the error.
+    /// Fails the request. The caller gets an `AskError` as the same case, and any other error as
+    /// `AskError::Failed` that holds the error. Either way, `maybe_executed()` is true.
     template <class E> void fail(E&& error)
     {
         complete(detail::to_ask_error(std::forward<E>(error)));
@@ -143,6 +143,14 @@ public:
     template <class E> void fail(E&& error) const
     {
         publish(detail::to_ask_error(std::forward<E>(error)));
+    }
+    /// Fails the request that the running handler was called for, and keeps the error's own
+    /// `maybe_executed()`. The handler must have no effect, before or after this call. Generated
+    /// code uses it where the compiler has proven that. For any other request it works like `fail`.
+    void refuse(AskError error) const
+    {
+        detail::declare_not_executed(reply_slot());
+        publish(std::move(error));
     }
 
     /// Returns the string "Reply".
@@ -191,7 +199,7 @@ private:
             return false;
         }
         if constexpr (std::is_same_v<std::remove_cvref_t<U>, AskError>) {
-            detail::note_failure(target, value);
+            detail::prepare_failure(target, value);
         }
         target.result.emplace(std::forward<U>(value));
         detail::publish_reply(target);

@@ -8,16 +8,17 @@ namespace janus::detail {
 
 namespace {
 
-// Any other error comes from an ask that the handler has made. The repetition of a call would only
-// get the same stored error.
+// Clients repeat a request after status 503, so a handler that may have had an effect gets 500.
 ApiFailure failure_of_handler(AskError const& error, bool is_view)
 {
     if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error)) {
         return {409, error.name(), "the grain has refused the message",
                 error.maybe_executed() && !is_view};
     }
-    if (is_view && !error.maybe_executed()) {
-        return ApiFailure::of_ask(error);
+    if (is_view ? error.is_refusal() : !error.maybe_executed()) {
+        ApiFailure failure = ApiFailure::of_ask(error);
+        failure.maybe_executed = false;
+        return failure;
     }
     return {500, "Internal", fmt::format("the grain has replied with {}", error.name().view()),
             !is_view};

@@ -36,7 +36,7 @@ OriginTrust trust_in_origin(HttpRequest const& request, List<String> const& orig
 bool is_repeatable(ApiCall& call, AskError const& error)
 {
     call.is_repeated |= holds<AskError::NodeLost>(error);
-    return holds<AskError::Restarting>(error) ||
+    return (holds<AskError::Restarting>(error) && !error.maybe_executed()) ||
            (!call.key.is_empty() &&
             (holds<AskError::NodeLost>(error) || holds<AskError::StorageFailed>(error)));
 }
@@ -47,12 +47,12 @@ bool is_repeatable(ApiPoll const&, AskError const& error)
     return holds<AskError::Restarting>(error);
 }
 
+// Sets `maybe_executed` if any attempt that has failed may have run.
 template <class Request, class Response = typename ReplyOf<Request>::value_type>
-Task<Response> ask_with_retries(Address address, Request request)
+Task<Response> ask_with_retries(Address address, Request request, bool& maybe_executed)
 {
     Runtime& runtime = current_runtime();
     Duration const deadline = front_end_time() + default_ask_timeout;
-    bool maybe_executed = false;
     Duration time_left = default_ask_timeout;
     for (RetryBackoff backoff(min_request_backoff, max_request_backoff);;) {
         auto asking = ActorRef<Request>(address).ask(request, time_left);
@@ -78,18 +78,24 @@ Task<std::string> call_or_read(ApiTarget const& target, ApiCall call)
     auto checking = check_unknown_grain(target, call.caller);
     bool const may_be_invented = co_await checking;
     PollReply reply;
+    bool maybe_executed = false;
     if (target.is_view()) {
         ApiPoll poll{.callers = {call.caller}, .message = target.message, .is_local = true};
-        auto reading = ask_with_retries(address_of_target(target), std::move(poll));
+        auto reading = ask_with_retries(address_of_target(target), std::move(poll), maybe_executed);
         reply = co_await reading;
     } else {
-        auto calling = ask_with_retries(address_of_target(target), call);
+        auto calling = ask_with_retries(address_of_target(target), call, maybe_executed);
         reply.result = co_await calling;
     }
     if (may_be_invented && reply.result.outcome == ApiOutcome::denied) {
         own_front_end().limits->note_invented_key(call.caller.id, front_end_time());
     }
-    co_return json_of(value_in(reply, *target.api_case), *target.api_case);
+    try {
+        co_return json_of(value_in(reply, *target.api_case), *target.api_case);
+    } catch (ApiFailure& failure) {
+        failure.maybe_executed |= maybe_executed && !target.is_view();
+        throw;
+    }
 }
 
 HttpResponse preflight_for(HttpRequest const& request)

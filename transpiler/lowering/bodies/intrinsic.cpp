@@ -113,7 +113,9 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
     case Intrinsic::acknowledgement:
         return cpp::call("janus::current_acknowledgement", {});
     case Intrinsic::unhandled:
-        return cpp::call("janus::unhandled", {value(*made.arguments[0], use_read)});
+        // The message has an effect, because the code after the `receive` continues.
+        return cpp::call("janus::unhandled",
+                         {value(*made.arguments[0], use_read), cpp::name("true")});
     case Intrinsic::await_task: {
         ResultVariable const wanted = parts_.calls.take_result_variable();
         cpp::Expr const task =
@@ -416,6 +418,7 @@ cpp::Expr Intrinsics::send_reply(Call& made)
                      OperandOrder::left_to_right);
         return cpp::method(parts[0], "send", {parts[1]});
     }
+    std::string const fail = made.is_refusal ? "refuse" : "fail";
     if (conversion && conversion->conversion == Conversion::fail) {
         Expr* error = conversion->operand;
         // `fail` accepts any error, so the conversion to the open error type is unnecessary.
@@ -425,7 +428,7 @@ cpp::Expr Intrinsics::send_reply(Call& made)
         }
         auto parts = operands({{made.arguments[0], use_read, true}, {error, use_take}},
                               OperandOrder::left_to_right);
-        return cpp::method(parts[0], "fail", {parts[1]});
+        return cpp::method(parts[0], fail, {parts[1]});
     }
     Expr* outcome = &reply_value;
     if (conversion && conversion->conversion == Conversion::result_error) {
@@ -440,7 +443,7 @@ cpp::Expr Intrinsics::send_reply(Call& made)
     }
     Stmts success{cpp::expression(cpp::method(reply, "send", std::move(sent)))};
     Stmts failure{
-        cpp::expression(cpp::method(reply, "fail", {cpp::method(cpp::name(name), "error", {})}))};
+        cpp::expression(cpp::method(reply, fail, {cpp::method(cpp::name(name), "error", {})}))};
     add(cpp::if_(cpp::method(cpp::name(name), "is_ok", {}), std::move(success),
                  std::move(failure)));
     return cpp::name("");

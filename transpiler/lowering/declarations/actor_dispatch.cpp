@@ -70,6 +70,9 @@ public:
 private:
     cpp::Expr unhandled(std::string const& message) const
     {
+        if (actor_.has_effects_in_guards) {
+            return cpp::call("janus::unhandled", {cpp::name(message), cpp::name("true")});
+        }
         return cpp::call("janus::unhandled", {cpp::name(message)});
     }
 

@@ -159,6 +159,7 @@ struct Call : Expr {
     TypeRef trait = nullptr;        // for a trait's method, that trait with its type arguments
     bool in_parallel = false; // for `serve`: the handler shares nothing, so it may run in parallel
     NodeList<Actor*> grains = {}; // for `http.api`, whose second argument is then a unit
+    bool is_refusal = false;      // for `Reply.send`: an error may keep saying "not executed"
 };
 struct CallValue : Expr {
     Expr* callee = nullptr;

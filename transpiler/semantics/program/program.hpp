@@ -327,6 +327,7 @@ struct Actor : Entity {
     std::vector<Hook> hooks;
     std::vector<Migration> migrations;
     std::vector<Arm> arms;
+    bool has_effects_in_guards = false; // even a message that matches no arm may have an effect
     Local* message_local = nullptr; // the message: a header parameter, `receive name` or `__msg`
     Expr* message_body = nullptr;   // the body of a `receive` without arms
     TypeRef stop_code = nullptr;    // result type of `message_body`; nonzero stops the actor

@@ -30,6 +30,24 @@ bool begin_reply(ReplySlot& slot) noexcept
                                               std::memory_order_acq_rel, std::memory_order_relaxed);
 }
 
+void prepare_failure(ReplySlot& slot, AskError& error)
+{
+    if (slot.maybe_executed.load(std::memory_order_relaxed)) {
+        error.set_maybe_executed();
+    }
+    trace_failure(slot, error);
+}
+
+// A post is excluded because an earlier attempt at it may have run, which leaves no record.
+void declare_not_executed(ReplySlot* slot) noexcept
+{
+    Cell const* const cell = this_thread().cell;
+    if (slot != nullptr && cell != nullptr && slot == request_slot(cell->request) &&
+        !slot->is_post) {
+        slot->maybe_executed.store(false, std::memory_order_relaxed);
+    }
+}
+
 void publish_reply(ReplySlot& slot) noexcept
 {
     EffectBuffer* const effects = this_thread().effects;

@@ -8,29 +8,38 @@
 
 namespace janus {
 
+namespace {
+
+// Returns null for a case that has no such field.
+template <class E> auto* maybe_executed_field(E& error)
+{
+    std::conditional_t<std::is_const_v<E>, bool const, bool>* field = nullptr;
+    detail::visit_case(error, [&](auto& payload) {
+        if constexpr (requires { payload.maybe_executed; }) {
+            field = &payload.maybe_executed.value;
+        }
+    });
+    return field;
+}
+
+} // namespace
+
+bool AskError::is_refusal() const
+{
+    auto const* const storage = get_if<StorageFailed>(&value);
+    return storage != nullptr ? !storage->maybe_committed : maybe_executed_field(*this) != nullptr;
+}
+
 bool AskError::maybe_executed() const
 {
-    switch (which(*this)) {
-    case Case::Timeout:
-    case Case::ActorCrashed:
-    case Case::NoReply:
-    case Case::Cancelled:
-    case Case::NodeLost:
-    case Case::Failed:
-        return true;
-    case Case::StorageFailed:
-        return as<StorageFailed>(*this).maybe_committed;
-    case Case::ActorDead:
-    case Case::Restarting:
-    case Case::Unhandled:
-    case Case::MailboxFull:
-    case Case::Deadlock:
-    case Case::NoCapableNode:
-    case Case::ActiveElsewhere:
-    case Case::Overloaded:
-        return false;
+    return !is_refusal() || *maybe_executed_field(*this);
+}
+
+void AskError::set_maybe_executed()
+{
+    if (bool* const field = maybe_executed_field(*this)) {
+        *field = true;
     }
-    return true;
 }
 
 String AskError::name() const

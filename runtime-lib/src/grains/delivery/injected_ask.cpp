@@ -42,6 +42,7 @@ InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, b
     wait_with(*slot_, cell);
     if (caller != nullptr) {
         caller->owners.fetch_add(1, std::memory_order_relaxed);
+        caller->maybe_executed.store(true, std::memory_order_relaxed);
         slot_->parent = caller;
         slot_->deadline = caller->deadline;
     } else {

@@ -11,14 +11,17 @@ namespace janus::detail {
 HttpResponse respond_to_error(String const& method, String const& path, EscapedError const& failure)
 {
     std::string_view const name = failure.error().name().view();
+    // Clients and proxies repeat a request after status 503.
+    auto const* const ask_error = failure.error().as<AskError>();
+    bool const may_repeat = ask_error == nullptr || !ask_error->maybe_executed();
     // Under overload every request can fail in the same way, so these log lines are rate-limited.
-    if (name != "Overloaded") { // which admission control has already logged
+    if (name != "Overloaded" || !may_repeat) { // Admission control logs its own refusals.
         current_cell().runtime->warn(
             fmt::format("http: the handler of {} {} failed: {}", method.view(), path.view(),
                         describe_failure(std::make_exception_ptr(failure)).text));
     }
     // Admission forgets a refusal after one second.
-    return name == "Overloaded" || name == "MailboxFull"
+    return may_repeat && (name == "Overloaded" || name == "MailboxFull")
                ? error_response(503, "the server is overloaded").with_header("retry-after", "1")
                : http_response(500);
 }

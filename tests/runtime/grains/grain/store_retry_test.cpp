@@ -182,7 +182,7 @@ TEST_CASE("a permanent failure reaches the caller in the middle of a handler", "
 {
     Bank bank;
     bank.rejected_commit = 1;
-    CHECK(bank.ask("ann", AccountMsg::AskOther{"bob", {}}) == "StorageFailed");
+    CHECK(bank.ask("ann", AccountMsg::AskOther{"bob", {}}) == "StorageFailed?"); // it has begun
     CHECK(bank.balance("ann") == "0");
 }
 

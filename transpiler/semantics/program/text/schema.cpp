@@ -270,6 +270,20 @@ private:
         return formed("struct", fields(entity.fields, bound));
     }
 
+    /// Adds the field that the runtime encodes in some cases of `AskError`.
+    Texts case_fields(Variants const& entity, Case const& one, Bound const& bound)
+    {
+        static constexpr std::string_view refusals[] = {
+            "ActorDead",     "Restarting",      "Unhandled",     "MailboxFull", "Deadlock",
+            "NoCapableNode", "ActiveElsewhere", "StorageFailed", "Overloaded"};
+        Texts members = fields(one.fields, bound);
+        if (entity.builtin && entity.name == "AskError" &&
+            std::ranges::count(refusals, one.name) != 0) {
+            members.push_back(formed("maybe_executed", {json_string("bool")}));
+        }
+        return members;
+    }
+
     std::string definition(Variants const& entity, Bound const& bound)
     {
         Texts cases;
@@ -278,7 +292,7 @@ private:
                 entity.payload_free
                     ? formed(one.name,
                              {std::to_string(one.number.value_or(std::ssize(cases))), key_of(one)})
-                    : stored_member(one.name, formed("struct", fields(one.fields, bound)),
+                    : stored_member(one.name, formed("struct", case_fields(entity, one, bound)),
                                     one.stored_as));
         }
         return formed(entity.kind == VariantsKind::flags ? "flags"

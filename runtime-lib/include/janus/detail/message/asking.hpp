@@ -151,6 +151,7 @@ template <class T> Reply<T> Reply<T>::create()
 {
     Reply reply;
     auto* slot = new Slot;
+    slot->maybe_executed.store(true, std::memory_order_relaxed); // Its copies may go anywhere.
     slot->waiter = &detail::current_cell();
     slot->waiter_generation = slot->waiter->generation.load(std::memory_order_relaxed);
     reply.bits_ =

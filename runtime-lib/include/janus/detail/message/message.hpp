@@ -125,12 +125,15 @@ void dead_letter_unmatched(std::string_view type_name, std::string_view case_nam
 } // namespace detail
 
 // Handles a message that no receive arm matched. Its caller gets `Unhandled`, and the actor
-// continues.
-template <class M> void unhandled(M& message)
+// continues. `maybe_executed` says that the message may have had an effect, as through a guard.
+template <class M> void unhandled(M& message, bool maybe_executed = false)
 {
     if constexpr (detail::is_one_of<M>::value) {
-        detail::visit_case(message, [](auto& content) { unhandled(content); });
+        detail::visit_case(message, [&](auto& content) { unhandled(content, maybe_executed); });
     } else if constexpr (!requires { type_info<M>::may_be_ignored; }) {
+        if (!maybe_executed) {
+            detail::declare_not_executed(detail::request_slot(detail::current_cell().request));
+        }
         detail::fail_replies(message, AskError{AskError::Unhandled{}});
         detail::dead_letter_unmatched(detail::name_of_type<M>(), detail::name_of_case<M>(&message));
     }

@@ -62,6 +62,8 @@ struct ReplySlot : Pooled {
     std::atomic<Cell*> handler{nullptr}; // the actor that makes nested requests for this one
     OwnedTrace trace;                    // is set before the slot is shared, if at all
     std::atomic<bool> abandoned{false};
+    // Code of the program has had the request or its `Reply`, so no error may deny an effect.
+    std::atomic<bool> maybe_executed{false};
     // True for the slot of an `ask`. Only a sending copy can then create another, so the last copy
     // needs no atomic decrement. That does not hold for `Reply::create`.
     bool is_asked = false;
@@ -79,8 +81,12 @@ struct ReplySlot : Pooled {
 
 // Returns true for the first caller, which must then store the reply and publish it.
 bool begin_reply(ReplySlot& slot) noexcept;
-// Records in the request's trace that the reply is an error. Call it before publishing the reply.
-void note_failure(ReplySlot& slot, AskError const& error);
+// Gives the error the slot's `maybe_executed`, and records it in the request's trace. Every error
+// passes through this function before it is stored in a slot.
+void prepare_failure(ReplySlot& slot, AskError& error);
+// Declares that the running handler has no effect. Does nothing unless the slot, which may be null,
+// belongs to that handler's own request.
+void declare_not_executed(ReplySlot* slot) noexcept;
 void publish_reply(ReplySlot& slot) noexcept;
 // Publishes at once, even when the turn's effects are held back.
 void publish_reply_now(ReplySlot& slot) noexcept;
@@ -129,7 +135,7 @@ template <class T> struct TypedReplySlot final : ReplySlot {
     static void fail(ReplySlot& slot, AskError error)
     {
         if (begin_reply(slot)) {
-            note_failure(slot, error);
+            prepare_failure(slot, error);
             static_cast<TypedReplySlot&>(slot).result.emplace(std::move(error));
             publish_reply(slot);
         }

@@ -47,6 +47,9 @@ inline Envelope* take_in_place(Cell& cell, Envelope* before, Envelope* envelope)
         free_envelope(before);
     }
     count_in_place(*envelope);
+    if (slot != 0) {
+        request_slot(slot)->maybe_executed.store(true, std::memory_order_relaxed);
+    }
     cell.request = slot; // the cell takes over the envelope's reference to the reply slot
     envelope->slot = is_open;
     cell.in_place = envelope;

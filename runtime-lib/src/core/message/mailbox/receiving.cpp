@@ -257,6 +257,7 @@ Envelope* take_envelope(Cell& cell) noexcept
         if (request_slot(envelope->slot)->trace != nullptr) [[unlikely]] {
             begin_turn_span(cell, *envelope);
         }
+        request_slot(envelope->slot)->maybe_executed.store(true, std::memory_order_relaxed);
         // The cell takes over the envelope's reference to the reply slot.
         cell.request = std::exchange(envelope->slot, 0);
     }

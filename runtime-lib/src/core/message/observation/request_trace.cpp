@@ -193,7 +193,7 @@ void begin_ask_span(Runtime& runtime, Envelope& envelope, ReplySlot& slot)
     }
 }
 
-void note_failure(ReplySlot& slot, AskError const& error)
+void trace_failure(ReplySlot& slot, AskError const& error)
 {
     if (RequestTrace* const trace = slot.trace.get(); trace && trace->sender.is_sampled()) {
         trace->reply_error = error.name();

@@ -23,6 +23,8 @@ void begin_ask_span(Runtime& runtime, Envelope& envelope, ReplySlot& slot);
 void end_ask_span(ReplySlot& slot) noexcept;
 /// Ends the span of an ask with `Timeout` or `Cancelled`. Any thread may call it.
 void end_abandoned_ask_span(ReplySlot& slot) noexcept;
+/// Records that the reply is an error. Call it before publishing the reply.
+void trace_failure(ReplySlot& slot, AskError const& error);
 /// Lets a one-way message continue the current trace, if there is one.
 void add_trace_mark(Envelope& envelope);
 /// Calls `add_trace_mark` if the node is tracing. Any thread may call it.

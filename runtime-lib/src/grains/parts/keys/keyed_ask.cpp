@@ -46,8 +46,8 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
     for (RetryBackoff backoff(min_keyed_backoff, max_keyed_backoff);;) {
         auto asking = grain.ask(call, time_left());
         Result<KeyedReply> reply = co_await asking;
-        // A handler can also ask for a repetition. Its turn is then undone, and no reply is stored.
-        if (reply.is_ok() && reply->error.is_some() &&
+        // A handler that has had no effect can also ask for a repetition.
+        if (reply.is_ok() && reply->error.is_some() && !reply->error->maybe_executed() &&
             *reply->error == AskError{AskError::Restarting{}}) {
             reply = Result<KeyedReply>(*reply->error);
         }

@@ -258,7 +258,7 @@ void KeyedCalls::end_turn()
 {
     KeyedReply reply = turn_->stored_reply();
     KeyedCall& call = calls_.front();
-    if (reply.error.is_some() && !reply.error->maybe_executed()) {
+    if (reply.error.is_some() && reply.error->is_refusal()) {
         committer().undo_turn(*reply.error);
     } else {
         Duration const expiry = wall_time(grain_) + grain_.type().key_retention;

@@ -196,6 +196,7 @@ void await_workflow_result(ReplySlot* request)
     }
     WorkflowInstance const& workflow = part.active().instance;
     if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
+        declare_not_executed(request);
         return request->operations->fail(*request, AskError{AskError::Restarting{}});
     }
     part.waiters().add(*request);
