@@ -7,10 +7,13 @@ set -uo pipefail
 mkdir old new
 cat >old/bank.jan <<'TEXT'
 struct Line { price: i32 }
+struct Seat { meal: ?Line = null, bag: ?Line = null }
 struct Text { json: String }
 message ShopMsg { Open }
 message AccountMsg {
     Pay { lines: [Line], old: i64 = 4, reply: Reply[i64] },
+    Book { seats: HashMap[String, Seat], remark: String },
+    SignIn { @secret password: String },
     Note { data: JsonValue, text: Text, rates: [f32], shop: GrainRef[ShopMsg] },
 }
 
@@ -28,6 +31,8 @@ grain Account implements AccountMsg do
             reply.send(payments)
         end
         | Note => do end
+        | Book => do end
+        | SignIn => do end
     end
 end
 
@@ -47,7 +52,24 @@ func repeat_note(key: String) do
     assert(not note(key, first, first, 0.0, 2))
 end
 
+func book(seats: HashMap[String, Seat], remark: String) -> bool do
+    Account().ask(.Book { seats: seats, remark: remark }, key: $"book {remark.len}").is_ok()
+end
+
+func repeat_booking(remark: String) do
+    let one = Line { price: 1 }
+    assert(book({"ann": Seat { meal: one, bag: one }, "bob": Seat {}}, remark))
+    assert(book({"bob": Seat {}, "ann": Seat { meal: one, bag: one }}, remark))
+    assert(not book({"ann": Seat { meal: one }, "bob": Seat { bag: one }}, remark))
+    let other = Line { price: 2 }
+    assert(not book({"ann": Seat { meal: one, bag: other }, "bob": Seat {}}, remark))
+end
+
 func main() do
+    repeat_booking("")
+    repeat_booking("long".repeat(100))
+    assert(Account().ask(.SignIn { password: "hunter2" }, key: "user").is_ok())
+    assert(not Account().ask(.SignIn { password: "hunter3" }, key: "user").is_ok())
     for key in args() do
         repeat_note(key)
         print(Account().ask(.Pay { lines: [Line { price: 30 }] }, key: key), " ")
@@ -56,8 +78,9 @@ func main() do
     println(Account().ask(.Pay { lines: [Line { price: 30 }], old: 5 }, key: "a"))
 end
 TEXT
-sed 's/price: i32/tax: i64 = 19, price: i64/; s/old:/added:/; s/f32/f64/; s/Shop(/Store(/
-    s/^grain Store/@was("bank.Shop")\n&/' old/bank.jan >new/bank.jan
+sed 's/price: 2 }/price: 1, tax: 7 }/
+    s/price: i32/tax: i64 = 19, price: i64/; s/old:/added:/; s/f32/f64/; s/Shop(/Store(/
+    s/^grain Store/@name("bank.Shop")\n&/' old/bank.jan >new/bank.jan
 
 for step in 'old:a:Ok(1)' 'new:a b:Ok(1) Ok(2)' 'old:a b:Ok(1) Ok(2)'; do
     IFS=: read -r version keys replies <<<"$step"
@@ -65,6 +88,7 @@ for step in 'old:a:Ok(1)' 'new:a b:Ok(1) Ok(2)' 'old:a b:Ok(1) Ok(2)'; do
     run run --store bank.db "$version/bank.jan" -- $keys
     [[ $(<output) == "$replies Err(KeyReused) Err(KeyReused)" ]] || fail "$step"
 done
+! grep -qE 'hunter2|longlong' bank.db* || fail "a secret or large request is stored"
 
 cat >quiz.jan <<'TEXT'
 message QuizMsg { Answer, Totals(Reply[(i64, i64)]) }

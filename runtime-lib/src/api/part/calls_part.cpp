@@ -15,8 +15,8 @@
 #include "delivery/injected_ask.hpp"
 #include "delivery/post_state.hpp"
 #include "delivery/stored_message.hpp"
-#include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_calls.hpp"
+#include "parts/keys/request_record.hpp"
 #include "quarantine/quarantine_part.hpp"
 
 namespace janus::detail {
@@ -177,7 +177,7 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
         if (!call.loaded) {
             return ApiReply{ApiOutcome::unknown_case};
         }
-        call.fingerprint = has_key ? fingerprint_of(grain_.host(), call.loaded->envelope()) : "";
+        call.fingerprint = has_key ? record_request(call.loaded->envelope(), call.message) : "";
     }
     Envelope& message = call.loaded->envelope();
     // In these entries, the place of the message's hash holds the sequence number.
@@ -189,8 +189,7 @@ std::optional<ApiReply> CallsPart::find_reply(AcceptedApiCall& call)
             return ApiReply{ApiOutcome::stale_sequence};
         }
         call.loaded->api_case().set_caller(message.payload(), {});
-        // An older front end has dropped the arguments that it did not know.
-        return matches_fingerprint(grain_.host(), message, known->fingerprint(), AddedFields::any)
+        return is_same_request(known->fingerprint(), &message, call.message)
                    ? ApiReply{lacks_reply(*known) ? ApiOutcome::reply_not_stored
                                                   : ApiOutcome::replied,
                               known->reply()}

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
+#include <cmath>
 #include <cstring>
 #include <utility>
 
@@ -64,6 +66,16 @@ bool store_integer(void* place, WireType const& type, WireKind kind, u128 read)
 }
 
 } // namespace
+
+double with_same_digits(float number)
+{
+    char digits[32];
+    double wide = number;
+    std::from_chars(
+        digits, std::to_chars(digits, std::end(digits), number, std::chars_format::scientific).ptr,
+        wide);
+    return wide;
+}
 
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
     : table_(table), record_{bytes}, rest_(bytes), memory_max_(memory_allowed_for(bytes.size()))
@@ -200,16 +212,7 @@ void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireT
         charge(type.element->size);
         return read_content(kind, from, value, type);
     case WireForm::floating:
-        if (kind == WireKind::float32 && type.size == 4) {
-            store(value, static_cast<std::uint32_t>(from.fixed(4)));
-        } else if (kind == WireKind::float32) {
-            store(value, double{std::bit_cast<float>(static_cast<std::uint32_t>(from.fixed(4)))});
-        } else if (kind == WireKind::float64 && type.size == 8) {
-            store(value, from.fixed(8));
-        } else {
-            fail("has a different type");
-        }
-        return;
+        return read_float(kind, from, value, type);
     default:
         break;
     }
@@ -262,6 +265,26 @@ void ValueReader::read_number(WireKind kind, u128 number, void* value, WireType 
     }
     if (!fits) {
         fail("is a number that does not fit");
+    }
+}
+
+void ValueReader::read_float(WireKind kind, ByteCursor& from, void* value, WireType const& type)
+{
+    if (kind == WireKind::float32 && type.size == 4) {
+        store(value, static_cast<std::uint32_t>(from.fixed(4)));
+    } else if (kind == WireKind::float32) {
+        auto const number = std::bit_cast<float>(static_cast<std::uint32_t>(from.fixed(4)));
+        store(value, converts_by_digits_ ? with_same_digits(number) : double{number});
+    } else if (kind == WireKind::float64 && type.size == 8) {
+        store(value, from.fixed(8));
+    } else if (kind == WireKind::float64 && converts_by_digits_) {
+        auto const number = std::bit_cast<double>(from.fixed(8));
+        store(value, static_cast<float>(number));
+        if (!std::isnan(number) && with_same_digits(static_cast<float>(number)) != number) {
+            fail("is a number that does not fit");
+        }
+    } else {
+        fail("has a different type");
     }
 }
 

@@ -17,6 +17,9 @@ namespace janus::detail {
 
 class ReferenceTable;
 
+// Returns the `f64` that is written with the same decimal digits as `number`.
+double with_same_digits(float number);
+
 class ValueReader final : public PartVisitor {
 public:
     // The bytes must outlive the reader.
@@ -31,6 +34,9 @@ public:
     {
         field(name, &value, wire_type<T>);
     }
+
+    // Lets `f32` and `f64` read each other's numbers as the same literal, so that 0.1 stays 0.1.
+    void convert_floats_by_digits() { converts_by_digits_ = true; }
 
     // Makes the reader fail, and returns false, if the field is missing.
     bool expect(std::string_view name);
@@ -78,6 +84,7 @@ private:
     void charge(std::size_t bytes);
     void read_value(WireKind kind, ByteCursor& from, void* value, WireType const& type);
     void read_number(WireKind kind, u128 number, void* value, WireType const& type);
+    void read_float(WireKind kind, ByteCursor& from, void* value, WireType const& type);
     void read_enum(std::string_view body, void* value, WireType const& type);
     void read_counted(std::string_view body, void* value, WireType const& type);
     void read_option(WireKind kind, ByteCursor& from, void* value, WireType const& type);
@@ -100,6 +107,7 @@ private:
     std::size_t memory_ = 0;
     std::size_t const memory_max_;
     std::size_t depth_ = 0;
+    bool converts_by_digits_ = false;
 };
 
 } // namespace janus::detail

@@ -15,8 +15,8 @@
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/history_event.hpp"
-#include "parts/keys/fingerprint.hpp"
 #include "parts/keys/keyed_call.hpp"
+#include "parts/keys/request_record.hpp"
 #include "quarantine/quarantine_part.hpp"
 #include "store/checksum.hpp"
 
@@ -178,14 +178,8 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
         load_message(grain_.runtime(), call.message, protocols_of(*grain_.type().kind));
     if (Option<StoredReply> const known = state().stored().replies.get(call.key);
         known.is_some() && !grain_.runtime().should_inject(bugs::ignores_call_key)) {
-        std::string_view const stored = known->fingerprint();
-        // The fingerprint lacks the fields that the version which stored it has skipped.
-        bool const has_same_bytes = known->message_hash == hash_of_message(call.message);
         bool const is_repetition =
-            loaded.envelope != nullptr && !stored.empty()
-                ? matches_fingerprint(grain_.host(), *loaded.envelope, stored,
-                                      has_same_bytes ? AddedFields::any : AddedFields::at_default)
-                : has_same_bytes;
+            is_same_request(known->fingerprint(), loaded.envelope.get(), call.message);
         auto const describe = [&] {
             return fmt::format("{} the key \"{}\"",
                                is_repetition ? "repeats its stored reply for"
@@ -208,7 +202,7 @@ void KeyedCalls::examine(AcceptedKeyedCall& call)
     } else if (verdict != AttemptVerdict::run) {
         return call.reply.fail(AskError{AskError::ActorCrashed{}});
     }
-    fingerprint_ = fingerprint_of(grain_.host(), *loaded.envelope);
+    fingerprint_ = record_request(*loaded.envelope, call.message);
     message_ = std::move(loaded.envelope);
 }
 
