@@ -3,6 +3,10 @@
 // deactivated after it has been idle for some time. When a turn changes the state, the new state is
 // stored before any message or reply of that turn leaves. Call these functions from an actor or
 // from `main`. Other threads use `ActorSystem::grain`.
+//
+// Stored and session fields belong to the grain's turns. A task may use them only if
+// `Nursery::spawn_sharing` has started it, in a nursery that closes before the handler ends. Any
+// other task gets copies, and sends its grain a message.
 
 #include <cstdint>
 #include <source_location>
@@ -123,8 +127,6 @@ template <class M> void deactivate(ActorRef<M> const& grain)
 /// far have left. Assign it to a variable before you `co_await` it. It waits through an outage of
 /// the store. The grain crashes with `StorageFailed` if the commit fails permanently.
 detail::Saving save();
-/// Discards all changes since the last commit. Does nothing in a grain that stores no state.
-void reload();
 /// Resets all fields and reminders. The next commit erases the stored state, unless the grain has
 /// changed its state again by then.
 void erase();
@@ -134,11 +136,6 @@ Option<Timestamp> stored_at();
 /// Starts to store all changes so far, and returns without waiting. The changes survive a crash
 /// later in this turn. Messages sent so far leave when the commit is complete.
 void grain_save();
-/// Calls `reload`. Used by generated code.
-inline void grain_reload()
-{
-    reload();
-}
 /// Calls `erase`. Used by generated code.
 inline void grain_erase()
 {

@@ -24,7 +24,7 @@ constexpr std::int64_t rooms = 10;
 constexpr std::int64_t seats = 3;
 constexpr std::int64_t pinned_key = 1;
 
-enum class Kind : std::uint8_t { unstored, manual, pinned };
+enum class Kind : std::uint8_t { unstored, lazy, pinned };
 
 // Checks what the grains of the current run report.
 struct Referee {
@@ -141,12 +141,12 @@ template <chatty_rooms::Kind kind> struct janus::actor_traits<chatty_rooms::Seat
     using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr bool is_pinned = kind == chatty_rooms::Kind::pinned;
-    static constexpr bool is_manual = kind == chatty_rooms::Kind::manual;
-    static constexpr std::string_view name = is_pinned   ? "rooms.Pinned"
-                                             : is_manual ? "rooms.Manual"
-                                                         : "rooms.Unstored";
+    static constexpr bool is_lazy = kind == chatty_rooms::Kind::lazy;
+    static constexpr std::string_view name = is_pinned ? "rooms.Pinned"
+                                             : is_lazy ? "rooms.Lazy"
+                                                       : "rooms.Unstored";
     static constexpr janus::Persist persist =
-        is_manual ? janus::Persist::manual : janus::Persist::never;
+        is_lazy ? janus::Persist::interval : janus::Persist::never;
 };
 
 namespace chatty_rooms {
@@ -159,7 +159,7 @@ using janus::detail::grain_type_of;
 janus::detail::ProgramTypes const& program()
 {
     static janus::detail::ProgramTypes const types{{&grain_type_of<Seat<Kind::unstored>>,
-                                                    &grain_type_of<Seat<Kind::manual>>,
+                                                    &grain_type_of<Seat<Kind::lazy>>,
                                                     &grain_type_of<Seat<Kind::pinned>>},
                                                    {&janus::type_info<PortMsg>::wire}};
     return types;

@@ -104,7 +104,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"memory"},
     {"name"},
     {"opaque"},
-    {"persist", "turn interval deactivate manual none"},
+    {"persist", "turn interval none"},
     {"placement", "movable pinned"},
     {"pledge"},
     {"reductions"},

@@ -375,8 +375,7 @@ private:
         for (std::string_view const older : actor_.options.former_names) {
             made_.former_names.emplace_back(older);
         }
-        static constexpr std::string_view modes[] = {"", "interval", "deactivate", "manual",
-                                                     "never"};
+        static constexpr std::string_view modes[] = {"", "interval", "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
     }
 

@@ -30,6 +30,18 @@ std::string_view first_word(ast::Expr const* value)
     return option_word(call ? call->callee : value);
 }
 
+Diagnostic removed_persist_policy(std::string_view word, Span span)
+{
+    Diagnostic problem{Code::S2001, span, fmt::format("`@persist` has no policy `.{}`", word)};
+    if (word == "manual") {
+        return problem.suggest("remove `@persist`, keep unsaved values in `@transient` fields, and "
+                               "assign them to stored fields instead of calling `save()`");
+    }
+    problem.edits = {{span, ".interval(1.hours)"}};
+    return problem.suggest("write `@persist(.interval(1.hours))`, which also commits when the "
+                           "grain is deactivated");
+}
+
 class AnnotationReader {
 public:
     AnnotationReader(Environment& environment, Actor& actor)
@@ -146,12 +158,9 @@ void AnnotationReader::expiry(ast::Expr const* value, Span span)
 
 void AnnotationReader::check_combination()
 {
-    Persist const policy = actor_.options.persist;
-    if (actor_.options.expiry_ms && (policy == Persist::manual || policy == Persist::never)) {
+    if (actor_.options.expiry_ms && actor_.options.persist == Persist::never) {
         environment_.report(
-            Diagnostic{Code::S2001, expiry_span_,
-                       fmt::format("a grain with `@persist({})` cannot expire",
-                                   policy == Persist::manual ? ".manual" : ".none")}
+            Diagnostic{Code::S2001, expiry_span_, "a grain with `@persist(.none)` cannot expire"}
                 .suggest("remove `expiry` or `@persist`; expiry needs a state that the runtime "
                          "stores by itself"));
     }
@@ -214,8 +223,11 @@ void AnnotationReader::persist(ast::Annotation const& annotation)
         return wrong(annotation, "write `@persist(.turn)`");
     }
     ast::Expr const* value = annotation.arguments[0].value;
-    auto const at =
-        choose(value, annotation.span, {"turn", "interval", "deactivate", "manual", "none"});
+    if (std::string_view const word = first_word(value); word == "manual" || word == "deactivate") {
+        environment_.report(removed_persist_policy(word, value->span));
+        return;
+    }
+    auto const at = choose(value, annotation.span, {"turn", "interval", "none"});
     if (!at) {
         return;
     }

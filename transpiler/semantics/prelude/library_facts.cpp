@@ -20,7 +20,6 @@ constexpr std::pair<std::string_view, EffectSet> effect_attributes[] = {
     {"watches", {EffectKind::watches, EffectKind::uses_self}},
     {"creates_reply", {EffectKind::creates_reply}},
     {"saves", {EffectKind::saves, EffectKind::changes_grain, EffectKind::uses_self}},
-    {"reloads", {EffectKind::reloads, EffectKind::changes_grain, EffectKind::uses_self}},
     {"erases", {EffectKind::erases, EffectKind::changes_grain, EffectKind::uses_self}},
 };
 

@@ -14,7 +14,7 @@
 //!   Generated code omits default arguments, so C++ must declare the same defaults, with or without
 //!   `@options`. tests/compiler/golden/library_defaults.py compares them.
 //! - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,
-//!   `@creates_reply`, `@saves`, `@reloads` and `@erases`: all the effects of the function, apart
+//!   `@creates_reply`, `@saves` and `@erases`: all the effects of the function, apart
 //!   from those of the code that it is given; see `EffectKind`. A method without such an attribute
 //!   has those of its struct. Any other unmarked function may do anything.
 //!

@@ -72,7 +72,7 @@ struct Accesses {
     bool calls_values = false; ///< Calls a function value; see `Program::of_function_values`.
     bool calls_impls = false;  ///< May compare, hash or print a value; see `Program::of_impls`.
     bool waits = false;        ///< Lets other code run; see `Program::during_waits`.
-    bool resets_actor = false; ///< Replaces the state of its grain with `reload` or `erase`.
+    bool resets_actor = false; ///< Replaces the state of its grain with `erase`.
     /// May create, compare, hash or print a value whose type only the caller knows.
     bool calls_generic_impls = false;
     /// Includes the effects of callees. An edit does not update the effects of callers, so a pass

@@ -13,7 +13,7 @@ struct MailboxOptions {
     std::optional<MailboxPolicy> policy;
 };
 
-enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
+enum class Persist : std::uint8_t { turn, interval, never };
 
 /// Says when two activations of a grain may compute different values for its stored fields.
 enum class StateVariation : std::uint8_t {

@@ -21,7 +21,6 @@ enum class EffectKind : std::uint8_t {
     watches,       ///< Has the running actor notified when other actors end.
     changes_grain, ///< Affects the grain's row other than by writing to a field.
     saves,         ///< Commits the grain's state.
-    reloads,       ///< Replaces the grain's state with the stored one.
     erases,        ///< Resets the grain's state, and deletes its row.
     dispatches,    ///< Calls a method of a trait through a bound or a `&dyn`.
     runs_defaults, ///< Creates a value whose fields get their defaults implicitly.

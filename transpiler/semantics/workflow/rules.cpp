@@ -42,15 +42,15 @@ void check_segment_call(Program const& program, Call& call, Problems& problems)
         return;
     }
     auto const commits = [](ReachedNode reached) {
-        return reached.effects.has({EffectKind::saves, EffectKind::reloads, EffectKind::erases});
+        return reached.effects.has({EffectKind::saves, EffectKind::erases});
     };
     if (callee.actor && callee.body
             ? find_reached({program, Reach::named_calls}, {callee.body}, commits).has_value()
             : commits({&call, callee.declared_effects})) {
         problems.push_back(
-            Diagnostic{Code::S7004, call.span, "`on_run` cannot save, reload or erase its grain"}
-                .suggest("remove the call; each step commits, and `@lifecycle(expiry: …)` erases a "
-                         "workflow that has ended"));
+            Diagnostic{Code::S7004, call.span, "`on_run` cannot save or erase its grain"}.suggest(
+                "remove the call; each step commits, and `@lifecycle(expiry: …)` erases a "
+                "workflow that has ended"));
     }
     if (callee.cpp_name == "janus::workflow_step_id") {
         problems.push_back(

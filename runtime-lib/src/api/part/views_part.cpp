@@ -90,11 +90,11 @@ bool ViewsPart::accept(Envelope& request, bool)
     return true;
 }
 
-// `has_tasks` stays true after the last task has ended. Between handlers, no nursery is open.
+// A task in the grain's strand may change transient fields. Between handlers, no nursery is open.
 bool ViewsPart::has_running_tasks() const
 {
     auto const* const tasks = static_cast<TaskGroup*>(grain_.cell().cold_state->loose_tasks.get());
-    return tasks != nullptr && !tasks->is_empty() && grain_.incarnation().scheduler().has_tasks();
+    return tasks != nullptr && !tasks->is_empty() && grain_.cell().cold_state->strand;
 }
 
 bool ViewsPart::may_have_changed()

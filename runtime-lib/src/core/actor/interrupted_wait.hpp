@@ -3,10 +3,8 @@
 
 #include <janus/detail/message/reply_slot.hpp>
 
-#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "message/task_effects.hpp"
 
 namespace janus::detail {
 
@@ -33,13 +31,6 @@ inline bool is_request_abandoned(Cell& cell) noexcept
 /// Lets the behaviour continue although its condition is not met.
 inline Turn interrupt_wait(Cell& cell)
 {
-    if (ColdState const* const cold_state = cell.cold_state; cold_state && cold_state->strand) {
-        if (cold_state->task_effects != nullptr) {
-            cold_state->task_effects->note_running();
-        } else if (cold_state->grain != nullptr) {
-            cold_state->grain->task_effect_queue()->note_interrupted_wait();
-        }
-    }
     cell.waiter = nullptr;
     return Turn::continues;
 }

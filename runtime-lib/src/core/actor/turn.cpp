@@ -449,9 +449,6 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
             now.effects = cell.cold_state->grain->effects();
         } else if (cell.cold_state->task_effects != nullptr) {
             now.effects = &cell.cold_state->task_effects->buffer();
-            if (cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
-                cell.cold_state->task_effects->note_running();
-            }
         }
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);

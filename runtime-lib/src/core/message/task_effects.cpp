@@ -9,9 +9,8 @@ namespace janus::detail {
 
 namespace {
 
-// These bound the queue while the store is slow, and while an atomic turn waits.
+// This bounds the queue while the store is slow.
 constexpr std::size_t max_queued_task_effects = 1'024;
-constexpr std::size_t max_deferred_task_effects = 1'000'000;
 
 } // namespace
 
@@ -31,9 +30,8 @@ bool TaskEffectQueue::move_to(EffectBuffer& own)
     EffectBuffer taken;
     {
         LockGuard const guard(lock_);
-        has_message_of_turn_ = may_show_state_ = is_deferred_ = false;
-        taken.append(dependent_);
-        taken.append(independent_);
+        taken.append(of_turn_);
+        taken.append(of_older_tasks_);
         wake_paused();
     }
     if (taken.empty()) {
@@ -43,98 +41,44 @@ bool TaskEffectQueue::move_to(EffectBuffer& own)
     return true;
 }
 
-void TaskEffectQueue::begin_atomic_turn(std::function<bool()> has_changes)
+void TaskEffectQueue::begin_atomic_turn()
 {
-    isolation_.emplace(grain_, std::move(has_changes));
     LockGuard const guard(lock_);
     atomic_turn_ = std::make_shared<AtomicTurn>();
-    has_message_of_turn_ = may_show_state_ = false;
-    independent_.append(dependent_);
+    of_older_tasks_.append(of_turn_);
 }
 
-void TaskEffectQueue::end_atomic_turn()
+void TaskEffectQueue::split(EffectBuffer& of_turn, EffectBuffer& of_older_tasks)
 {
-    isolation_.reset();
     LockGuard const guard(lock_);
+    of_turn.merge(of_turn_);
+    of_older_tasks.merge(of_older_tasks_);
     wake_paused();
 }
 
-bool TaskEffectQueue::take_older_changes()
-{
-    bool const has_changes = isolation_ && isolation_->take_older_changes();
-    LockGuard const guard(lock_);
-    wake_paused();
-    return has_changes;
-}
-
-void TaskEffectQueue::note_interrupted_wait()
-{
-    if (isolation_) {
-        isolation_->admit_turn(false);
-    }
-}
-
-bool TaskEffectQueue::is_turn_isolated() const
-{
-    return !isolation_ || isolation_->writer() == TurnIsolation::Writer::turn;
-}
-
-bool TaskEffectQueue::try_defer()
-{
-    LockGuard const guard(lock_);
-    is_deferred_ = !has_message_of_turn_ && size() < max_deferred_task_effects;
-    wake_paused(); // the turn may be waiting for one of them
-    return is_deferred_;
-}
-
-void TaskEffectQueue::set_state_frozen(bool is_frozen)
-{
-    LockGuard const guard(lock_);
-    if (std::exchange(is_state_frozen_, is_frozen) && !is_frozen) {
-        wake_paused();
-    }
-}
-
-bool TaskEffectQueue::may_show_state()
-{
-    LockGuard const guard(lock_);
-    return may_show_state_;
-}
-
-void TaskEffectQueue::drop_dependent(AskError const& reason)
+void TaskEffectQueue::undo_atomic_turn(AskError const& reason)
 {
     EffectBuffer dropped;
     {
         LockGuard const guard(lock_);
-        dropped.append(dependent_);
-        may_show_state_ = false;
+        std::exchange(atomic_turn_, std::make_shared<AtomicTurn>())->is_undone = true;
+        dropped.append(of_turn_);
         wake_paused();
     }
     dropped.drop(reason);
 }
 
-void TaskEffectQueue::undo_atomic_turn(AskError const& reason)
-{
-    {
-        LockGuard const guard(lock_);
-        std::exchange(atomic_turn_, std::make_shared<AtomicTurn>())->is_undone = true;
-    }
-    drop_dependent(reason);
-}
-
 void TaskEffectQueue::close(AskError const& reason)
 {
-    isolation_.reset();
+    EffectBuffer dropped;
     {
         LockGuard const guard(lock_);
-        if (closed_with_) {
-            return;
-        }
-        closed_with_ = reason;
-        is_state_frozen_ = false;
-        dependent_.append(independent_);
+        closed_with_ = closed_with_.value_or(reason);
+        dropped.append(of_turn_);
+        dropped.append(of_older_tasks_);
+        wake_paused();
     }
-    drop_dependent(reason);
+    dropped.drop(reason);
 }
 
 void TaskEffectQueue::wake_paused()
@@ -144,16 +88,15 @@ void TaskEffectQueue::wake_paused()
     }
 }
 
-TaskEffects::TaskEffects(std::shared_ptr<TaskEffectQueue> queue, bool shares)
-    : queue_(std::move(queue)), atomic_turn_(queue_->atomic_turn_), sees_state_(shares)
+TaskEffects::TaskEffects(std::shared_ptr<TaskEffectQueue> queue)
+    : queue_(std::move(queue)), atomic_turn_(queue_->atomic_turn_)
 {
     buffer_.clock = &queue_->clock_;
     buffer_.task = this;
 }
 
-TaskEffects::TaskEffects(TaskEffects const& spawner, bool shares)
-    : queue_(spawner.queue_), atomic_turn_(spawner.atomic_turn_),
-      sees_state_(shares && spawner.sees_state_)
+TaskEffects::TaskEffects(TaskEffects const* spawner)
+    : queue_(spawner->queue_), atomic_turn_(spawner->atomic_turn_)
 {
     buffer_.clock = &queue_->clock_;
     buffer_.task = this;
@@ -177,13 +120,8 @@ void TaskEffects::pass_on()
         refusal = atomic_turn_->is_undone ? AskError{AskError::Cancelled{}} : queue.closed_with_;
         if (!refusal) {
             bool const is_of_turn = atomic_turn_ == queue.atomic_turn_;
-            bool const is_first_of_turn = is_of_turn && buffer_.holds_message() &&
-                                          !std::exchange(queue.has_message_of_turn_, true);
-            bool const may_show_state = sees_changes_of_turn();
-            (is_of_turn || may_show_state ? queue.dependent_ : queue.independent_).append(buffer_);
-            queue.may_show_state_ |= may_show_state;
-            must_wake =
-                is_first_of_turn || queue.size() == 1 || queue.size() == max_deferred_task_effects;
+            (is_of_turn ? queue.of_turn_ : queue.of_older_tasks_).append(buffer_);
+            must_wake = queue.size() == 1;
         }
     }
     if (must_wake) {
@@ -196,30 +134,13 @@ void TaskEffects::pass_on()
 Level TaskEffects::held_for(Address receiver)
 {
     LockGuard const guard(queue_->lock_);
-    return queue_->dependent_.held_for(receiver) + queue_->independent_.held_for(receiver);
-}
-
-bool TaskEffects::sees_changes_of_turn() const
-{
-    auto const& isolation = queue_->isolation_;
-    return sees_state_ && !(isolation && isolation->writer() == TurnIsolation::Writer::older_tasks);
-}
-
-bool TaskEffects::enter_isolation(bool can_pause)
-{
-    if (!sees_state_ || !queue_->isolation_) {
-        return true;
-    }
-    return atomic_turn_ == queue_->atomic_turn_ ? queue_->isolation_->admit_turn(can_pause)
-                                                : queue_->isolation_->admit_older_task(can_pause);
+    return queue_->of_turn_.held_for(receiver) + queue_->of_older_tasks_.held_for(receiver);
 }
 
 bool TaskEffects::must_pause(Cell& task)
 {
-    bool const is_admitted = enter_isolation(true); // may encode the state, so it holds no lock
     LockGuard const guard(queue_->lock_);
-    bool const is_full = !queue_->is_deferred_ && queue_->size() >= max_queued_task_effects;
-    if (is_admitted && !is_full && !(sees_state_ && queue_->is_state_frozen_)) {
+    if (queue_->size() < max_queued_task_effects) {
         return false;
     }
     queue_->paused_.push_back(&task);

@@ -121,13 +121,13 @@ std::shared_ptr<TaskGroup> loose_group(Cell& cell)
 }
 
 // Returns null unless the spawner is a grain or one of its tasks.
-std::shared_ptr<TaskEffects> effects_for_task(ColdState const& spawner, bool shares)
+std::shared_ptr<TaskEffects> effects_for_task(ColdState const& spawner)
 {
     if (spawner.task_effects != nullptr) {
-        return std::make_shared<TaskEffects>(*spawner.task_effects, shares);
+        return std::make_shared<TaskEffects>(spawner.task_effects.get());
     }
     if (spawner.grain != nullptr && spawner.grain->effects() != nullptr) {
-        return std::make_shared<TaskEffects>(spawner.grain->task_effect_queue(), shares);
+        return std::make_shared<TaskEffects>(spawner.grain->task_effect_queue());
     }
     return nullptr;
 }
@@ -139,7 +139,7 @@ void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
     cold_state.acts_for = own_address();
     RequestShare(link).give_to(cell);
     if (spawner.cold_state != nullptr) {
-        cold_state.task_effects = effects_for_task(*spawner.cold_state, shares);
+        cold_state.task_effects = effects_for_task(*spawner.cold_state);
     }
     if (shares) {
         cold_state.strand = StrandRef(&own_strand(spawner));

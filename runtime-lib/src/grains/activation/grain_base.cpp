@@ -145,9 +145,7 @@ Saving Grain::save_last()
     for (auto const& part : activation_->parts) {
         part->before_last_commit();
     }
-    if (activation_->type().persist != Persist::manual) {
-        activation_->incarnation().committer().request_save();
-    }
+    activation_->incarnation().committer().request_save();
     return Saving(*activation_);
 }
 
@@ -197,12 +195,7 @@ void note_varying_field_used() noexcept
     if (!grain.type().initial_state_varies || grain.phase() == Phase::stopping) {
         return;
     }
-    GrainState& state = grain.incarnation().state();
-    UnstoredValues const before = state.unstored_values;
-    state.note_varying_field_used();
-    if (&cell != user && state.unstored_values != before) {
-        wake(cell); // an idle grain would not commit until its next message
-    }
+    grain.incarnation().state().note_varying_field_used();
 }
 
 } // namespace janus::detail
@@ -214,14 +207,6 @@ detail::Saving save()
     detail::GrainActivation& grain = detail::own_activation();
     grain.incarnation().committer().request_save();
     return detail::Saving(grain);
-}
-
-void reload()
-{
-    if (detail::GrainActivation& grain = detail::own_activation();
-        grain.type().persist != Persist::never) {
-        grain.incarnation().committer().reload();
-    }
 }
 
 void erase()

@@ -129,7 +129,7 @@ try {
     restore_parts(loaded.result.row);
     state_.unstored_values =
         varies && !is_for_maintenance() ? UnstoredValues::unseen : UnstoredValues::none;
-    begin_tracking_changes(grain_, loaded, state_, scheduler_.has_tasks());
+    begin_tracking_changes(grain_, loaded, state_);
 } catch (...) {
     record_failure();
     throw;
@@ -158,9 +158,6 @@ try {
     bind_own_messages();
     if (grain_.parts.any(&GrainPart::discards_state)) {
         state_.defer_changes();
-    }
-    for (auto const& part : grain_.parts) {
-        part->on_activated(std::get<LoadedRow>(*load_).is_transferred);
     }
     if (check_lease()) {
         committer_.end_activation();
@@ -225,7 +222,7 @@ try {
         resumed_from_.reset();
         state_.note_unstored_fields();
     }
-    if (state_.is_untouched && scheduler_.has_tasks()) {
+    if (state_.is_untouched && scheduler_.is_in_nursery()) {
         state_.is_untouched = false; // the promise of a handler does not cover the grain's tasks
     }
     if (grain_.host().outage().has_retries()) [[unlikely]] {
@@ -363,8 +360,8 @@ bool Incarnation::begin_shutdown()
 std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
 {
     committer_.close(error_for_callers());
-    if (is_lazy(grain_.type().persist) && !reason.is_abnormal() && phase != Phase::starting &&
-        phase != Phase::stopping) {
+    if (grain_.type().persist == Persist::interval && !reason.is_abnormal() &&
+        phase != Phase::starting && phase != Phase::stopping) {
         grain_.runtime().warn(fmt::format("{} was ended in the middle of a message, and has lost "
                                           "its changes since its last commit",
                                           grain_.text()));

@@ -69,7 +69,7 @@ public:
     void run(Cell& cell) override
     {
         GrainActivation& grain = activation_of(cell);
-        if (is_lazy(grain.type().persist) && grain.phase() == Phase::running &&
+        if (grain.type().persist == Persist::interval && grain.phase() == Phase::running &&
             !grain.incarnation().committer().commits_every_turn()) {
             result_->has_unsaved = true;
         }
@@ -200,7 +200,7 @@ std::size_t count_messages(Cell& cell)
 
 void save_lazy_grains(GrainHost& host)
 {
-    if (std::ranges::none_of(program_grain_types(), &is_lazy, &GrainType::persist)) {
+    if (std::ranges::count(program_grain_types(), Persist::interval, &GrainType::persist) == 0) {
         return;
     }
     host.commits_every_turn = true;

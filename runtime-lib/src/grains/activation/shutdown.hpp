@@ -10,10 +10,9 @@ namespace janus::detail {
 
 class GrainHost;
 
-/// Makes the grains with `Persist::deactivate` or `Persist::interval` commit after each message
-/// from now on, and waits up to `--shutdown` for their present messages. Call it before the actors
-/// stop, because a handler that crashes without them would lose the changes of all earlier
-/// messages.
+/// Makes the grains with `Persist::interval` commit after each message from now on, and waits up to
+/// `--shutdown` for their present messages. Call it before the actors stop, because a handler that
+/// crashes without them would lose the changes of all earlier messages.
 void save_lazy_grains(GrainHost& host);
 
 /// Deactivates grains in rounds until none is active, `--shutdown` has passed, or the hooks seem

@@ -45,7 +45,7 @@ void report_lost_state(GrainContext const& grain, std::string_view reason)
 
 bool transfers_state(GrainType const& type)
 {
-    return type.persist == Persist::manual || type.persist == Persist::never;
+    return type.persist == Persist::never;
 }
 
 bool can_encode_state(GrainActivation const& grain)
@@ -69,7 +69,7 @@ std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain
                                      ? "it has changed a value with fields of another version"
                                      : "that state nests deeper than 64 levels");
     }
-    if (!bytes || (bytes->empty() && grain.type().persist == Persist::never)) {
+    if (!bytes || bytes->empty()) {
         return nullptr;
     }
     return std::make_unique<TransferredState>(
@@ -80,7 +80,7 @@ std::unique_ptr<TransferredState> state_to_transfer(GrainActivation const& grain
 void restore_transferred_state(GrainContext const& grain, TransferredState transferred,
                                LoadedRow& loaded, GrainState& state)
 {
-    if (grain.type().persist != Persist::never) {
+    if (grain.type().persist != Persist::never) { // unlike in the version that the source runs
         state.row.contents.begin(state, loaded.result.row.bytes);
         loaded.is_transferred = true;
     }

@@ -1,7 +1,7 @@
 #pragma once
 // TransferredState is the state of a migrating grain whose row does not hold it, because the grain
-// has `@persist(.none)` or `@persist(.manual)`. It is encoded like a row, so it contains no
-// transient field. Use these functions only in the grain's turns.
+// has `@persist(.none)`. It is encoded like a row, so it contains no transient field. Use these
+// functions only in the grain's turns.
 
 #include <cstdint>
 #include <memory>

@@ -11,11 +11,10 @@
 
 namespace janus::detail {
 
-// Tasks share the grain's state, and may outlive the handler that started them.
-bool TurnScheduler::has_tasks() const
+// The tasks of a nursery may use the state. Those that outlive their handler do not.
+bool TurnScheduler::is_in_nursery() const
 {
-    ColdState const& cold_state = *grain_.cell().cold_state;
-    return cold_state.scopes != nullptr || (cold_state.loose_tasks && cold_state.strand);
+    return grain_.cell().cold_state->scopes != nullptr;
 }
 
 // A grain that waits for a message may be inside a handler, which may have its own `receive`.
@@ -87,7 +86,7 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
 TurnScheduler::Step TurnScheduler::between_messages()
 {
     Moment const moment =
-        is_between_handlers() && !has_tasks() ? Moment::at_rest : Moment::mid_turn;
+        is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
     if (!grain_.parts.empty()) [[unlikely]] {
         poll_parts(moment);
         if (GrainPart* const part = grain_.parts.first(&GrainPart::extends_commit)) {
@@ -120,8 +119,8 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
     auto const needs_code = [&] {
         return is_wanted || has_message(grain_.cell()) || parts.any(&GrainPart::needs_code);
     };
-    Moment const moment = has_tasks() ? Moment::mid_turn : Moment::at_rest;
-    state_.is_untouched = moment == Moment::at_rest;
+    Moment const moment = Moment::at_rest;
+    state_.is_untouched = true;
     if (!needs_code()) {
         poll_parts(moment);
     }
@@ -283,7 +282,7 @@ bool TurnScheduler::awaits_only_messages() const
 {
     Cell const& cell = grain_.cell();
     return grain_.type().persist == Persist::turn && !grain_.parts.any(&GrainPart::has_replica) &&
-           may_leave() && !has_tasks() && cell.waiter->ready == nullptr &&
+           may_leave() && cell.waiter->ready == nullptr &&
            cell.cold_state->full_target.cell == nullptr;
 }
 

@@ -31,7 +31,7 @@ public:
     std::uint32_t taken_messages() const { return taken_messages_; }
     void count_taken_message() { ++taken_messages_; }
 
-    bool has_tasks() const;
+    bool is_in_nursery() const;
     bool is_between_handlers() const;
     bool may_leave() const;
 

@@ -21,9 +21,6 @@ namespace janus::detail {
 
 namespace {
 
-// This is longer than the default timeout of anything else for which a handler may be waiting.
-constexpr Duration max_task_deferral = seconds(60);
-
 [[noreturn]] void panic_at_partial_turn()
 {
     panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
@@ -56,72 +53,39 @@ bool Committer::take_task_effects()
     return tasks_ && tasks_->move_to(effects_);
 }
 
+// Returns whether the effects need a commit now. An atomic turn that has changed the state allows
+// none, and may be waiting for an older task. That task cannot see the state, so it needs only the
+// earlier commits, which are complete.
 bool Committer::take_task_effects_at_wait()
 {
+    JANUS_ASSERT(!queue_);
     if (tasks_->empty()) {
         return false;
     }
-    if (is_commit_forbidden(Moment::mid_turn) && tasks_->try_defer()) {
-        limit_deferral();
-        return false;
+    if (!is_commit_forbidden(Moment::mid_turn)) {
+        note_values_seen();
+        return take_task_effects();
     }
-    note_values_seen();
-    return take_task_effects();
-}
-
-// The handler may be waiting for the result of an effect that waits for the handler. A sleep or a
-// blocking call ends by itself.
-void Committer::limit_deferral()
-{
-    Waiter const& waiter = *grain_.cell().waiter;
-    if (!waiter.joins && waiter.waits_for != WaitsFor::others) {
-        deferral_limit_.reset();
-    } else if (!deferral_limit_) {
-        deferral_limit_ = std::make_unique<PooledTimer>();
-        arm(*deferral_limit_, grain_.cell(), (grain_.now() + max_task_deferral).millis());
-    } else if (deferral_limit_->fired.load(std::memory_order_acquire)) {
-        panic("P004", "the handler of a post or of a call with a key has changed the state and "
-                      "then waited for a minute, while what the grain's tasks send must wait for "
-                      "its end; do the waiting first");
-    }
-}
-
-// A state that cannot be encoded counts as changed. The grain's next commit reports the error.
-bool Committer::has_uncommitted_changes() noexcept
-try {
-    return state_.is_erased() || state_.has_changed(Moment::mid_turn) ||
-           parts_.any(&GrainPart::has_unwritten_changes);
-} catch (...) {
-    return true;
-}
-
-// The atomic turn has changed nothing yet, so this commit is not a part of it.
-void Committer::commit_for_older_tasks()
-{
-    if (!tasks_ || !tasks_->take_older_changes()) {
-        return;
-    }
-    take_task_effects();
-    AtomicEffects* const atomic = std::exchange(effects_.atomic, nullptr);
-    if (commit(Moment::mid_turn, true)) {
-        tasks_->set_state_frozen(true);
-    }
-    effects_.atomic = atomic;
+    EffectBuffer of_older_tasks;
+    of_older_tasks.receivers = effects_.receivers;
+    tasks_->split(effects_, of_older_tasks);
+    of_older_tasks.release();
+    return false;
 }
 
 void Committer::undo_turn(AskError const& reason)
 {
     JANUS_ASSERT(is_atomic());
-    if (tasks_ && !tasks_->is_turn_isolated()) {
-        panic("P004", "the handler of a post or of a call with a key cannot be undone, because it "
-                      "has changed the state and then waited while an older task of the grain "
-                      "used that state; do the waiting first");
+    // Only a grain that is written in C++ can keep a nursery open between its handlers.
+    if (grain_.cell().cold_state->scopes != nullptr) {
+        panic("P004", "a turn cannot be undone while the grain has an open nursery, whose tasks "
+                      "may use the state; close each nursery before the next message");
     }
-    atomic_effects_->at_end.drop(reason); // ends the turn's tasks, which may refer to the state
+    atomic_effects_->at_end.drop(reason); // ends the turn's tasks
     atomic_effects_->at_wait.drop(reason);
     atomic_effects_->at_commit.drop(reason);
     if (!state_.is_untouched) {
-        state_.reload();
+        state_.roll_back();
         for (auto const& part : parts_) {
             part->roll_back();
         }
@@ -140,17 +104,6 @@ void Committer::erase()
     }
 }
 
-void Committer::reload()
-{
-    if (tasks_ && grain_.type().persist == Persist::turn && tasks_->may_show_state() &&
-        (state_.is_erased() || state_.has_changed(Moment::mid_turn))) {
-        tasks_->drop_dependent(AskError{AskError::Cancelled{}});
-        grain_.runtime().warn("reload() in " + name_for_log(address_of(grain_.cell())) +
-                              " has dropped what its tasks had sent since the last commit");
-    }
-    state_.reload();
-}
-
 void Committer::close(AskError const& reason)
 {
     effects_.drop(reason);
@@ -167,7 +120,7 @@ void Committer::begin_atomic_turn()
     }
     effects_.atomic = atomic_effects_.get();
     if (tasks_) {
-        tasks_->begin_atomic_turn([this] { return has_uncommitted_changes(); });
+        tasks_->begin_atomic_turn();
     }
 }
 
@@ -179,10 +132,6 @@ void Committer::end_atomic_turn()
     // They go first, because `merge` expects the effects without a number at the front.
     atomic.at_commit.append(effects_);
     effects_.append(atomic.at_commit);
-    deferral_limit_.reset();
-    if (tasks_) {
-        tasks_->end_atomic_turn();
-    }
 }
 
 bool Committer::is_commit_forbidden(Moment moment)
@@ -199,7 +148,7 @@ void Committer::save_now()
 {
     note_values_seen();
     request_save();
-    if (is_save_requested_) {
+    if (is_save_requested_ && !is_atomic()) { // an undo must not drop what older tasks have sent
         take_task_effects();
     }
     if (is_save_requested_ && commit(Moment::mid_turn, true)) {
@@ -214,10 +163,9 @@ void Committer::begin_message(bool is_send)
 
 void Committer::end_message(Moment moment)
 {
-    // A task that keeps changing the state must not keep the next message out with one commit after
-    // another. An atomic turn, however, has to begin with a committed state, so in a grain with
-    // bookkeeping the tasks pause during the second commit.
-    if (is_waiting_with_tasks_ && effects_.empty() && !state_.has_bookkeeping()) [[unlikely]] {
+    // A task in a nursery that keeps changing the state must not keep a message out of the
+    // handler's own `receive` with one commit after another.
+    if (is_waiting_with_tasks_ && moment == Moment::mid_turn && effects_.empty()) [[unlikely]] {
         return;
     }
     // During a commit, the effects of tasks stay in their bounded queue, unless the grain's own
@@ -225,12 +173,11 @@ void Committer::end_message(Moment moment)
     if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
         take_task_effects();
     }
-    if (handling_ != Handling::nothing || !effects_.empty()) {
-        note_values_seen();
+    if (handling_ != Handling::nothing || !effects_.empty() || tasks_) {
+        note_values_seen(); // a task may have got copies of them
     }
     if (is_atomic()) [[unlikely]] {
         atomic_effects_->at_wait.release();
-        commit_for_older_tasks();
         if (parts_.any(&GrainPart::has_unwritten_changes)) {
             panic_at_partial_turn(); // another message would see changes that may be undone
         }
@@ -240,9 +187,7 @@ void Committer::end_message(Moment moment)
         }
     }
     if (grain_.type().persist != Persist::never || has_replica_) {
-        if (commit(moment, take_due_save()) && is_waiting_with_tasks_) [[unlikely]] {
-            tasks_->set_state_frozen(true);
-        }
+        commit(moment, take_due_save());
     }
     is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
     effects_.ended_turn.reset();
@@ -261,13 +206,11 @@ void Committer::settle_wait()
 {
     if (is_atomic()) {
         atomic_effects_->at_wait.release();
-        commit_for_older_tasks();
     }
     if (handling_ != Handling::nothing || !effects_.empty()) {
         note_values_seen();
     }
     Persist const persist = grain_.type().persist;
-    bool const has_waited = queue_ != nullptr;
     for (collect(); !queue_; collect()) {
         bool const has_task_effects = tasks_ && take_task_effects_at_wait();
         bool const must_save =
@@ -287,10 +230,7 @@ void Committer::settle_wait()
             return;
         }
         has_committed_mid_turn_ = true;
-        // A save would never end if a task changed the state during each of its commits.
-        if (tasks_ && is_save_requested_ && has_waited) {
-            tasks_->set_state_frozen(true);
-        }
+        is_save_requested_ = false;
     }
 }
 
@@ -327,9 +267,6 @@ void Committer::collect()
         return;
     case CommitQueue::State::stored:
         state_.row.etag = std::exchange(queue_, nullptr)->etag();
-        if (tasks_) [[unlikely]] {
-            tasks_->set_state_frozen(false);
-        }
         if (std::exchange(is_waiting_with_tasks_, false)) {
             wake(grain_.cell()); // to commit what the tasks have done meanwhile
         }
@@ -353,10 +290,11 @@ bool Committer::has_unstored_turns() const noexcept
 bool Committer::take_due_save()
 {
     Persist const persist = grain_.type().persist;
-    if (persist == Persist::turn || (state_.must_write && persist != Persist::manual)) {
+    if (persist == Persist::turn || state_.must_write) {
         return true;
     }
-    if (is_lazy(persist) && grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
+    if (persist == Persist::interval &&
+        grain_.storage().commits_every_turn.load(std::memory_order_relaxed)) {
         commits_every_turn_ = true;
         return true;
     }

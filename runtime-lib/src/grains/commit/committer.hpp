@@ -30,13 +30,10 @@ public:
     std::shared_ptr<TaskEffectQueue> const& task_effect_queue();
     /// Adds what the tasks have sent to `effects()`. Returns whether they have sent anything.
     bool take_task_effects();
-    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`. Panics
-    /// if that would also undo the work of an older task.
+    /// Undoes the atomic turn, whose handler has returned. Held replies fail with `reason`.
     void undo_turn(AskError const& reason);
     /// Implements `erase()`.
     void erase();
-    /// Discards the uncommitted changes, and the effects of tasks that may have seen them.
-    void reload();
     /// Drops all effects that are not yet part of a commit, and any that tasks make later.
     void close(AskError const& reason);
 
@@ -81,10 +78,7 @@ private:
 
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
-    bool has_uncommitted_changes() noexcept;
-    void commit_for_older_tasks();
     bool take_task_effects_at_wait();
-    void limit_deferral();
     bool take_due_save();
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;
@@ -99,7 +93,6 @@ private:
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;
-    std::unique_ptr<PooledTimer> deferral_limit_; // while an atomic turn holds up its tasks
     enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
     bool commits_every_turn_ = false;
     bool is_save_requested_ = false;

@@ -46,8 +46,6 @@ public:
     virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
     /// Called when the row has been decoded, before any hook runs.
     virtual void on_restore(StoreRow const&) {}
-    /// Called after those hooks, with whether a migration has brought unsaved changes.
-    virtual void on_activated(bool /*is_transferred*/) {}
     /// Called instead for a grain that has hibernated, on any thread. It must not use a timer.
     virtual void on_resume() {}
     /// Called after the hooks of a deactivation.

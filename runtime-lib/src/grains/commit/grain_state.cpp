@@ -169,7 +169,7 @@ void GrainState::add_layout(StoreWrite& write)
     }
 }
 
-void GrainState::reload()
+void GrainState::roll_back()
 {
     StateReader reader{std::string_view(row.contents.rewind())};
     if (auto const erased = std::move(erased_)) {
@@ -213,13 +213,11 @@ void GrainState::begin(std::string_view loaded)
     }
 }
 
-bool GrainState::defer_changes()
+void GrainState::defer_changes()
 {
-    if (is_erased() || !row.contents.has_changed(*this, Moment::mid_turn)) {
-        return false;
+    if (!is_erased() && row.contents.has_changed(*this, Moment::mid_turn)) {
+        row.contents.restart(encoded());
     }
-    row.contents.restart(encoded());
-    return true;
 }
 
 void GrainState::note_varying_field_used()

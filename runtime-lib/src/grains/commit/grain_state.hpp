@@ -55,7 +55,7 @@ public:
     /// succeed. Without `includes_changes`, only an `erase` is written.
     std::optional<StoreWrite> take_write(Moment moment, bool includes_changes);
     /// Discards all changes since the last write.
-    void reload();
+    void roll_back();
     /// Resets the user's state. If `is_durable`, the next write removes the row, unless the state
     /// has been changed again by then. A row with bookkeeping gets `no_fields_revision` instead.
     void erase(bool is_durable);
@@ -82,9 +82,8 @@ public:
     void begin(std::string_view loaded);
     /// Sets `unstored_fields` if the row lacks the user's state, which must be unchanged.
     void note_unstored_fields();
-    /// Makes the changes so far count as unchanged, although the next write includes them. Returns
-    /// whether there were any.
-    bool defer_changes();
+    /// Makes the changes so far count as unchanged, although the next write includes them.
+    void defer_changes();
     /// Reports that the program uses a field whose initial value varies; see `grain_use`.
     void note_varying_field_used();
     /// Returns true if the last write, or else the loaded row, holds none of the user's state.
@@ -106,8 +105,7 @@ public:
     std::uint32_t newer_revision = 0;
     /// Counts the messages and other turns that have begun, and wraps around.
     std::uint32_t turns_begun = 0;
-    /// True if a part has changed the user's state in a way that a crash must not lose. Only
-    /// `@persist(.manual)` may then delay the next write.
+    /// True if a part has changed the user's state in a way that a crash must not lose.
     bool must_write = false;
     /// True if the message being handled changes no field, which saves encoding and comparing them.
     bool is_untouched = false;
@@ -116,7 +114,7 @@ public:
 private:
     struct Erasure {
         std::string fields;             // the encoded fields as `erase` left them
-        UnstoredValues unstored_before; // what `reload` returns to
+        UnstoredValues unstored_before; // what `roll_back` returns to
     };
 
     enum class Bookkeeping : std::uint8_t { included, omitted };

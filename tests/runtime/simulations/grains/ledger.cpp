@@ -91,8 +91,6 @@ Job& Ledger::draw_job(Way way, std::int64_t grain, Turn* cause)
     }
     if (chance(Feature::erasure, 8)) {
         made.reset = below(2) == 0 ? Reset::erases : Reset::only_erases;
-    } else if (chance(Feature::reloading, 6)) {
-        made.reset = Reset::reloads;
     }
     return made;
 }

@@ -44,7 +44,7 @@ enum class Ending : std::uint8_t {
 /// What a handler does besides changing the state.
 enum class Action : std::uint8_t { none, random, uses_parts, fans_out, reports_back, works_slowly };
 /// What a handler does to the state before it changes the state.
-enum class Reset : std::uint8_t { none, reloads, erases, only_erases };
+enum class Reset : std::uint8_t { none, erases, only_erases };
 /// What has become of a change. An erased state does not show which of several erasures it is from.
 enum class Fate : std::uint8_t { kept, unknown, undone };
 
@@ -71,7 +71,7 @@ struct Turn {
     Job* job = nullptr;
     Duration time{};
     bool is_durable = false;   ///< its effects promise that its changes are stored
-    bool is_abandoned = false; ///< it panicked, reloaded or was undone by a refusal
+    bool is_abandoned = false; ///< it panicked or was undone by a refusal
     Fate stored = Fate::kept;
     Fate replicated = Fate::kept;
     std::string evidence{}; ///< names an effect that was seen, if there is one

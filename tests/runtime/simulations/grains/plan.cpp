@@ -50,8 +50,7 @@ void Plan::draw_features()
         bool const is_allowed = severity > (kind.severity == FaultKind::mild ? 0U : 1U);
         faults.set(kind.name, is_allowed && below(3) == 0);
     }
-    lazy_persist = std::array{Persist::interval, Persist::deactivate, Persist::manual,
-                              Persist::never}[below(4)];
+    lazy_persist = below(3) == 0 ? Persist::never : Persist::interval;
     if (has(Feature::small_mailboxes) && below(3) == 0) {
         policy = below(2) == 0 ? janus::MailboxPolicy::reject : janus::MailboxPolicy::drop_oldest;
     }
@@ -96,8 +95,7 @@ Persist Plan::persist_of(std::int64_t grain) const
 
 bool Plan::expires(std::int64_t grain) const
 {
-    return has(Feature::expiry) && grain != collector_grain &&
-           persist_of(grain) != Persist::manual && persist_of(grain) != Persist::never;
+    return has(Feature::expiry) && grain != collector_grain && persist_of(grain) != Persist::never;
 }
 
 bool Plan::is_lossy() const
@@ -122,12 +120,12 @@ bool Plan::is_calm() const
 std::string Plan::to_text() const
 {
     constexpr std::array<char const*, feature_count> names{
-        "reminders",      "expiry",       "posts",    "keys",      "sessions",  "queries",
-        "refusals",       "panics",       "kills",    "schedules", "timers",    "tasks",
-        "sends",          "asks",         "erasure",  "reloading", "hooks",     "small_mailboxes",
-        "small_outboxes", "large_states", "overload", "poison",    "workflows", "browsers"};
-    constexpr std::array events{"a crash", "erase", "reload", "expiry", "hibernation", "migration"};
-    constexpr std::array modes{"turn", "interval", "deactivate", "manual", "none"};
+        "reminders",    "expiry",   "posts",   "keys",      "sessions",        "queries",
+        "refusals",     "panics",   "kills",   "schedules", "timers",          "tasks",
+        "sends",        "asks",     "erasure", "hooks",     "small_mailboxes", "small_outboxes",
+        "large_states", "overload", "poison",  "workflows", "browsers"};
+    constexpr std::array events{"a crash", "erase", "expiry", "hibernation", "migration"};
+    constexpr std::array modes{"turn", "interval", "none"};
     constexpr std::array policies{"suspend", "reject", "drop_new", "drop_oldest"};
     auto const index = [](auto value) { return static_cast<std::size_t>(value); };
     std::string text =

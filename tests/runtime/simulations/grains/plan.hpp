@@ -29,7 +29,6 @@ enum class Feature : std::uint8_t {
     sends,
     asks,
     erasure,
-    reloading,
     hooks,
     small_mailboxes,
     small_outboxes,
@@ -43,8 +42,8 @@ inline constexpr std::size_t part_count = 6;
 inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::browsers) + 1;
 
 /// What happens to a grain at the start of a run, while it uses the two parts of the plan.
-enum class Event : std::uint8_t { crash, erase, reload, expiry, hibernation, migration };
-inline constexpr std::size_t event_count = 6;
+enum class Event : std::uint8_t { crash, erase, expiry, hibernation, migration };
+inline constexpr std::size_t event_count = 5;
 
 /// This many consecutive seeds take every pair of parts through every event.
 inline constexpr std::uint64_t crossing_count = part_count * (part_count - 1) / 2 * event_count;

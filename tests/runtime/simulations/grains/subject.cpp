@@ -31,7 +31,7 @@ janus::Task<> send_from_task(Job const* job, Duration delay)
 // Returns whether the reminders are always committed together with the fields.
 bool Subject::stores_reminders() const
 {
-    return plan().persist_of(key_) != Persist::manual && plan().persist_of(key_) != Persist::never;
+    return plan().persist_of(key_) != Persist::never;
 }
 
 void Subject::note(std::string_view what) const
@@ -229,9 +229,6 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
     janus::Task<> waiting = wait_before_changes(job);
     co_await waiting;
     job.last_attempt = ledger->now();
-    if (job.reset == Reset::reloads && plan().persist_of(key_) != Persist::never) {
-        change_and_reload(job);
-    }
     bool const panics =
         job.ending == Ending::panics || (job.ending == Ending::panics_once && is_first);
     Turn& turn = ledger->add_turn(job, key_);
@@ -254,8 +251,7 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
         ++record().events[Event::crash];
         janus::panic("", "the job panics");
     }
-    if (plan().persist_of(key_) == Persist::manual &&
-        (job.way == Way::reminder || ledger->below(2) == 0)) {
+    if (plan().persist_of(key_) == Persist::interval && ledger->below(4) == 0) {
         janus::grain_save();
         turn.is_durable = true;
     }
@@ -298,27 +294,6 @@ janus::Task<> Subject::wait_before_changes(Job& job)
         auto pause = janus::sleep(delay);
         co_await pause;
     }
-}
-
-// `reload` must discard the post and the reminder too, because they are part of the state.
-void Subject::change_and_reload(Job& job)
-{
-    Turn& turn = ledger->add_turn(job, key_);
-    turn.is_abandoned = true;
-    last_turn_ = turn.id;
-    if (can_post()) {
-        start(ledger->add({.grain = collector_grain, .way = Way::post, .cause = &turn}));
-    }
-    if (plan().has(Feature::reminders)) {
-        start(ledger->add({.grain = key_, .way = Way::reminder, .cause = &turn}));
-    }
-    janus::reload();
-    note(fmt::format("has reloaded after turn {}", turn.id));
-    ++record().events[Event::reload];
-    if (!turn.is_durable && !is_replaced()) {
-        record().stored.roll_back_to(last_turn_);
-    }
-    check_state();
 }
 
 void Subject::change(Turn& turn)

@@ -67,7 +67,6 @@ private:
 
     janus::Task<janus::Result<std::int64_t>> handle(Job& job);
     janus::Task<> wait_before_changes(Job& job);
-    void change_and_reload(Job& job);
     void change(Turn& turn);
     void record_state(Turn& turn, std::int64_t value) const;
     void act(Turn& turn);

@@ -184,8 +184,7 @@ private:
             job.ending = Ending::panics;
             return call(ledger_.add(job));
         case Event::erase:
-        case Event::reload:
-            job.reset = plan_.event == Event::erase ? Reset::only_erases : Reset::reloads;
+            job.reset = Reset::only_erases;
             return call(ledger_.add(job));
         case Event::expiry:
             return world_.run_for(milliseconds(100));

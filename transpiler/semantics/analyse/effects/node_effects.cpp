@@ -194,7 +194,7 @@ Accesses effects_of_entering(Function const& function)
     if (is_native(function)) {
         found.effects = function.declared_effects;
         found.calls_values = function.foreign && function.foreign->has_stand_in;
-        found.resets_actor = found.effects.has({EffectKind::reloads, EffectKind::erases});
+        found.resets_actor = found.effects.has({EffectKind::erases});
         // A commit affects the state as one during a wait does.
         found.waits = found.effects.has({EffectKind::saves});
         found.calls_impls = function.role == LibraryRole::decodes_json; // It may hash keys.

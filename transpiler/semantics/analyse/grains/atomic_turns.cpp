@@ -42,7 +42,6 @@ TurnState joined(TurnState const& one, TurnState const& other)
 struct TurnEffects {
     TurnState at_end;
     bool waits = false;                   // the code may commit the changes of its caller
-    bool reloads = false;                 // the code may discard the changes of its caller
     std::optional<Span> late_wait;        // the first wait that certainly follows a change
     std::optional<Span> change_before_it; // that change
 };
@@ -162,7 +161,7 @@ private:
             !before.change) {
             visit(body);
         }
-        state_ = {before.is_reachable, found_.reloads ? std::nullopt : before.change};
+        state_ = {before.is_reachable, before.change};
     }
 
     void apply(Expr const& done)
@@ -193,15 +192,11 @@ private:
     void apply_call(Call const& call)
     {
         Function& function = *call.function;
-        if (function.is_broken) {
-            note_reload(); // The missing statements may do anything.
-        } else if (function.declared_effects.has({EffectKind::saves})) {
+        if (function.declared_effects.has({EffectKind::saves})) {
             note_wait(call.span);
-        } else if (function.declared_effects.has({EffectKind::reloads})) {
-            note_reload();
         } else if (function.declared_effects.has({EffectKind::erases})) {
             note_change(call.span);
-        } else if (function.body && call_depth_ < max_call_depth) {
+        } else if (function.body && !function.is_broken && call_depth_ < max_call_depth) {
             // A recursive call finds the empty entry, and so counts as having no effect.
             auto const [entry, is_new] = functions_.try_emplace(&function);
             if (is_new) {
@@ -220,9 +215,6 @@ private:
 
     void apply_effects(TurnEffects const& callee, Span call)
     {
-        if (callee.reloads) {
-            note_reload();
-        }
         if (callee.waits) {
             note_wait(call);
         }
@@ -236,12 +228,6 @@ private:
     }
 
     void note_change(Span span) { state_.change = state_.change.value_or(span); }
-
-    void note_reload()
-    {
-        found_.reloads = true;
-        state_.change.reset();
-    }
 
     void note_wait(Span span)
     {

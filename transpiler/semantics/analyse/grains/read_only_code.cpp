@@ -89,7 +89,7 @@ std::optional<Violation> find_effect(ReachedNode reached)
     };
     static constexpr char const* in_call = "do that in a call, and keep its result in a field";
     static constexpr Rule rules[] = {
-        {{changes_grain, saves, reloads, erases}, "changes what the grain stores", in_call},
+        {{changes_grain, saves, erases}, "changes what the grain stores", in_call},
         {{sends}, "sends a message or another reply", in_call},
         {{starts_actor}, "starts an actor", in_call},
         {{starts_task}, "starts a task", in_call},

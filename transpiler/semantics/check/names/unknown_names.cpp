@@ -41,7 +41,7 @@ static void add_actor_names(Actor const& actor, bool call, Names& names)
 {
     names.push_back(call ? "stop" : "self");
     if (call && actor.storage) {
-        names.insert(names.end(), {"save", "reload", "erase", "stored_at"});
+        names.insert(names.end(), {"save", "erase", "stored_at"});
     }
 }
 
@@ -110,6 +110,11 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
             problem.edits = {{name.span, fmt::format("self.{}", name.text)}};
         }
         return fail(problem.suggest(fmt::format("write `self.{}`{}", name.text, also)));
+    }
+    if (name.text == "reload" && body_.actor && body_.actor->grain) {
+        return fail(problem.note("a grain cannot return to its stored state")
+                        .suggest("change a copy, as in `var draft = items`, and assign it to the "
+                                 "field once the change is certain"));
     }
     if (is_rebound(*body_.context.scope, name.text, problem)) {
         return fail(std::move(problem));

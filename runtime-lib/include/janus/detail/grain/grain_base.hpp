@@ -35,7 +35,7 @@ enum class DeactivationReason : std::uint8_t {
 };
 
 /// Selects when the state of a grain is stored (`@persist`).
-enum class Persist : std::uint8_t { turn, interval, deactivate, manual, never };
+enum class Persist : std::uint8_t { turn, interval, never };
 
 namespace detail {
 

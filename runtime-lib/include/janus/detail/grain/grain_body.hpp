@@ -231,7 +231,7 @@ private:
     Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
     {
         // A hook that fails or runs out of time must not lose the changes of earlier messages.
-        if constexpr (detail::is_lazy(persist_of<T>())) {
+        if constexpr (persist_of<T>() == Persist::interval) {
             if (reason != DeactivationReason::expired) {
                 Saving first = save_before_hooks();
                 co_await first;

@@ -72,16 +72,9 @@ template <class T> constexpr Duration idle_timeout_of()
     }
 }
 
-// Returns true if the runtime stores such a grain's changes later than at the end of their turn.
-constexpr bool is_lazy(Persist persist)
-{
-    return persist == Persist::deactivate || persist == Persist::interval;
-}
-
 template <class T> constexpr Duration expiry_of()
 {
     if constexpr (requires { actor_traits<T>::expiry_ms; }) {
-        static_assert(persist_of<T>() != Persist::manual, "expiry needs automatic commits");
         return is_durable<T>() ? bounded_time(actor_traits<T>::expiry_ms) : Duration();
     } else {
         return {};

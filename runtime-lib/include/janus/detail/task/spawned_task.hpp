@@ -112,7 +112,8 @@ auto spawn_task(F function, std::source_location where = std::source_location::c
 }
 
 // Like `spawn_task`, for a function that shares variables or state with its spawner. Both run on
-// one strand, so they never run at the same time.
+// one strand, so they never run at the same time. In a grain, the task must end before its handler
+// does if it uses stored or session fields, which janusc proves.
 template <class F>
 auto spawn_sharing_task(F function, std::source_location where = std::source_location::current())
 {

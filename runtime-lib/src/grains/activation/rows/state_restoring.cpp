@@ -101,8 +101,7 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
     return type.upgraded_state_varies && !reader.absent_field().empty();
 }
 
-void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
-                            bool has_tasks)
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state)
 {
     loaded.is_restored = true;
     if (loaded.is_transferred || grain.type().persist == Persist::never) {
@@ -110,7 +109,7 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
     }
     StoreRow& row = loaded.result.row;
     if (row.bytes.size() >= StoredState::huge && row.revision == grain.type().revision &&
-        state.unstored_values == UnstoredValues::none && !has_tasks) {
+        state.unstored_values == UnstoredValues::none) {
         state.row.contents.adopt(state, std::move(row.bytes));
     } else {
         state.begin(row.bytes);

@@ -16,9 +16,8 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
 bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
 
 /// Makes the restored state count as unchanged. Call it before the hooks, so that their changes are
-/// committed like those of a handler. `has_tasks` says whether a task may refer to the state.
-void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state,
-                            bool has_tasks);
+/// committed like those of a handler.
+void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state);
 
 /// Decodes a row that has the grain's fields into a new object, as an activation would. Throws if
 /// the row cannot be read.

@@ -72,9 +72,6 @@ public:
     {
         if (active_ && !committer().is_atomic()) {
             active_->sender.clean_up();
-            if (grain_.type().persist == Persist::manual && !grain_.is_in_use()) {
-                committer().request_save();
-            }
         }
     }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
@@ -116,17 +113,13 @@ public:
 private:
     PostProtocol& protocol();
     Committer& committer() const { return grain_.incarnation().committer(); }
-    bool has_pending_posts() const
-    {
-        return active_ && active_->state.has_pending_work() &&
-               (grain_.type().persist != Persist::manual || !grain_.is_in_use());
-    }
+    bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
     bool has_parked_delivery() const { return active_ && active_->receiver.has_parked(); }
     bool is_in_post() const
     {
         return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
     }
-    bool may_send(Moment moment) const;
+    bool may_send() const;
     bool counts_as_crash(IncarnationEnd const& end) const;
     bool try_end_call(PostNumber number);
     void repair_dead_letter(DeadLetterCommand& command);
@@ -178,27 +171,22 @@ bool PostsPart::accept(Envelope& request, bool)
 }
 
 // A grain with another mode has its outbox from another version. Each change of the outbox is then
-// saved at once, which must not store what a `manual` grain has left unsaved.
-bool PostsPart::may_send(Moment moment) const
+// saved at once.
+bool PostsPart::may_send() const
 {
-    Persist const persist = grain_.type().persist;
-    Incarnation& incarnation = grain_.incarnation();
-    GrainState& state = incarnation.state();
-    return persist == Persist::turn ||
+    return grain_.type().persist == Persist::turn ||
            (active_->state.stored().recover_at != 0 &&
-            incarnation.scheduler().is_between_handlers() &&
-            (persist != Persist::manual || !grain_.is_in_use() ||
-             !(state.is_erased() || state.row.contents.has_changed(state, moment))));
+            grain_.incarnation().scheduler().is_between_handlers());
 }
 
-void PostsPart::before_commit(Moment moment)
+void PostsPart::before_commit(Moment)
 {
     if (!active_ || grain_.phase() != Phase::running) {
         return;
     }
     PostProtocol& posts = *active_;
     // The deliveries of a node that is ending wait in the store for the next start.
-    bool const sends = may_send(moment) && !grain_.host().is_stopping();
+    bool const sends = may_send() && !grain_.host().is_stopping();
     if (sends) {
         EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
         posts.sender.poll();

@@ -102,7 +102,6 @@ public:
     void complete();
 
     void on_restore(StoreRow const&) override;
-    void on_activated(bool is_transferred) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     void on_leave() override { timer_.stored = {}; }
     void write_for_transfer(StateWriter& writer) const override
@@ -208,15 +207,6 @@ bool RemindersPart::is_hook_quarantined() const
     return std::ranges::count_if(quarantined_, is_still_listed) >= 2;
 }
 
-// A `manual` grain stores the completion of a reminder only while it has no unsaved change.
-void RemindersPart::on_activated(bool is_transferred)
-{
-    if (grain_.type().persist == Persist::manual && has_hook() && !is_transferred &&
-        state().defer_changes()) {
-        state().unstored_values = UnstoredValues::seen;
-    }
-}
-
 // For a grain that stores nothing, the end of a turn takes the place of a write.
 void RemindersPart::before_commit(Moment)
 {
@@ -313,12 +303,6 @@ Behaviour RemindersPart::begin_turn()
 void RemindersPart::complete()
 {
     JANUS_ASSERT(timer_.is_firing());
-    // A `save()` in the hook comes too early to include the completion. If the program has left
-    // nothing unsaved, the completion can be stored without storing anything else.
-    if (grain_.type().persist == Persist::manual && !state().is_erased() &&
-        !state().has_changed(Moment::mid_turn)) {
-        grain_.incarnation().committer().request_save();
-    }
     if (!is_firing_forgotten_) {
         state().must_write |= reminders().complete(timer_.firing(), now());
     }
@@ -347,7 +331,6 @@ std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
             fmt::format("reminder '{}' of {} did not complete and will fire again in {} s",
                         retry->name.view(), grain_.text(), retry->delay.seconds()));
     }
-    // With `@persist(.manual)`, a reminder that has fired is due again unless that was saved.
     if (end.state == State::commit_unknown || (!retry && is_due(timer_.stored))) {
         return min_reminder_time;
     }
@@ -365,10 +348,6 @@ public:
     GrainPart& ensure(GrainActivation& grain) const override
     {
         return grain.parts.ensure<RemindersPart>(grain);
-    }
-    bool belongs_to(GrainType const& type) const override
-    {
-        return type.has_reminder_hook && type.persist == Persist::manual; // see `on_activated`
     }
     void read_fields(StateReader& reader, GrainState& state) const override
     {

@@ -63,7 +63,7 @@ Task<> Segment::run()
 void Segment::check_result() const
 {
     if (workflow_.field().resets != resets_before_) {
-        throw WorkflowStuck{"`on_run` cannot call `erase()` or `reload()`, which would reset its "
+        throw WorkflowStuck{"`on_run` cannot call `erase()`, which would reset its "
                             "variables; use `@lifecycle(expiry: …)` to remove a workflow"};
     }
     if (has_outcome()) {

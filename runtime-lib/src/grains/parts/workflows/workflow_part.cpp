@@ -141,7 +141,7 @@ bool WorkflowPart::has_only_own_changes() const
     bool const has_new_post =
         posts != nullptr && posts->has_pending_work() &&
         std::get<0>(*posts->stored().outbox.end().previous()) > posts->written_clock();
-    return !has_new_post && !incarnation.scheduler().has_tasks() &&
+    return !has_new_post &&
            (active_->assign_input ||
             (incarnation.state().is_untouched && !incarnation.committer().is_handling_message()));
 }
@@ -246,8 +246,7 @@ void WorkflowPart::collect_outcome()
 // All earlier changes are part of a commit by now, so an outcome and its segment share the next.
 GrainPart::Step WorkflowPart::next_step(bool is_committing)
 {
-    if (!active_ || !is_between_turns() ||
-        (is_committing && grain_.incarnation().scheduler().has_tasks())) {
+    if (!active_ || !is_between_turns()) {
         return Step::proceed;
     }
     if (active_->yields_to_messages && !is_committing && !has_waiting_message()) {
