@@ -14,7 +14,6 @@
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
 #include "parts/workflows/workflow_json.hpp"
-#include "renamed_types.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
@@ -142,11 +141,7 @@ int get(Command const& command)
 {
     Schema schema = command.store.schema_of(command.words[0]);
     StoreKey const key = key_of(schema, command.words);
-    StoreRow row = command.store.read(key);
-    if (!row.has_fields()) {
-        RenamedTypes(command.store).require_live(key);
-    }
-    row = with_state(std::move(row));
+    StoreRow const row = with_state(command.store.read(key));
     schema = command.store.schema_of(command.words[0], row);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
@@ -192,7 +187,6 @@ int set(Command const& command)
             words[0]));
     }
     StoreKey const key = key_of(schema, words.first(words.size() - 2));
-    RenamedTypes(command.store).require_live(key);
     StoreRow const found = command.store.read(key);
     std::string const& layout = found.layout;
     schema = command.store.schema_of(words[0], found);
@@ -242,7 +236,6 @@ int set(Command const& command)
 int remove(Command const& command)
 {
     StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
-    RenamedTypes(command.store).require_live(key);
     if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
         found.status == StoreStatus::done && !has_stored_replies(found.row)) {
         with_state(found.row); // a grain without stored state is not disturbed

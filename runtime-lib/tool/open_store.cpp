@@ -17,7 +17,6 @@
 #include "store/checksum.hpp"
 #include "store/key_hash.hpp"
 #include "store/purging.hpp"
-#include "store/retired_row.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::tool {
@@ -147,36 +146,12 @@ Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)
     }
     newest.lookup = [this](std::string const& target) { return schema_of(target); };
     for (Schema const& version : schemas_) {
-        if (version.name() == type || version.was_called(type)) {
+        if (version.name() == type) {
             newest.add_secrets_of(version);
         }
     }
     detail::remove_conflicting_fields(newest, row.layout);
     return newest;
-}
-
-std::string OpenStore::infer_layout(std::string const& type, std::uint32_t revision) const
-{
-    std::optional<detail::Layout> merged;
-    for (Schema const& version : schemas_) {
-        if (version.name() == type && version.revision() == revision && !version.has_steps()) {
-            merged = detail::merge_layouts(merged.value_or(detail::Layout()),
-                                           detail::StateTypes(version).fields);
-        }
-    }
-    return merged ? merged->encoded() : std::string();
-}
-
-bool OpenStore::is_erased_later(StoreKey const& key, StoreRow const& older)
-{
-    return std::ranges::any_of(schemas_, [&](Schema const& later) {
-        if (!later.was_called(key.type)) {
-            return false;
-        }
-        StoreKey const renamed{later.name(), key.key};
-        StoreRow const row = read(Keys(&renamed, 1))[0].row;
-        return detail::is_in_effect(row) && !row.has_fields() && row.stored_at >= older.stored_at;
-    });
 }
 
 std::size_t OpenStore::page_rows() const

@@ -56,13 +56,8 @@ public:
     Schema schema_of(std::string const& type, StoreRow const& row = {});
     // Returns the schemas of all types and versions.
     std::span<Schema const> schemas() const { return schemas_; }
-    // Returns the layout of the rows without one, which an earlier Janus has written.
-    std::string infer_layout(std::string const& type, std::uint32_t revision) const;
     // Reads the schemas again. Call it after writing any.
     void load_schemas();
-    // Returns true if the row belongs to a grain that was renamed (`@was`), and then erased under
-    // its new name.
-    bool is_erased_later(StoreKey const& key, StoreRow const& older);
 
 private:
     std::vector<LoadResult> try_to_own(Keys keys);

@@ -14,7 +14,6 @@
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
-#include "renamed_types.hpp"
 #include "seams/real_world.hpp"
 #include "workflow_repair.hpp"
 
@@ -104,7 +103,6 @@ int change_post(Command const& command, PostTable table,
         throw Problem(fmt::format("'{}' is not the number of a post; `ls` shows them", digits));
     }
     StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
-    RenamedTypes(command.store).require_live(key);
     command.store.own({&key, 1});
     StoreRow row = command.store.read(key);
     StoredPosts posts = posts_in(row).unwrap_or(StoredPosts());

@@ -16,38 +16,6 @@ namespace janus::tool {
 
 namespace {
 
-// Returns the names in the order in which an activation looks for a row.
-std::vector<std::string> names_of(Schema const& schema)
-{
-    std::vector<std::string> names{schema.name()};
-    for (json::value const& older : schema.facts.at("was").as_array()) {
-        names.push_back(string_of(older));
-    }
-    return names;
-}
-
-void compare_names(Schema const& before, Schema const& now, std::vector<Difference>& all)
-{
-    std::vector<std::string> const former = names_of(before);
-    std::vector<std::string> kept = names_of(now);
-    std::erase_if(kept,
-                  [&](std::string const& name) { return std::ranges::count(former, name) == 0; });
-    if (kept == former) {
-        return;
-    }
-    std::string list;
-    for (std::string const& name : former) {
-        list += name == now.name() ? "" : fmt::format(" @was(\"{}\")", name);
-    }
-    all.push_back({true, now.name(),
-                   now.name() != before.name() && before.was_called(now.name())
-                       ? "has had this name before, and would find its states of that time; choose "
-                         "another @name"
-                       : fmt::format("would miss states, or find outdated ones; write all former "
-                                     "names, the latest first:{}",
-                                     list)});
-}
-
 void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     TypeComparison keys;
@@ -97,20 +65,6 @@ void compare_states(Schema const& before, Schema const& now, WorkflowCensus cons
                     std::vector<Difference>& all)
 {
     std::string const name = now.name();
-    if (name != before.name() && !before.has_steps()) {
-        all.push_back(
-            {true, before.name(),
-             fmt::format(
-                 "was renamed to `{}`, where the earlier Janus that saved this schema would not "
-                 "find its grains after a rollback; upgrade Janus first, or write @name(\"{}\")",
-                 name, before.name())});
-    } else if (name != before.name()) {
-        all.push_back({false, before.name(),
-                       fmt::format("was renamed to `{}`; a rollback is safe, but the two versions "
-                                   "cannot run together",
-                                   name)});
-    }
-    compare_names(before, now, all);
     if (is_workflow(before)) {
         compare_workflows(before, now, census, all);
     } else {
@@ -128,14 +82,8 @@ void compare_states(Schema const& before, Schema const& now, WorkflowCensus cons
 void compare_sessions(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::string const place = now.name() + ".session";
-    if (!now.has_session() || now.name() != before.name()) {
-        all.push_back(
-            {true, place,
-             now.has_session()
-                 ? fmt::format("would start from its defaults, because a session is found "
-                               "by its grain's name; write @name(\"{}\")",
-                               before.name())
-                 : "is gone, so the sessions in progress would be lost"});
+    if (!now.has_session()) {
+        all.push_back({true, place, "is gone, so the sessions in progress would be lost"});
         return;
     }
     TypeComparison session;
@@ -160,10 +108,10 @@ std::string_view without_module(std::string_view name)
 Difference missing_grain(Schema const& before, json::array const& older, json::array const& newer)
 {
     std::string const name = before.name();
-    if (before.stores()) {
+    if (before.stores() || before.has_session()) {
         return {
             true, name,
-            fmt::format("is no longer stored; if it or its file was renamed, write @was(\"{}\")",
+            fmt::format("is no longer stored; if it or its file was renamed, write @name(\"{}\")",
                         name)};
     }
     bool const has_moved = std::ranges::any_of(newer, [&](json::value const& one) {
@@ -190,9 +138,8 @@ std::vector<Difference> differences(json::array const& older, json::array const&
     std::optional<std::pair<Schema, Schema>> with_errors;
     for (json::value const& old : older) {
         Schema const before{old};
-        auto const same = std::ranges::find_if(newer, [&](json::value const& one) {
-            return one.at("name") == old.at("name") || Schema{one}.was_called(before.name());
-        });
+        auto const same = std::ranges::find_if(
+            newer, [&](json::value const& one) { return one.at("name") == old.at("name"); });
         if (same == newer.end() || (before.stores() && !Schema{*same}.stores())) {
             all.push_back(missing_grain(before, older, newer));
             continue;

@@ -103,11 +103,8 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
              enum_named<ColumnRole>(column_roles, column.at(2)),
              column.as_array().size() > 3 ? column.at(3).to_number<std::uint32_t>() : 0});
     }
-    for (json::value const& name : schema_.facts.at("was").as_array()) {
-        former_names_.emplace_back(name.as_string());
-    }
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
-             static_cast<std::uint32_t>(schema_.revision()), columns_, former_names_};
+             static_cast<std::uint32_t>(schema_.revision()), columns_};
 }
 
 std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,

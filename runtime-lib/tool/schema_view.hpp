@@ -28,7 +28,6 @@ public:
 private:
     Schema schema_;
     std::vector<ViewColumn> columns_;
-    std::vector<std::string_view> former_names_;
     GrainView view_{};
 };
 

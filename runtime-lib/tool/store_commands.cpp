@@ -13,7 +13,6 @@
 
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
-#include "renamed_types.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
@@ -149,125 +148,57 @@ bool is_of_grain(StoreKey const& key)
 
 enum class IntactState : std::uint8_t { keep, replace };
 
-// Writes the rows of a dump over the live rows of their grains, whichever names those have now.
-class DumpWriter {
-public:
-    DumpWriter(OpenStore& store, IntactState intact) : store_(store), types_(store), intact_(intact)
-    {}
+bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& present,
+               IntactState intact)
+{
+    return intact == IntactState::replace ||
+           (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
+                                                : is_of_grain(key));
+}
 
-    RenamedTypes& types() { return types_; }
-
-    // Returns the number of rows that it has written. It judges each row again when it owns the
-    // row, because a running program may write or move the row until then.
-    std::size_t write(DumpPage const& page)
-    {
-        DumpPage wanted;
-        std::vector<StoreKey> claims;
-        std::vector<Location> const locations = types_.locate(page.keys);
-        for (std::size_t i = 0; i < locations.size(); ++i) {
-            StoreKey const& key = page.keys[i];
-            if (!is_wanted(key, page.rows[i], locations[i].found)) {
-                continue;
-            }
-            wanted.keys.push_back(key);
+// Returns the number of rows that it has written. It judges each row again when it owns the row,
+// because a running program may write the row until then.
+std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intact)
+{
+    DumpPage wanted;
+    std::vector<LoadResult> present = store.read(page.keys);
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (is_wanted(page.keys[i], page.rows[i], present[i], intact)) {
+            wanted.keys.push_back(page.keys[i]);
             wanted.rows.push_back(page.rows[i]);
-            // A grain without a row may be active under any of its names.
-            for (std::string const& name : types_.names_of(key.type)) {
-                if (!locations[i].live || locations[i].live->type == name) {
-                    claims.push_back({name, key.key});
-                }
-            }
-        }
-        std::map<StoreKey, StoreRow> owned;
-        auto claim = claims.begin();
-        for (StoreRow& row : store_.own(claims, OpenStore::Purpose::replace)) {
-            owned[*claim++] = std::move(row);
-        }
-        return write_owned(wanted, std::move(owned));
-    }
-
-    // Takes rows that the dump has under a later name too. Such a row is outdated, unless an
-    // earlier Janus has written it after the live row. Call it after the live rows have been
-    // restored.
-    void write_diverged(DumpPage page)
-    {
-        std::vector<Location> const locations = types_.locate(page.keys);
-        for (std::size_t i = 0; i < locations.size(); ++i) {
-            Keys const key(&page.keys[i], 1);
-            if (page.rows[i].stored_at > locations[i].found.row.stored_at &&
-                store_.read(key[0]).etag == 0) {
-                page.rows[i].epoch = store_.own(key)[0].epoch;
-                store_.write(key, {&page.rows[i], 1});
-            }
         }
     }
-
-private:
-    using Location = RenamedTypes::Location;
-
-    bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& present) const
-    {
-        return intact_ == IntactState::replace ||
-               (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
-                                                    : is_of_grain(key));
-    }
-
-    std::size_t write_owned(DumpPage const& page, std::map<StoreKey, StoreRow> owned)
-    {
-        DumpPage written;
-        std::vector<Location> const locations = types_.locate(page.keys);
-        for (std::size_t i = 0; i < locations.size(); ++i) {
-            StoreKey const& key = page.keys[i];
-            if (!is_wanted(key, page.rows[i], locations[i].found)) {
-                continue;
-            }
-            auto const target = owned.extract(locations[i].live.value_or(key));
-            if (target.empty()) {
-                throw Problem(
-                    "a program has just moved a grain to another name; repeat the command");
-            }
-            types_.warn_if_dropped(target.key().type);
-            written.keys.push_back(target.key());
-            StoreRow& row = written.rows.emplace_back(page.rows[i]);
-            row.etag = target.mapped().etag;
-            row.epoch = target.mapped().epoch;
-            // An older version would prefer a hidden row that is newer than the live one.
-            row.stored_at = std::max(row.stored_at, locations[i].hidden_stored_at);
-            if (target.key() != key && row.layout.empty()) {
-                row.layout = store_.infer_layout(key.type, row.revision);
-            }
-            if (intact_ == IntactState::replace) {
-                require_restorable_step(locations[i].found.row, row);
-                carry_over_joiners(locations[i].found.row, row);
-            }
-            carry_over_posts(locations[i].found.row, row);
+    std::vector<StoreRow> const owned = store.own(wanted.keys, OpenStore::Purpose::replace);
+    present = store.read(wanted.keys);
+    DumpPage written;
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (!is_wanted(wanted.keys[i], wanted.rows[i], present[i], intact)) {
+            store.engine().release(wanted.keys[i]);
+            continue;
         }
-        for (auto const& unused : owned) {
-            store_.engine().release(unused.first);
+        written.keys.push_back(wanted.keys[i]);
+        StoreRow& row = written.rows.emplace_back(wanted.rows[i]);
+        row.etag = owned[i].etag;
+        row.epoch = owned[i].epoch;
+        if (intact == IntactState::replace) {
+            require_restorable_step(present[i].row, row);
+            carry_over_joiners(present[i].row, row);
         }
-        store_.write(written.keys, written.rows);
-        return written.keys.size();
+        carry_over_posts(present[i].row, row);
     }
-
-    OpenStore& store_;
-    RenamedTypes types_;
-    IntactState const intact_;
-};
+    store.write(written.keys, written.rows);
+    return written.keys.size();
+}
 
 // One write replaces the row, so that no caller finds the grain in its initial state meanwhile.
 int restore_grain(Command const& command)
 {
     auto const grain = command.words.subspan(1);
     StoreKey const wanted = key_of(command.store.schema_of(grain[0]), grain);
-    DumpWriter writer(command.store, IntactState::replace);
-    std::vector<std::string> const& names = writer.types().names_of(wanted.type);
-    auto latest = names.end(); // the latest name under which the dump has the grain
     DumpPage found;
     read_dump(command.store, command.words[0], [&](DumpPage const& page) {
         for (std::size_t i = 0; i < page.keys.size(); ++i) {
-            auto const name = std::find(names.begin(), latest, page.keys[i].type);
-            if (name != latest && page.keys[i].key == wanted.key) {
-                latest = name;
+            if (page.keys[i] == wanted) {
                 found = {{page.keys[i]}, {page.rows[i]}};
             }
         }
@@ -276,48 +207,9 @@ int restore_grain(Command const& command)
         throw Problem(fmt::format("'{}' has no such grain; use another dump, or `rm` to reset it",
                                   command.words[0]));
     }
-    print_counts(command, {{"restored", writer.write(found)}, {"already there", 0}});
+    print_counts(command, {{"restored", write_page(command.store, found, IntactState::replace)},
+                           {"already there", 0}});
     return 0;
-}
-
-// Validates the whole dump before any write, and then restores its schemas and renames. Returns the
-// number of rows in the dump.
-std::size_t restore_type_records(OpenStore& store, std::string const& path)
-{
-    std::vector<DumpPage> records;
-    std::size_t rows = 0;
-    read_dump(store, path, [&](DumpPage const& page) {
-        rows += page.keys.size();
-        records.push_back(page.only([](StoreKey const& key) {
-            return key.type == detail::schema_type || key.type == detail::rename_row_type;
-        }));
-    });
-    DumpWriter writer(store, IntactState::keep);
-    for (DumpPage const& page : records) {
-        writer.write(page);
-    }
-    store.load_schemas();
-    return rows;
-}
-
-// Returns the keys that a row of the dump hides, because it has a later name of the same grain.
-std::set<StoreKey> find_hidden_keys(OpenStore const& store, RenamedTypes& types,
-                                    std::string const& path)
-{
-    std::set<StoreKey> hidden;
-    if (types.is_empty()) {
-        return hidden;
-    }
-    read_dump(store, path, [&](DumpPage const& page) {
-        for (StoreKey const& key : page.keys) {
-            std::vector<std::string> const& names = types.names_of(key.type);
-            // Two names hide each other if a type has returned to its first name.
-            for (auto name = names.rbegin(); *name != key.type && !hidden.contains(key); ++name) {
-                hidden.insert({*name, key.key});
-            }
-        }
-    });
-    return hidden;
 }
 
 // Prints a line whenever the added rows pass a multiple of 10,000, which is every few seconds.
@@ -369,9 +261,6 @@ int dump(Command const& command)
     std::size_t count = 0;
     std::size_t const damaged =
         for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow row) {
-            if (command.store.is_erased_later(key, row)) { // a restore would undo the erase
-                return;
-            }
             ++count;
             row.bytes += detail::layout_trailer(row.layout);
             std::cout << json::value{{"type", key.type},
@@ -396,26 +285,21 @@ int restore(Command const& command)
         return restore_grain(command);
     }
     std::string const& path = command.words[0];
-    std::size_t const total = restore_type_records(command.store, path);
-    DumpWriter writer(command.store, IntactState::keep);
-    std::set<StoreKey> const hidden = find_hidden_keys(command.store, writer.types(), path);
-    auto const is_hidden = [&](StoreKey const& key) { return hidden.contains(key); };
+    std::size_t total = 0;
+    // The first pass validates the whole dump before any write.
+    read_dump(command.store, path, [&](DumpPage const& page) { total += page.keys.size(); });
     std::size_t grains = 0;
     std::size_t restored = 0;
     std::size_t done = 0;
     read_dump(command.store, path, [&](DumpPage const& page) {
-        writer.write(page.only(std::not_fn(is_of_grain)));
-        DumpPage const live =
-            page.only([&](StoreKey const& key) { return is_of_grain(key) && !is_hidden(key); });
-        grains += live.keys.size();
-        restored += writer.write(live);
+        write_page(command.store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
+        DumpPage const of_grains = page.only(is_of_grain);
+        grains += of_grains.keys.size();
+        restored += write_page(command.store, of_grains, IntactState::keep);
         show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), total);
     });
-    if (!hidden.empty()) {
-        read_dump(command.store, path,
-                  [&](DumpPage const& page) { writer.write_diverged(page.only(is_hidden)); });
-    }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
+    command.store.load_schemas();
     if (std::ranges::any_of(command.store.schemas(), is_workflow)) {
         std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
                      "that starts again repeats its effects with new step ids; compare it with the "

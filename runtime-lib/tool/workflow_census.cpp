@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "parts/workflows/stored_workflow.hpp"
-#include "renamed_types.hpp"
 #include "workflow_diff.hpp"
 
 namespace janus::tool {
@@ -42,18 +41,13 @@ void WorkflowCensus::add(std::string const& type, std::string_view state)
 
 void WorkflowCensus::add_all(OpenStore& store, json::array const& schemas)
 {
-    RenamedTypes renamed(store);
     auto const add_page = [&](OpenStore::Keys keys) {
-        auto key = keys.begin();
-        for (RenamedTypes::Location const& location : renamed.locate(keys)) {
-            if (location.found.status != StoreStatus::done) {
+        for (LoadResult const& found : store.read(keys)) {
+            if (found.status != StoreStatus::done) {
                 throw Problem(fmt::format("a row of {} cannot be read; see `janusc state verify`",
-                                          key->type));
+                                          keys[0].type));
             }
-            if (location.live == *key) {
-                add(key->type, location.found.row.bytes);
-            }
-            ++key;
+            add(keys[0].type, found.row.bytes);
         }
     };
     for (json::value const& facts : schemas) {
@@ -67,23 +61,14 @@ void WorkflowCensus::add_all(OpenStore& store, json::array const& schemas)
                 fmt::format("no program with the workflow {} has used this store; check --store",
                             schema.name()));
         }
-        for (std::string const& name : renamed.names_of(schema.name())) {
-            store.for_each_page(name, add_page);
-        }
+        store.for_each_page(schema.name(), add_page);
     }
 }
 
 WorkflowCensus::Counts WorkflowCensus::instances_of(Schema const& workflow) const
 {
-    Counts all;
-    for (auto const& [type, counts] : by_type_) {
-        if (type == workflow.name() || workflow.was_called(type)) {
-            for (auto const& [place, count] : counts) {
-                all[place] += count;
-            }
-        }
-    }
-    return all;
+    auto const found = by_type_.find(workflow.name());
+    return found != by_type_.end() ? found->second : Counts();
 }
 
 } // namespace janus::tool

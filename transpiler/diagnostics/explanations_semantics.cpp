@@ -456,13 +456,6 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "of the two types another name with `@name`.",
      "namespace mail { message Msg { Send } }\n"
      "namespace bank { message Msg { Pay } }\n"},
-    {Code::W0035,
-     "A grain that has no state yet starts from the state that is stored under its former name.\n"
-     "If another grain uses that name, the same state appears in both.",
-     "@name(\"bank.Account\")\n"
-     "grain Account(id: i64) do end\n"
-     "@was(\"bank.Account\")\n"
-     "grain Wallet(id: i64) do end\n"},
     {Code::C0001,
      "The Janus language has this feature, but this version of janusc does not support it.", ""},
     {Code::C0002, "This is a bug in janusc. Please report it with the source that caused it.", ""},

@@ -232,7 +232,7 @@ private:
                                        owner->name)}
                     .note(fmt::format("the package is in {}", owner->folder))
                     .suggest(
-                        "rename the file or its folder; `@was` keeps the state of its grains"));
+                        "rename the file or its folder; `@name` keeps the state of its grains"));
         }
     }
 

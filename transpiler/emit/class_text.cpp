@@ -86,19 +86,13 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
         items, "};", 4);
 }
 
-/// Returns each name as a literal like `"shop.Cart"`. A generic grain adds its type arguments.
-std::vector<std::string> stored_names(cpp::Actor const& actor,
-                                      std::vector<std::string> const& names)
+/// Returns a literal like `"shop.Cart"`. A generic grain adds its type arguments.
+std::string stored_name_text(cpp::Actor const& actor)
 {
-    std::vector<std::string> spelled;
-    for (std::string const& name : names) {
-        std::string const& arguments = actor.template_arguments; // "<T>"
-        bool const generic = actor.grain && !arguments.empty();
-        spelled.push_back(
-            generic ? fmt::format("janus::generic_name<\"{}\", {}", name, arguments.substr(1))
-                    : fmt::format("\"{}\"", name));
-    }
-    return spelled;
+    std::string const& arguments = actor.template_arguments; // "<T>"
+    return actor.grain && !arguments.empty() ? fmt::format("janus::generic_name<\"{}\", {}",
+                                                           actor.stored_name, arguments.substr(1))
+                                             : fmt::format("\"{}\"", actor.stored_name);
 }
 
 /// Returns the traits that `janus::spawn_on` and `janus::child_on` need.
@@ -149,8 +143,8 @@ std::string view_traits(cpp::Actor const& actor)
                                  actor.view->columns.size()),
                      actor.view->columns, "}};", 4) +
            fmt::format(
-               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns{}}};\n",
-               actor.view->name, actor.former_names.empty() ? "" : ", former_names");
+               "static constexpr janus::GrainView view{{name, \"{}\", revision, columns}};\n",
+               actor.view->name);
 }
 
 std::string api_traits(cpp::Actor const& actor)
@@ -268,11 +262,6 @@ std::string actor_traits_text(cpp::Actor const& actor)
         if (actor.refuses_unknown) {
             facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
         }
-        if (!actor.former_names.empty()) {
-            facts += list_text("static constexpr std::array<std::string_view, " +
-                                   std::to_string(actor.former_names.size()) + "> former_names{",
-                               stored_names(actor, actor.former_names), "};", 4);
-        }
         if (!actor.durable) {
             facts += "static constexpr bool durable = false;\n";
         }
@@ -326,7 +315,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
     return render("actor_traits.hpp.in", {{"template", head},
                                           {"type", actor.qualified + actor.template_arguments},
                                           {"message", actor.traits_message},
-                                          {"name", stored_names(actor, {actor.stored_name})[0]},
+                                          {"name", stored_name_text(actor)},
                                           {"facts", facts}});
 }
 

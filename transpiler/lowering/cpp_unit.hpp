@@ -186,9 +186,8 @@ struct Actor {
     std::string revision;
     std::string persist; // empty for the default, which persists after every turn
     std::string persist_interval_ms;
-    bool refuses_unknown = false; // stored state with unknown fields is rejected
-    std::string schema;           // JSON; empty unless it is a grain that stores something
-    std::vector<std::string> former_names;
+    bool refuses_unknown = false;        // stored state with unknown fields is rejected
+    std::string schema;                  // JSON; empty unless it is a grain that stores something
     std::vector<std::string> secret_key; // "true" or "false" for each part; empty without secrets
     std::string stored_name;
     std::optional<View> view;

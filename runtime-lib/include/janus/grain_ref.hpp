@@ -43,8 +43,8 @@ JANUS_NEEDS_GRAINS void add_to_outbox(GrainId const& receiver, Envelope* message
 /// Refers to a grain that accepts messages of type `M`, by the name of its type and its key.
 ///
 /// Unlike an `ActorRef`, a `GrainRef` can be part of a grain's stored state and of a posted
-/// message. It stays valid in other processes, and after its type has been renamed with `@was`. Any
-/// thread may copy, compare and encode it. Call the other members from an actor or from `main`.
+/// message. It stays valid in other processes. Any thread may copy, compare and encode it. Call the
+/// other members from an actor or from `main`.
 template <class M> class GrainRef {
 public:
     /// The type of the messages that the grain accepts.

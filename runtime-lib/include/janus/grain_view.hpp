@@ -44,10 +44,6 @@ struct GrainView {
     std::uint32_t revision; ///< The `@revision` of the grain type.
     /// Lists all parts of the key in their order, and then the exposed fields.
     std::span<ViewColumn const> columns;
-    /// The former names of the grain type (`@was`), the latest first.
-    std::span<std::string_view const> former_types = {};
-    /// Set by the runtime, to the present name, in a view whose `type` is one of `former_types`.
-    std::string_view present_type = {};
     /// Set by the runtime, to name the columns as an earlier Janus does.
     bool ignores_since = false;
 };

@@ -159,7 +159,7 @@ struct ListResult {
 /// Describes the program that uses a store.
 struct StoreUser {
     std::string program;            ///< The name of the program.
-    std::vector<std::string> types; ///< The present and former stored names of its grain types.
+    std::vector<std::string> types; ///< The stored names of its grain types.
 };
 
 /// Describes a grain type that has state in the store.
@@ -271,7 +271,7 @@ public:
     /// Both times are inclusive, in milliseconds since 1970.
     virtual void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) = 0;
     /// Works like `list`, but may omit the rows of other types than that of `from`. The runtime's
-    /// records of schemas and renames are in no shard, so listing them this way needs none.
+    /// records of schemas are in no shard, so listing them this way needs none.
     virtual void list_type(StoreKey from, std::size_t limit, Listed done)
     {
         list(std::move(from), limit, std::move(done));

@@ -137,10 +137,8 @@ Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
     if (find_grain_type(node.grains, grain.type)->persist == Persist::never) {
         described["note"] = "Grains of this type store no fields, so there is no state to show.";
     } else if (!described.contains("source")) {
-        auto reading = read_effective_rows(node.grains, *find_grain_type(node.grains, grain.type),
-                                           std::vector<StoreKey>(1, grain));
+        auto reading = read_stored_rows(node.grains, std::vector<StoreKey>(1, grain));
         std::vector<FoundRow> rows = co_await reading;
-        rows.front().key = grain;
         add_row(described, node.grains, rows.front());
     }
     co_return json::value(std::move(described));

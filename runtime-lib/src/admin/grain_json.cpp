@@ -1,19 +1,11 @@
 #include "admin/grain_json.hpp"
 
 #include "activation/types/schemas.hpp"
-#include "activation/types/type_names.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/returned_posts.hpp"
 #include "schema/state_json.hpp"
 
 namespace janus::detail {
-
-GrainType const* find_grain_type(GrainHost const& host, std::string_view name)
-{
-    std::vector<GrainType const*> const types = host.types();
-    auto const found = std::ranges::find(types, name, &GrainType::name);
-    return found != types.end() ? *found : nullptr;
-}
 
 schema::Schema schema_in_program(GrainType const& type)
 {
@@ -24,7 +16,7 @@ schema::Schema schema_in_program(GrainType const& type)
 schema::SchemaLookup lookup_in_program(GrainHost const& host)
 {
     return [&host](std::string const& name) {
-        GrainType const* const type = type_known_as(host, name);
+        GrainType const* const type = find_grain_type(host, name);
         return type == nullptr || type->has_secret_key ? schema::Schema::with_secret_key()
                                                        : schema_in_program(*type);
     };
@@ -38,12 +30,7 @@ schema::json::object grain_json(GrainHost const& host, StoreKey const& grain)
     GrainType const* const type = find_grain_type(host, grain.type);
     // A part of the key may be a `GrainRef`, which holds the name of its type and its own key.
     bool const refers_to_secret = std::ranges::any_of(host.types(), [&](GrainType const* other) {
-        auto const is_in_key = [&](std::string_view name) {
-            return grain.key.find(name) != std::string::npos;
-        };
-        return other->has_secret_key &&
-               (is_in_key(other->name) ||
-                std::ranges::any_of(host.renames().other_names(*other), is_in_key));
+        return other->has_secret_key && grain.key.find(other->name) != std::string::npos;
     });
     if (type != nullptr && !type->has_secret_key && !refers_to_secret &&
         grain.key.size() <= max_id_bytes) {

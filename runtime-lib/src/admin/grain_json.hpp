@@ -9,8 +9,6 @@
 
 namespace janus::detail {
 
-/// Returns the type with this stored name, or null.
-GrainType const* find_grain_type(GrainHost const& host, std::string_view name);
 /// Returns the schema that the program has for the type. A grain that stores nothing has none.
 schema::Schema schema_in_program(GrainType const& type);
 /// Returns the lookup with which a schema shows the keys of `GrainRef`s.

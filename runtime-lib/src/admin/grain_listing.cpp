@@ -1,7 +1,5 @@
 #include "admin/grain_listing.hpp"
 
-#include <set>
-
 #include "activation/grain_host.hpp"
 #include "admin/grain_json.hpp"
 #include "admin/stored_rows.hpp"
@@ -9,28 +7,6 @@
 namespace janus::detail {
 
 namespace {
-
-// Yields the first `limit` keys from `from` on that have a row under any name of the type.
-Task<std::vector<StoreKey>> list_under_all_names(GrainHost& host, GrainType const& type,
-                                                 std::string from, std::size_t limit)
-{
-    auto const others = host.renames().other_names(type);
-    std::vector<std::string> names(others.begin(), others.end());
-    names.emplace_back(type.name);
-    std::set<StoreKey> merged;
-    for (std::string const& name : names) {
-        auto listing = list_stored_keys(host, {name, from}, limit);
-        std::vector<StoreKey> const listed = co_await listing;
-        for (StoreKey const& key : listed) {
-            if (key.type == name) {
-                merged.insert(StoreKey{std::string(type.name), key.key});
-            }
-        }
-    }
-    std::vector<StoreKey> keys(merged.begin(), merged.end());
-    keys.resize(std::min(keys.size(), limit));
-    co_return keys;
-}
 
 schema::json::object listed_grain_json(GrainHost const& host, StoreKey const& grain,
                                        FoundRow const& found)
@@ -52,14 +28,15 @@ Task<schema::json::value> GrainListing::list(GrainType const& type, std::int64_t
     schema::json::array grains;
     for (int round = 0; round < max_rounds && next && grains.size() < grains_per_page; ++round) {
         std::size_t const wanted = grains_per_page - grains.size();
-        auto listing = list_under_all_names(node_.grains, type, *next, wanted + 1);
+        auto listing = list_stored_keys(node_.grains, {std::string(type.name), *next}, wanted + 1);
         std::vector<StoreKey> keys = co_await listing;
+        std::erase_if(keys, [&](StoreKey const& key) { return key.type != type.name; });
         next.reset();
         if (keys.size() > wanted) {
             next = keys.back().key;
             keys.pop_back();
         }
-        auto reading = read_effective_rows(node_.grains, type, keys);
+        auto reading = read_stored_rows(node_.grains, keys);
         std::vector<FoundRow> const rows = co_await reading;
         for (std::size_t i = 0; i < rows.size(); ++i) {
             if (rows[i].is_damaged || rows[i].row.has_fields()) {

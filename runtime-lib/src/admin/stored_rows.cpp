@@ -6,7 +6,6 @@
 #include "admin/api_error.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/row_posts.hpp"
-#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -51,29 +50,6 @@ Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std:
     Completion<ListResult> const listed;
     host.store().due(1, until.millis(), limit, listed.callback());
     return await_listed_keys(listed);
-}
-
-Task<std::vector<FoundRow>> read_effective_rows(GrainHost& host, GrainType const& type,
-                                                std::vector<StoreKey> grains)
-{
-    auto const read_under = [&](std::string_view name) {
-        for (StoreKey& grain : grains) {
-            grain.type = name;
-        }
-        return read_stored_rows(host, grains);
-    };
-    auto reading = read_under(type.name);
-    std::vector<FoundRow> rows = co_await reading;
-    for (std::string_view const name : host.renames().other_names(type)) {
-        auto reading_former = read_under(name);
-        std::vector<FoundRow> former = co_await reading_former;
-        for (std::size_t i = 0; i < rows.size(); ++i) {
-            if (!is_in_effect(rows[i].row) && !rows[i].is_damaged) {
-                rows[i] = std::move(former[i]);
-            }
-        }
-    }
-    co_return rows;
 }
 
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys)

@@ -26,10 +26,6 @@ struct FoundRow {
 Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit);
 /// Yields the keys of up to `limit` rows that have work which is due by `until`, earliest first.
 Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit);
-/// Yields the row from which each of these grains of `type` would be activated. That is the row of
-/// a former name if the grain was never written under a later one.
-Task<std::vector<FoundRow>> read_effective_rows(GrainHost& host, GrainType const& type,
-                                                std::vector<StoreKey> grains);
 /// Yields one row for each key, in the same order.
 Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreKey> keys);
 

@@ -3,7 +3,6 @@
 #include <janus/spawn.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/type_names.hpp"
 #include "api/part/exposed_message.hpp"
 #include "http/handler_failure.hpp"
 #include "message/node_directory.hpp"
@@ -87,14 +86,10 @@ Task<bool> check_unknown_grain(ApiTarget const& target, Caller const& caller)
         }
     }
     if (!is_client(runtime) && (type.persist != Persist::never || host.routes != nullptr)) {
-        std::vector<std::string> const names = stored_names_of(host, type.name);
-        for (std::string const& name : names) {
-            StoreKey key{name, target.key};
-            auto looking = has_row(host, std::move(key));
-            bool const exists = co_await looking;
-            if (exists || is_known()) {
-                co_return false;
-            }
+        auto looking = has_row(host, {std::string(type.name), target.key});
+        bool const exists = co_await looking;
+        if (exists || is_known()) {
+            co_return false;
         }
     }
     if (target.type->make_initial != nullptr && !is_client(runtime)) {

@@ -5,7 +5,6 @@
 #include "activation/due/due_pacing.hpp"
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
-#include "activation/rows/layout_inference.hpp"
 #include "activation/shutdown.hpp"
 #include "activation/types/type_names.hpp"
 #include "commit/grain_metrics.hpp"
@@ -97,13 +96,11 @@ private:
     {
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
-        runtime.slots.emplace<LayoutInference>(runtime.clock());
         for (PartKind const* const kind : part_kinds()) {
             kind->attach(runtime);
         }
         host_ = std::make_unique<GrainHost>(runtime, node_.seams().stores, node_.options().store,
                                             node_.options().program);
-        runtime.slots.emplace<Renames>(*host_);
         runtime.slots.emplace<DueQueue>(*host_);
         host_->state_observer = node_.seams().state_observer;
         runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);

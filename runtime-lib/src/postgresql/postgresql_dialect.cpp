@@ -10,7 +10,7 @@ namespace janus::detail {
 
 namespace {
 
-SqlPhrases postgresql_phrases(Tables tables)
+SqlPhrases postgresql_phrases()
 {
     return {
         .table = "janus_grains",
@@ -27,15 +27,12 @@ SqlPhrases postgresql_phrases(Tables tables)
         .raise_format = fmt::format("INSERT INTO janus_format VALUES ({}) ON CONFLICT DO NOTHING",
                                     postgresql_format_with_views),
         .script_preamble = add_field_columns_sql,
-        .shard_column = tables.has_buckets() ? "bucket" : "",
     };
 }
 
 class PostgresqlDialect final : public SqlDialect {
 public:
-    explicit PostgresqlDialect(Tables tables)
-        : SqlDialect(postgresql_phrases(tables)), tables_(tables)
-    {}
+    explicit PostgresqlDialect(Tables tables) : SqlDialect(postgresql_phrases()), tables_(tables) {}
 
     std::string member(std::string_view object, std::string_view arrow,
                        std::string_view name) const override
@@ -117,9 +114,8 @@ public:
         SELECT relname::text, true, description = '{1}'
         FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = c.tableoid
         WHERE relkind = 'v' AND pg_table_is_visible(c.oid)
-            AND (starts_with(description, '{0}') OR relname = {2} AND {3}))",
-                           sql.name_prefix(), sql.view_mark(), quote_sql(view.name, '\''),
-                           sql.has_any_mark("starts_with(description, '", "')"));
+            AND starts_with(description, '{0}'))",
+                           sql.name_prefix(), sql.view_mark());
     }
 
     std::vector<std::string> record_mark(std::string_view quoted_name,
@@ -128,33 +124,20 @@ public:
         return {fmt::format("COMMENT ON VIEW {} IS '{}'", quoted_name, mark)};
     }
 
-    // The script is printed without a connection, and the view of a renamed type differs on Citus.
+    // A view that is up to date is kept, because dropping it would lose its grants.
     std::vector<std::string> create_view_guarded(GrainView const& view) const override
     {
-        ViewSql const plain(view, postgresql_dialect());
-        ViewSql const citus(view, citus_dialect());
-        if (plain.view_mark() == citus.view_mark()) {
-            return {create_view_unless(view, plain, "")};
-        }
-        return {create_view_unless(view, plain, " OR to_regclass('janus_buckets') IS NOT NULL"),
-                create_view_unless(view, citus, " OR to_regclass('janus_buckets') IS NULL")};
-    }
-
-private:
-    // A view that is up to date is kept, because dropping it would lose its grants.
-    static std::string create_view_unless(GrainView const& view, ViewSql const& sql,
-                                          std::string_view or_condition)
-    {
+        ViewSql const sql(view, *this);
         std::string const name = quote_sql(view.name, '"');
-        return fmt::format(
+        return {fmt::format(
             R"(DO $janus$
 DECLARE
     existing regclass := to_regclass(quote_ident(current_schema()) || '.' || {0});
     mark text := coalesce(obj_description(existing, 'pg_class'), '');
 BEGIN
-IF mark = '{1}'{6} THEN
+IF mark = '{1}' THEN
     RETURN;
-ELSIF {2} THEN
+ELSIF starts_with(mark, '{2}') THEN
     DROP VIEW {3};
 ELSIF existing IS NOT NULL THEN
     RAISE duplicate_table USING MESSAGE = {4};
@@ -162,10 +145,11 @@ END IF;
 CREATE VIEW {3} AS {5};
 COMMENT ON VIEW {3} IS '{1}';
 END $janus$)",
-            quote_sql(name, '\''), sql.view_mark(), sql.has_any_mark("starts_with(mark, '", "')"),
-            name, quote_sql(describe_name_clash(view), '\''), sql.view_definition(), or_condition);
+            quote_sql(name, '\''), sql.view_mark(), sql.name_prefix(), name,
+            quote_sql(describe_name_clash(view), '\''), sql.view_definition())};
     }
 
+private:
     Tables const tables_;
 };
 

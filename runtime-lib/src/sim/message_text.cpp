@@ -8,7 +8,6 @@
 #include <janus/values/text.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/type_names.hpp"
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 
@@ -74,8 +73,8 @@ public:
         // These are the two fields of a `GrainRef`, whose key may be secret.
         if (name == "type" && type.form == WireForm::string &&
             current_cell().runtime->grains != nullptr) {
-            target_ = type_known_as(host_of(*current_cell().runtime),
-                                    static_cast<String const*>(value)->view());
+            target_ = find_grain_type(host_of(*current_cell().runtime),
+                                      static_cast<String const*>(value)->view());
         }
         if (name == "key" && type.form == WireForm::bytes && target_ != nullptr) {
             out_ += target_->key_text(std::string(static_cast<Bytes const*>(value)->view()));

@@ -172,8 +172,7 @@ Task<> NodeDatabases::await_views(Duration timeout)
     while (!types.empty() && deadline_in(0) < deadline) {
         Completion<ViewResult> const updating;
         host.store().features().views->use_view(
-            {host.renames().view_of(*types.back()), UpdateSchema{.only_adds = true}},
-            updating.callback());
+            {types.back()->exposed->view, UpdateSchema{.only_adds = true}}, updating.callback());
         Task<bool> waiting = updating.wait(deadline, WaitsFor::work);
         bool const has_ended = co_await waiting;
         if (has_ended && updating.result().refusal != ViewResult::Refusal::not_ready) {

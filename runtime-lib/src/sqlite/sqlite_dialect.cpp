@@ -88,9 +88,8 @@ public:
         return fmt::format(R"(
             SELECT name, type = 'view', type = 'index' OR instr(sql, '/* {1} */') > 0
             FROM sqlite_master WHERE type = 'index' AND name GLOB '{0}*'
-                OR type = 'view' AND (instr(sql, ' AS /* {0}') > 0 OR name = {2} AND {3}))",
-                           sql.name_prefix(), sql.view_mark(), quote_sql(view.name, '\''),
-                           sql.has_any_mark("instr(sql, ' AS /* ", "') > 0"));
+                OR type = 'view' AND instr(sql, ' AS /* {0}') > 0)",
+                           sql.name_prefix(), sql.view_mark());
     }
 
     std::vector<std::string> record_mark(std::string_view, std::string_view) const override
@@ -106,9 +105,9 @@ public:
         return {fmt::format("CREATE VIEW IF NOT EXISTS {} AS /* {} */\n{}",
                             quote_sql(view.name, '"'), sql.view_mark(), sql.view_definition()),
                 fmt::format("SELECT {}\nFROM sqlite_master WHERE name = {} COLLATE NOCASE"
-                            " AND type <> 'trigger' AND NOT {}",
+                            " AND type <> 'trigger' AND instr(sql, ' AS /* {}') = 0",
                             quote_sql(describe_name_clash(view), '\''), quote_sql(view.name, '\''),
-                            sql.has_any_mark("instr(sql, ' AS /* ", "') > 0"))};
+                            sql.name_prefix())};
     }
 };
 

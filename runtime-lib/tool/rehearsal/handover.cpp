@@ -129,12 +129,8 @@ private:
             if (schema == nullptr || !grain.has_fields) {
                 continue;
             }
-            Schema const* const counterpart = version.counterpart_of(*schema);
-            auto found = others.end();
-            if (counterpart != nullptr) {
-                std::string const arguments = name.type.substr(schema->name().size());
-                found = others.find({counterpart->name() + arguments, name.key});
-            }
+            Schema const* const counterpart = version.schema_of(name.type);
+            auto const found = counterpart != nullptr ? others.find(name) : others.end();
             bool const is_found = found != others.end() && !found->second.title.empty();
             pairs.push_back(
                 {name, *schema, counterpart, grain, is_found ? &found->second : nullptr});

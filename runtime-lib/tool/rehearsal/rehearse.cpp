@@ -101,25 +101,6 @@ Snapshot read_real_store(std::string const& address)
     return snapshot;
 }
 
-bool has_only_run_on_earlier_janus(Rows const& rows, std::string const& type)
-{
-    StoreKey const first{std::string(detail::schema_type), type + ' '};
-    bool has_run = false;
-    for (auto next = rows.lower_bound(first);
-         next != rows.end() && next->first.type == first.type &&
-         next->first.key.starts_with(first.key);
-         ++next) {
-        StoreRow const& row = next->second;
-        if (row.checksum == detail::checksum_of(row.bytes)) {
-            if (Schema{parse(row.bytes)}.has_steps()) {
-                return false;
-            }
-            has_run = true;
-        }
-    }
-    return has_run;
-}
-
 class Rehearsal {
 public:
     explicit Rehearsal(std::span<std::string const> words)
@@ -202,30 +183,11 @@ private:
             report_.note("store", own.empty() ? "the store has no grains" : unknown);
         }
         hand_over_and_back({old_, new_, snapshot, 1, "in the real store"});
-        check_renames(snapshot.rows);
         census_.emplace();
         for (auto const& row : snapshot.rows) {
             if (std::string state = row.second.bytes;
                 is_grain_row(row) && detail::fold_changes(state) != detail::Folded::damaged) {
                 census_->add(row.first.type, state);
-            }
-        }
-    }
-
-    // This Janus has compiled the old version, but a rollback would start the deployed executable.
-    void check_renames(Rows const& rows)
-    {
-        for (Schema const& schema : old_.schemas) {
-            std::string const name = schema.name();
-            Schema const* const later = new_.schema_of(name);
-            if (later != nullptr && later->name() != name &&
-                has_only_run_on_earlier_janus(rows, name)) {
-                report_.add(Direction::rollback,
-                            {DefectKind::missing_grain, name,
-                             fmt::format("{} runs on an earlier Janus, which would not find its "
-                                         "grains as {}; upgrade Janus in a release of its own",
-                                         name, later->name())},
-                            "in the real store");
             }
         }
     }

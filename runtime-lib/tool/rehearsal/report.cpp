@@ -29,7 +29,7 @@ std::string_view advice_for_upgrade(DefectKind kind)
     case DefectKind::crash:
         return "the new code must cope with the state and the posts that the old version stores";
     case DefectKind::unreadable_post:
-        return "keep the receiver and the case, mark renamings with @was, give new fields defaults";
+        return "keep the receiver's @name, mark a renamed case with @was, give new fields defaults";
     case DefectKind::stranded_post:
         return "keep the sender and the receiver working until `janusc state outbox ls` is empty";
     case DefectKind::returned_post:

@@ -59,22 +59,8 @@ StepResult Version::run(StepRequest const& request, Snapshot const& snapshot) co
 Schema const* Version::schema_of(std::string_view type) const
 {
     type = type.substr(0, type.find('['));
-    auto found = std::ranges::find(schemas, type, &Schema::name);
-    if (found == schemas.end()) {
-        found =
-            std::ranges::find_if(schemas, [&](Schema const& one) { return one.was_called(type); });
-    }
+    auto const found = std::ranges::find(schemas, type, &Schema::name);
     return found == schemas.end() ? nullptr : &*found;
-}
-
-Schema const* Version::counterpart_of(Schema const& other) const
-{
-    if (Schema const* const same = schema_of(other.name())) {
-        return same;
-    }
-    auto const former = std::ranges::find_if(
-        schemas, [&](Schema const& one) { return other.was_called(one.name()); });
-    return former == schemas.end() ? nullptr : &*former;
 }
 
 } // namespace janus::tool

@@ -17,10 +17,8 @@ struct StepEnded {
 struct Version {
     /// Runs a step in a new process. Throws StepEnded, or Problem if the program cannot run at all.
     StepResult run(StepRequest const& request, Snapshot const& snapshot = {}) const;
-    /// Returns the schema of the type that has this name or has had it, or null.
+    /// Returns the schema of the type that has this name, or null.
     Schema const* schema_of(std::string_view type) const;
-    /// Returns this version's schema for a type of the other version, or null.
-    Schema const* counterpart_of(Schema const& other) const;
     std::string_view title() const { return is_new ? "the new version" : "the old version"; }
 
     bool is_new = false;

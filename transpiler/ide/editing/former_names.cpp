@@ -192,10 +192,10 @@ std::vector<Edit> keep_member_name(OutlineEntry const& entry, source::SourceFile
              fmt::format("@was(\"{}\") ", entry.name)}};
 }
 
-/// A grain or a message type lists all its former names, the most recent one first. A grain with
-/// columns keeps its stored name with `@name`, because each further name slows its queries down.
+/// A message type lists all its former names with `@was`, the most recent one first. A grain keeps
+/// its one stored name with `@name`.
 std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile const& file,
-                                 std::string_view new_name, bool has_columns)
+                                 std::string_view new_name, bool is_grain)
 {
     if (find_annotation(entry.annotations, "name")) {
         return {};
@@ -206,7 +206,7 @@ std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile c
     std::string_view const line_break = line_break_of(file);
     std::vector<Edit> edits{
         {{entry.span.file, entry.span.begin, entry.span.begin},
-         fmt::format("@{}(\"{}.{}\"){}{}", has_columns ? "name" : "was", file.module_path(),
+         fmt::format("@{}(\"{}.{}\"){}{}", is_grain ? "name" : "was", file.module_path(),
                      entry.name, begins_line ? line_break : " ", begins_line ? indentation : "")}};
     for (ast::Annotation const& annotation : entry.annotations) {
         if (annotation.name.text == "was" &&
@@ -241,7 +241,7 @@ std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& tar
     auto const* const type = target_as<Variants>(target);
     if ((actor && actor->grain && actor->options.persist != Persist::never) ||
         (type && type->kind == VariantsKind::message)) {
-        return keep_type_name(*entry, file, new_name, actor && !actor->columns.empty());
+        return keep_type_name(*entry, file, new_name, actor != nullptr);
     }
     return StoredMembers{program}.contains(name) ? keep_member_name(*entry, file, new_name)
                                                  : std::vector<Edit>{};

@@ -372,9 +372,6 @@ private:
         made_.is_movable = actor_.options.is_movable;
         made_.is_pinned = actor_.options.is_pinned;
         made_.refuses_unknown = actor_.options.refuses_unknown;
-        for (std::string_view const older : actor_.options.former_names) {
-            made_.former_names.emplace_back(older);
-        }
         static constexpr std::string_view modes[] = {"", "interval", "never"};
         made_.persist = modes[static_cast<std::size_t>(actor_.options.persist)];
     }

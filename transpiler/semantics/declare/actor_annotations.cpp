@@ -295,11 +295,16 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
         actor_.options.is_movable = at == 0U;
         actor_.options.is_pinned = at == 1U;
     } else if (!is_valid_stored_name(annotation_text(&annotation))) {
-        wrong(annotation, fmt::format("write `@{}(\"module.Type\")`", name));
+        wrong(annotation, "write `@name(\"module.Type\")`");
     } else if (name == "name") {
         actor_.options.stored_name = annotation_text(&annotation);
     } else {
-        actor_.options.former_names.push_back(annotation_text(&annotation));
+        environment_.report(
+            Diagnostic{Code::S2001, annotation.span, "a grain type cannot have a former name"}
+                .note("a grain type has one stored name, which may differ from its name in the "
+                      "source")
+                .suggest(fmt::format("write `@name(\"{}\")` to keep the states of that name",
+                                     annotation_text(&annotation))));
     }
 }
 

@@ -13,32 +13,6 @@ namespace janus::detail {
 
 namespace {
 
-// The host of a renamed grain also owns the rows under its former names, so that a node with the
-// old program cannot activate it a second time. Such a row is taken over from a previous host, but
-// not from a live node with the old program.
-void claim_former_name(Store& store, std::shared_ptr<MembershipView const> membership,
-                       StoreKey const& key, Store::Loaded done)
-{
-    store.locate(key, [=, &store](LoadResult found) {
-        Member const* const owner = membership->find(found.row.owner);
-        if (found.status != StoreStatus::done || found.row.owner == store.owner()) {
-            return done(std::move(found));
-        }
-        if (owner != nullptr && owner->is_live() && owner->revision_of(key.type) != 0) {
-            return done({StoreStatus::elsewhere, {}});
-        }
-        store.claim({key, found.row.owner, found.row.epoch, 0, owner == nullptr},
-                    [=, &store](LoadResult taken) {
-                        if (taken.status == StoreStatus::conflict ||
-                            taken.status == StoreStatus::unknown) {
-                            claim_former_name(store, membership, key, done);
-                        } else {
-                            done(std::move(taken));
-                        }
-                    });
-    });
-}
-
 // Returns whether the grain holds a monitor, link, task, timer or transient field, which would end
 // with its activation.
 bool holds_resources(GrainActivation const& grain)
@@ -90,9 +64,6 @@ void Hosting::load(StoreKey key, Store::Loaded done)
     ownership_->revision =
         std::max(ownership_->revision, type_.revision); // any activation may write
     Store& store = context_.placement.host.store();
-    if (key.type != type_.name) {
-        return claim_former_name(store, context_.placement.membership(), key, std::move(done));
-    }
     if (row_ != nullptr) {
         return done(std::move(*std::exchange(row_, nullptr)));
     }

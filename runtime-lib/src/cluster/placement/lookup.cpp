@@ -103,7 +103,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
         Member const* const owner = membership->find(result.row.owner);
         if (owner != nullptr && owner->is_live() && membership->is_active(context_.self) &&
             !context_.runtime().should_inject(bugs::takes_from_living)) {
-            // An owner that lacks the type holds this row as another name of a renamed grain.
+            // An owner that lacks the type could never activate the grain.
             if (owner->revision_of(type.name) == 0 &&
                 (owner->id != context_.self ||
                  std::ranges::count(placement.host.types(), type.name, &GrainType::name) == 0)) {

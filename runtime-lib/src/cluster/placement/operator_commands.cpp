@@ -1,7 +1,5 @@
 #include "placement/operator_commands.hpp"
 
-#include "activation/types/type_names.hpp"
-
 namespace janus::detail {
 
 void OperatorCommands::on_settings(ClusterSettings const& settings)
@@ -23,12 +21,11 @@ void OperatorCommands::on_settings(ClusterSettings const& settings)
     }
 }
 
-// The row may be that of a former name, which the host of the renamed grain owns too.
 void OperatorCommands::hand_over(HandoverRequest const& request, std::uint64_t tool)
 {
     GrainHost& host = placement_.host;
     std::string const key(request.key.view());
-    GrainType const* const type = type_known_as(host, request.type.view());
+    GrainType const* const type = find_grain_type(host, request.type.view());
     if (type == nullptr || type->key_text(key).empty()) {
         return;
     }

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "activation/types/type_names.hpp"
 #include "commit/store_retry.hpp"
 #include "task/completion.hpp"
 
@@ -36,12 +35,6 @@ PolledTask<> RowHandover::run()
                                    fmt::format("cluster: `janusc state` takes the row of {}; calls "
                                                "to it fail until the command has ended",
                                                context_.grain.text()));
-    for (std::string_view const name : context_.grain.type().former_names) {
-        if (type_known_as(context_.placement.host, name) == &context_.grain.type()) {
-            auto giving = give_former_row(name);
-            co_await giving;
-        }
-    }
     StoreRetry retry(context_.grain, StoreAccess::read);
     for (;;) {
         auto claiming = context_.claim_row({row_of(context_.grain), context_.self, epoch_, tool_});
@@ -53,19 +46,6 @@ PolledTask<> RowHandover::run()
         }
         auto waiting = context_.back_off(retry, result.failure);
         co_await waiting;
-    }
-}
-
-// If this fails, the tool asks again.
-PolledTask<> RowHandover::give_former_row(std::string_view type)
-{
-    StoreKey const key{std::string(type), context_.grain.key()};
-    Completion<LoadResult> reading(context_.cell());
-    context_.placement.host.store().locate(key, reading.callback());
-    LoadResult const found = co_await reading;
-    if (found.status == StoreStatus::done && found.row.owner == context_.self) {
-        auto claiming = context_.claim_row({key, context_.self, found.row.epoch, tool_});
-        co_await claiming;
     }
 }
 

@@ -26,7 +26,6 @@ public:
 
 private:
     PolledTask<> run();
-    PolledTask<> give_former_row(std::string_view type);
 
     RouteContext& context_;
     std::uint64_t const epoch_;

@@ -96,12 +96,17 @@ Address GrainHost::find(std::string_view type, std::string key, Protocols const&
             !known->key_text(key).empty()) {
             return find(*known, std::move(key));
         }
-        // This node may own the rows of a former name, so it could not route to them.
-        is_foreign =
-            is_foreign && known->name != type && std::ranges::count(known->former_names, type) == 0;
+        is_foreign = is_foreign && known->name != type;
     }
     GrainType const* const foreign = is_foreign ? foreign_types_.find_or_add(type) : nullptr;
     return foreign != nullptr ? find(*foreign, std::move(key)) : Address{};
+}
+
+GrainType const* find_grain_type(GrainHost const& host, std::string_view name)
+{
+    std::vector<GrainType const*> const types = host.types();
+    auto const found = std::ranges::find(types, name, &GrainType::name);
+    return found != types.end() ? *found : nullptr;
 }
 
 GrainType const& GrainHost::type_of(Address grain)
@@ -288,14 +293,14 @@ Store& GrainHost::store()
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
         }
-        warn_of_unread_state(runtime_.log(), *store_, renames(), program);
+        warn_of_unread_state(runtime_.log(), *store_, program);
         if (store_->is_shared()) {
             publish_schemas(*store_, runtime_.clock().wall_nanoseconds() / 1'000'000);
         }
         // The backfill does this too, but a short program could end before the backfill has run.
         for (GrainType const* const type : types()) {
             if (type->exposed != nullptr && routes == nullptr && store_->is_shared()) {
-                store_->features().views->use_view({renames().view_of(*type), UpdateSchema{}},
+                store_->features().views->use_view({type->exposed->view, UpdateSchema{}},
                                                    [](ViewResult const&) {});
             }
         }

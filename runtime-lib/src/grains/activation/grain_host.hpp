@@ -19,7 +19,6 @@
 #include "activation/grain_route.hpp"
 #include "activation/name_table.hpp"
 #include "activation/types/foreign_types.hpp"
-#include "activation/types/renames.hpp"
 #include "commit/completion_queue.hpp"
 #include "commit/store_gate.hpp"
 #include "message/grain_directory.hpp"
@@ -74,7 +73,6 @@ public:
     RecoveringStore& shared_store();
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
-    Renames& renames() const noexcept;
     StoreOutage& outage() noexcept override { return outage_; }
     StoreGates& store_gates() noexcept override { return store_gates_; }
     CompletionQueue& completions() noexcept override { return completions_; }
@@ -161,6 +159,8 @@ private:
 
 GrainHost& host_of(Runtime& runtime) noexcept;
 
+/// Returns the type with this stored name, or null if the program has none.
+GrainType const* find_grain_type(GrainHost const& host, std::string_view name);
 /// Returns the shard of the store for a grain's encoded key, or 0 until the store is open.
 std::size_t store_shard_of(GrainHost& host, std::string_view key);
 

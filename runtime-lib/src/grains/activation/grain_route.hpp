@@ -55,7 +55,7 @@ public:
     virtual bool has_row() const = 0;
 
     // -- While the grain is active
-    // Loads the grain's row, or the row of one of its former names.
+    // Loads the grain's row.
     virtual void load(StoreKey key, Store::Loaded done) = 0;
     // Returns whether this node's lease allows the grain to reply.
     virtual Permit permit() = 0;

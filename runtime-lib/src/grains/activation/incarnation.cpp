@@ -382,8 +382,8 @@ std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
         observer->on_end(grain_);
     }
     auto const& commits = committer_.queue();
-    release_claims(grain_, state_.row.etag != 0 ||
-                               (commits && commits->state() != CommitQueue::State::failed));
+    release_claim(grain_, state_.row.etag != 0 ||
+                              (commits && commits->state() != CommitQueue::State::failed));
     return earliest;
 }
 

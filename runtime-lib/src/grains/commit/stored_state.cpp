@@ -5,23 +5,18 @@
 
 #include "codec/change_log.hpp"
 #include "store/checksum.hpp"
-#include "store/retired_row.hpp"
 
 namespace janus::detail {
 
 bool StoredState::load(StoreRow& row)
 {
-    if (is_retired(row)) {
-        checksum_ = 0;
-        return true;
-    }
     if (row.checksum != 0 && (!row.has_state || row.checksum != checksum_of(row.bytes))) {
         return false;
     }
     Folded const folded = fold_changes(row.bytes, &row.layout);
     // A checksum of 0 forces a snapshot. That is needed after folding, which renumbers the
-    // elements, and if the etag is 0, because the bytes then come from the row of a former name.
-    checksum_ = folded == Folded::nothing && row.etag != 0 ? row.checksum : 0;
+    // elements.
+    checksum_ = folded == Folded::nothing ? row.checksum : 0;
     return folded != Folded::damaged;
 }
 

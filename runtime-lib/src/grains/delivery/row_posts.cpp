@@ -3,11 +3,9 @@
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/type_names.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "store/checksum.hpp"
-#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -77,35 +75,16 @@ PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock)
     return std::max(clock, period.horizon().nanoseconds() / 1'000);
 }
 
-// A row can move from one name to another between two reads, so its absence is checked twice.
 PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
                                               std::function<void()> notify)
 {
-    for (bool is_repeated = false;; is_repeated = true) {
-        std::vector<std::string> const names = stored_names_of(host, grain.type.view());
-        for (std::string const& name : names) {
-            Completion<LoadResult> reading(notify);
-            host.store().read({name, std::string(grain.key.view())}, reading.callback());
-            LoadResult found = co_await reading;
-            if (found.status != StoreStatus::done) {
-                co_return none;
-            }
-            if (is_in_effect(found.row)) {
-                co_return load_posts(found.row);
-            }
-        }
-        if (!host.renames().is_fresh(host.store())) {
-            Completion<ListResult> refreshing(notify);
-            host.renames().refresh(host.store(), refreshing.callback());
-            ListResult const refreshed = co_await refreshing;
-            if (refreshed.status != StoreStatus::done) {
-                co_return none;
-            }
-        }
-        if (is_repeated || stored_names_of(host, grain.type.view()).size() == 1) {
-            co_return StoredPosts();
-        }
+    Completion<LoadResult> reading(std::move(notify));
+    host.store().read({grain.type.to_std(), std::string(grain.key.view())}, reading.callback());
+    LoadResult found = co_await reading;
+    if (found.status != StoreStatus::done) {
+        co_return none;
     }
+    co_return load_posts(found.row);
 }
 
 PolledTask<Option<PostNumber>> check_sender_row(GrainHost& host, MarkToCheck mark,

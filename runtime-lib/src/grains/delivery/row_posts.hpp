@@ -23,8 +23,8 @@ bool try_replace_posts(std::string& state, StoredPosts const& posts);
 /// Folds the row's changes and returns its posts, which are empty if it has none. Returns null if
 /// the row is damaged.
 Option<StoredPosts> load_posts(StoreRow& row);
-/// Reads the posts of a grain, under whichever name it is stored. Yields null if the store fails or
-/// the row is damaged. `notify` is as for a Completion.
+/// Reads the posts of a grain. Yields null if the store fails or the row is damaged. `notify` is as
+/// for a Completion.
 PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
                                               std::function<void()> notify);
 /// Replaces the posts in a row that `load_posts` has folded, and makes it ready to be stored.

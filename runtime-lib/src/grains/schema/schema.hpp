@@ -127,10 +127,6 @@ struct Schema {
     static Schema with_secret_key();
 
     std::string name() const { return string_of(facts.at("name")); }
-    bool was_called(std::string_view older) const
-    {
-        return std::ranges::count(facts.at("was").as_array(), json::value(older)) != 0;
-    }
     std::int64_t revision() const { return facts.at("revision").as_int64(); }
     Type key() const { return part("key"); }
     // Returns whether the part of the key at this position is marked `@secret`.

@@ -11,7 +11,7 @@
 namespace janus::detail {
 
 /// Returns the shard of the grains with this encoded key. Stores depend on the result, so the
-/// function must never change. It ignores the type, so that a renamed grain stays in its shard.
+/// function must never change.
 inline std::size_t shard_of(std::string_view key, std::size_t shard_count)
 {
     if (shard_count == 1) {

@@ -9,8 +9,6 @@ namespace janus::detail {
 inline constexpr std::string_view schema_type = "@schema";
 // The type name of the rows that say where the copies of a session are.
 inline constexpr std::string_view session_row_type = "@session";
-// The type name of the rows that record the renames of grain types.
-inline constexpr std::string_view rename_row_type = "@renamed";
 
 // The key of a session's row is the type of its grain, a space, and the grain's key. Returns where
 // the latter begins, or 0 if the key has another form. The name of a generic type may contain

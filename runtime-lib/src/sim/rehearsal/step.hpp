@@ -102,7 +102,7 @@ struct StepResult {
     /// clock was advanced to the reminders.
     Snapshot snapshot;
     Snapshot after_reminders;
-    std::map<StoreKey, LoadedGrain> grains; ///< By the present name of their type.
+    std::map<StoreKey, LoadedGrain> grains;
     std::vector<RereadPost> reread_posts;
     std::vector<Defect> defects;
     std::size_t posts = 0; ///< These four count the work that `work` has found.

@@ -42,7 +42,6 @@ try {
         eprintln("the program and janusc come from different versions of Janus");
         return 2;
     }
-    learn_renames(snapshot.rows);
     auto const run = [&] {
         StepResult result;
         switch (request.step) {
@@ -53,7 +52,6 @@ try {
             break;
         case Step::record:
             result = record_test(jobs.at(request.test), request.seed, settings, options);
-            record_renames(result.snapshot.rows);
             snapshot.test = jobs.at(request.test).title;
             break;
         case Step::load:

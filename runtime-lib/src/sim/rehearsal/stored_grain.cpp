@@ -12,7 +12,6 @@
 #include "codec/change_log.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
-#include "store/retired_row.hpp"
 
 namespace janus::detail::rehearsal {
 
@@ -25,49 +24,13 @@ std::string folded_state(StoreRow const& row)
     return bytes;
 }
 
-// A process runs only one step, and so has only one snapshot.
-RenameKeys& renames_of_snapshot()
-{
-    static RenameKeys keys;
-    return keys;
-}
-
-std::vector<std::string_view> names_in_snapshot(GrainType const& type)
-{
-    std::vector<std::string_view> const declared = declared_names_of(type);
-    auto names = names_after(declared, renames_of_snapshot(), program_grain_types());
-    names.insert(names.end(), declared.begin(), declared.end());
-    return names;
-}
-
 } // namespace
-
-void learn_renames(Rows const& rows)
-{
-    for (auto const& [key, row] : rows) {
-        if (key.type == rename_row_type && row.has_state) {
-            renames_of_snapshot().insert(key.key);
-        }
-    }
-}
-
-void record_renames(Rows& rows)
-{
-    for (std::string const& key : renames_in(program_grain_types())) {
-        StoreRow& row = rows[{std::string(rename_row_type), key}];
-        row.has_state = true;
-        row.etag = row.revision = 1;
-    }
-}
 
 StoredGrain::StoredGrain(StoreKey const& row) : name(row)
 {
     for (GrainType const* const known : program_grain_types()) {
-        bool const was_renamed = std::ranges::count(names_in_snapshot(*known), row.type) != 0;
-        if ((known->name == row.type || (was_renamed && type == nullptr)) &&
-            !known->key_text(row.key).empty()) {
+        if (known->name == row.type && !known->key_text(row.key).empty()) {
             type = known;
-            name.type = known->name;
         }
     }
 }
@@ -78,18 +41,9 @@ StoredGrain::StoredGrain(GrainId const& id)
 
 StoreRow const& StoredGrain::row_in(Rows const& rows) const
 {
-    std::vector<std::string_view> names{name.type};
-    if (type != nullptr) {
-        names = names_in_snapshot(*type);
-    }
-    for (std::string_view const one : names) {
-        auto const found = rows.find({std::string(one), name.key});
-        if (found != rows.end() && is_in_effect(found->second)) {
-            return found->second;
-        }
-    }
     static StoreRow const absent;
-    return absent;
+    auto const found = rows.find(name);
+    return found != rows.end() ? found->second : absent;
 }
 
 std::string StoredGrain::title() const
@@ -100,11 +54,8 @@ std::string StoredGrain::title() const
 
 Defect StoredGrain::defect(DefectKind kind, std::string text, std::string_view subject) const
 {
-    std::string_view const first_name = type == nullptr || type->former_names.empty()
-                                            ? std::string_view(name.type)
-                                            : type->former_names.back();
     return {kind, name.type, std::move(text),
-            fmt::format("{}\n{}\n{}\n{}", static_cast<int>(kind), first_name, subject, name.key)};
+            fmt::format("{}\n{}\n{}\n{}", static_cast<int>(kind), name.type, subject, name.key)};
 }
 
 Defect StoredGrain::defect(DefectKind kind, StoredPost const& post, std::string_view text) const
@@ -126,9 +77,8 @@ std::vector<StoredGrain> grains_in(Rows const& rows)
 {
     std::vector<StoredGrain> grains;
     for (auto const& [key, row] : rows) {
-        StoredGrain grain(key);
-        if (row.has_state && !key.type.starts_with('@') && &grain.row_in(rows) == &row) {
-            grains.push_back(std::move(grain));
+        if (row.has_state && !is_runtime_row_type(key.type)) {
+            grains.emplace_back(key);
         }
     }
     return grains;

@@ -10,9 +10,8 @@
 
 namespace janus::detail::rehearsal {
 
-/// A grain, named by the present name of its type if this program has the type.
+/// A grain in a snapshot, with its type if this program has that type.
 struct StoredGrain {
-    /// Takes the name of a row, which may be a former or a later one.
     explicit StoredGrain(StoreKey const& row);
     explicit StoredGrain(GrainId const& id);
 
@@ -29,12 +28,7 @@ struct StoredGrain {
     GrainType const* type = nullptr; ///< Null if this program cannot name the grain.
 };
 
-/// Makes every StoredGrain of this process know the later names that the rows record.
-void learn_renames(Rows const& rows);
-/// Adds the records that this program would have left in a shared store.
-void record_renames(Rows& rows);
-
-/// Returns each grain that has state once, even if it has rows under several names.
+/// Returns the grains that have state.
 std::vector<StoredGrain> grains_in(Rows const& rows);
 StoredPosts posts_in(StoreRow const& row);
 std::vector<Reminder> reminders_in(StoreRow const& row);

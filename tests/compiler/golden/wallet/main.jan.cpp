@@ -316,7 +316,7 @@ namespace main_::janus_schemas {
 
 janus::GrainSchema const Account{"main.Account", R"json(
 {
-  "name": "main.Account", "was": [], "revision": 1, "migrates": [], "steps": [],
+  "name": "main.Account", "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "String"],
   "state": ["struct",
     ["city", ["option", "String"]],
@@ -339,7 +339,7 @@ namespace main_::janus_schemas {
 
 janus::GrainSchema const Webhook{"main.Webhook", R"json(
 {
-  "name": "main.Webhook", "was": [], "revision": 1, "migrates": [], "steps": [],
+  "name": "main.Webhook", "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "String"],
   "state": ["struct"],
   "types": {}

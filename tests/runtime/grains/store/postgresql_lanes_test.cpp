@@ -252,8 +252,8 @@ void dead_worker_fails_only_its_own_shards(TwoServers const& s)
     CHECK_THAT(load(*store, s.key_in(2)).failure.text,
                ContainsSubstring("the worker " + s.worker->host()));
     CHECK(load(*store, s.key_in(0)).status == StoreStatus::done);
-    CHECK(load(*store, s.key_in(2, "@renamed")).status == StoreStatus::done);
-    CHECK(result_of<ListResult>(*store, &Store::list_type, StoreKey{"@renamed", ""}, 1U).status ==
+    CHECK(load(*store, s.key_in(2, "@schema")).status == StoreStatus::done);
+    CHECK(result_of<ListResult>(*store, &Store::list_type, StoreKey{"@schema", ""}, 1U).status ==
           StoreStatus::done);
     CHECK(result_of<ListResult>(*store, &Store::due_in_shard, 0U, 0, 1, 1U).status ==
           StoreStatus::done);

@@ -52,25 +52,13 @@ void check_actor_names(Program const& program, diagnostics::Diagnostics& diagnos
     for (Actor const& actor : program.actors) {
         std::string const& name = actor.options.stored_name;
         if (Entity const* const owner = actor.grain ? grains.claim(name, actor) : nullptr) {
-            diagnostics.add(
-                name_clash(Code::S0008, *owner, actor, "are both stored as", name)
-                    .note(fmt::format("a renamed grain finds its stored states with `@was(\"{}\")`",
-                                      name))
-                    .suggest(std::string(help_for_clash)));
+            diagnostics.add(name_clash(Code::S0008, *owner, actor, "are both stored as", name)
+                                .suggest(std::string(help_for_clash)));
         }
         bool const is_remote = actor.is_remote && !actor.grain;
         if (Entity const* const owner = is_remote ? remote_actors.claim(name, actor) : nullptr) {
             diagnostics.add(name_clash(Code::S0008, *owner, actor, known_to_nodes, name)
                                 .suggest("rename one of them"));
-        }
-    }
-    for (Actor const& actor : program.actors) {
-        for (std::string_view const name : actor.options.former_names) {
-            if (Entity const* const owner = grains.claim(name, actor)) {
-                diagnostics.add(
-                    name_clash(Code::W0035, *owner, actor, "both read the states of", name)
-                        .suggest("remove `@was`, unless this grain should start from a copy"));
-            }
         }
     }
 }

@@ -460,10 +460,7 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
     more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
-    Texts older, migrates, steps, key, types;
-    for (std::string_view const name : actor.options.former_names) {
-        older.push_back(json_string(name));
-    }
+    Texts migrates, steps, key, types;
     for (Migration const& step : actor.migrations) {
         migrates.push_back(std::to_string(step.from));
         steps.push_back(step_schema(actor, step, writer));
@@ -475,16 +472,15 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
         types.push_back(fmt::format("\n    {}: {}", json_string(name), definition));
     }
     return fmt::format(R"({{
-  "name": {}, "was": {}, "revision": {}, "migrates": {}, "steps": [{}],
+  "name": {}, "revision": {}, "migrates": {}, "steps": [{}],
   "key": {},
   "state": ["struct"{}{}],{}{}
   "types": {{{}}}
 }})",
-                       json_string(actor.options.stored_name), json_array(older),
-                       actor.options.revision, json_array(migrates), fmt::join(steps, ","),
-                       formed("tuple", key), state.empty() ? "" : ",\n    ",
-                       fmt::join(state, ",\n    "), secret_key_member(actor) + view_member(actor),
-                       more, fmt::join(types, ","));
+                       json_string(actor.options.stored_name), actor.options.revision,
+                       json_array(migrates), fmt::join(steps, ","), formed("tuple", key),
+                       state.empty() ? "" : ",\n    ", fmt::join(state, ",\n    "),
+                       secret_key_member(actor) + view_member(actor), more, fmt::join(types, ","));
 }
 
 } // namespace

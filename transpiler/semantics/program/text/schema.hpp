@@ -1,7 +1,7 @@
 //! Describes the names and types in the state and the messages of a grain as JSON, for
 //! `janusc schema` and `janusc state`.
 //!
-//!   schema   = {name, was: [former name], revision, migrates: [from], key: type, state: type,
+//!   schema   = {name, revision, migrates: [from], key: type, state: type,
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
 //!               work: ["reminders" | "posts" | "posted_to"…],

@@ -69,9 +69,6 @@ template <class T> constexpr ExposedType const* exposed_type_of()
         if constexpr (requires { Traits::revision; }) {
             static_assert(Traits::view.revision == Traits::revision);
         }
-        if constexpr (requires { Traits::former_names; }) {
-            static_assert(Traits::view.former_types.size() == std::size(Traits::former_names));
-        }
         return &exposed_type<T>;
     } else {
         return nullptr;

@@ -76,7 +76,6 @@ struct GrainType {
     Persist persist;
     Duration persist_interval;
     Unknown unknown; // what to do with stored fields that the program does not know
-    std::span<std::string_view const> former_names;
     Body* (*make_body)(Cell&, GrainActivation&, std::string const& key);
     // Formats an encoded key, as in `("ann")`. Returns an empty string if the bytes are not a key
     // of this type.

@@ -324,13 +324,12 @@ template <class Key> void show_default_key(PartVisitor& visitor)
 }
 
 template <class T>
-inline constexpr GrainType grain_type_of{actor_traits<T>::name,
+inline constexpr GrainType grain_type_of{grain_name_of<T>(),
                                          revision_of<T>(),
                                          idle_timeout_of<T>(),
                                          persist_of<T>(),
                                          persist_interval_of<T>(),
                                          unknown_of<T>(),
-                                         former_names_of<T>(),
                                          &make_grain_body<T>,
                                          &key_text_of<T>,
                                          &actor_kind<T>,

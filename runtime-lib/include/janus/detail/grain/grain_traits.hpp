@@ -108,13 +108,13 @@ template <class T> constexpr Unknown unknown_of()
     }
 }
 
-template <class T> constexpr std::span<std::string_view const> former_names_of()
+// Ignoring the former names of a grain would silently start its grains from their initial state.
+template <class T> constexpr std::string_view grain_name_of()
 {
-    if constexpr (requires { actor_traits<T>::former_names; }) {
-        return actor_traits<T>::former_names;
-    } else {
-        return {};
-    }
+    static_assert(
+        !requires { actor_traits<T>::former_names; },
+        "a grain type has one stored name; keep its old name in `actor_traits::name`");
+    return actor_traits<T>::name;
 }
 
 template <class T> constexpr std::span<std::string_view const> capabilities_of()

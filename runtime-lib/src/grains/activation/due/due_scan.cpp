@@ -15,7 +15,6 @@
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
 #include "store/key_hash.hpp"
-#include "store/retired_row.hpp"
 #include "store/store_call.hpp"
 #include <fmt/format.h>
 #include <map>
@@ -39,7 +38,6 @@ constexpr Duration max_backlog_interval = minutes(1);
 // A row can stay overdue for this time only because the death of its owner is not yet known.
 constexpr Duration min_backlog_age = seconds(30);
 
-using GrainTypes = std::vector<GrainType const*>;
 using ScanShare = GrainRoutes::ScanShare;
 using ScanShares = std::map<GrainType const*, ScanShare>;
 
@@ -207,11 +205,6 @@ private:
             store.due_in_shard(shard_, std::max(from, query.from), query.until, query.limit, done);
         });
         ListResult const page = co_await listing;
-        if (!page.keys.empty() && !host_.is_stopping() && !host_.renames().is_fresh(store)) {
-            auto refreshing =
-                call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
-            co_await refreshing;
-        }
         Task<> reporting = report_page(store, pass, shares, pass.cursor.advance(page, page_size));
         co_await reporting;
     }
@@ -224,29 +217,30 @@ private:
             rows_by_name[row.type].push_back(row);
         }
         for (auto const& group : rows_by_name) {
-            GrainTypes const readers = readers_of(group.first);
-            pass.dormant_rows += readers.empty() ? group.second.size() : 0;
-            for (GrainType const* const type : readers) {
-                if (!shares.contains(type)) {
-                    pass.has_live_rows = true; // this node may have to take over from their scanner
-                    continue;
-                }
-                std::vector<StoreKey> own = group.second;
-                ScanShare const share = shares.at(type);
-                std::erase_if(own, [&](StoreKey const& row) {
-                    return shard_of(row.key, share.count) != share.index;
-                });
-                pass.has_live_rows |= own.size() != group.second.size();
-                if (own.empty()) {
-                    continue;
-                }
-                auto choosing = live_rows_among(store, *type, own);
-                std::vector<StoreKey> const live = co_await choosing;
-                pass.dormant_rows += own.size() - live.size();
-                pass.has_live_rows |= !live.empty();
-                Task<> reporting = report(pass, *type, live);
-                co_await reporting;
+            GrainType const* const type = find_grain_type(host_, group.first);
+            if (type == nullptr) {
+                pass.dormant_rows += group.second.size();
+                continue;
             }
+            if (!shares.contains(type)) {
+                pass.has_live_rows = true; // this node may have to take over from their scanner
+                continue;
+            }
+            std::vector<StoreKey> own = group.second;
+            ScanShare const share = shares.at(type);
+            std::erase_if(own, [&](StoreKey const& row) {
+                return shard_of(row.key, share.count) != share.index;
+            });
+            pass.has_live_rows |= own.size() != group.second.size();
+            if (own.empty()) {
+                continue;
+            }
+            auto choosing = live_rows_among(store, *type, own);
+            std::vector<StoreKey> const live = co_await choosing;
+            pass.dormant_rows += own.size() - live.size();
+            pass.has_live_rows |= !live.empty();
+            Task<> reporting = report(pass, *type, live);
+            co_await reporting;
         }
     }
 
@@ -263,17 +257,7 @@ private:
         }
     }
 
-    GrainTypes readers_of(std::string_view name) const
-    {
-        GrainTypes types = host_.types();
-        std::erase_if(types, [&](GrainType const* type) {
-            return type->name != name &&
-                   std::ranges::count(host_.renames().other_names(*type), name) == 0;
-        });
-        return types;
-    }
-
-    // The rows have one name, and the earliest comes first. Dormant rows stay overdue, so if there
+    // The rows have one type, and the earliest comes first. Dormant rows stay overdue, so if there
     // are any, the first row is soon one of them.
     Task<std::vector<StoreKey>> live_rows_among(Store& store, GrainType const& type,
                                                 std::vector<StoreKey> rows)
@@ -287,11 +271,7 @@ private:
                     type.name));
             co_return std::vector<StoreKey>();
         }
-        if (rows[0].type != type.name && copies_former_rows(type, host_.types())) {
-            auto filtering = without_copied_rows(store, type, std::move(rows));
-            rows = co_await filtering;
-        }
-        if (rows.empty() || host_.is_stopping() || !store.is_shared()) {
+        if (host_.is_stopping() || !store.is_shared()) {
             co_return rows;
         }
         if (scan_need_of(&type) != ScanNeed::none) {
@@ -304,22 +284,6 @@ private:
         auto checking = without_dormant_rows(host_, type, rows);
         std::vector<StoreKey> live = co_await checking;
         co_return live;
-    }
-
-    // The row of another type counts until the grain is stored under its own name.
-    Task<std::vector<StoreKey>> without_copied_rows(Store& store, GrainType const& type,
-                                                    std::vector<StoreKey> rows)
-    {
-        std::vector<StoreKey> uncopied;
-        for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
-            auto locating = call_store<LoadResult>(
-                [&](auto done) { store.locate({std::string(type.name), row->key}, done); });
-            LoadResult const own = co_await locating;
-            if (own.status == StoreStatus::done && !is_in_effect(own.row)) {
-                uncopied.push_back(*row);
-            }
-        }
-        co_return uncopied;
     }
 
     GrainHost& host_;

@@ -1,5 +1,5 @@
 #pragma once
-// How a grain claims and reads its row when it is activated, and gives its claims up afterwards.
+// How a grain claims and reads its row when it is activated, and gives its claim up afterwards.
 
 #include <string>
 
@@ -21,8 +21,7 @@ struct LoadedRow {
 /// is ending while the store is away and no message needs the grain.
 PolledTask<LoadedRow> load_row(GrainContext const& grain);
 
-/// Gives up the claims that an inactive grain does not need. A grain that was never stored has no
-/// owner while it is inactive.
-void release_claims(GrainContext const& grain, bool was_ever_stored);
+/// Gives up the claim of a grain that was never stored, which has no owner while it is inactive.
+void release_claim(GrainContext const& grain, bool was_ever_stored);
 
 } // namespace janus::detail

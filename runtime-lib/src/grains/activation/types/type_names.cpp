@@ -31,35 +31,4 @@ std::string type_name_clash()
     return {};
 }
 
-GrainType const* type_known_as(GrainHost const& host, std::string_view name)
-{
-    GrainType const* renamed = nullptr;
-    for (GrainType const* const type : host.types()) {
-        if (type->name == name) {
-            return type;
-        }
-        if (std::ranges::count(type->former_names, name) != 0) {
-            renamed = type;
-        }
-    }
-    for (GrainType const* const type : host.types()) {
-        if (renamed == nullptr &&
-            std::ranges::count(host.renames().later_names(*type), name) != 0) {
-            renamed = type;
-        }
-    }
-    return renamed;
-}
-
-std::vector<std::string> stored_names_of(GrainHost const& host, std::string_view name)
-{
-    GrainType const* const type = type_known_as(host, name);
-    auto const later =
-        type != nullptr ? host.renames().later_names(*type) : host.renames().later_names(name);
-    auto const declared = type != nullptr ? declared_names_of(*type) : std::vector(1, name);
-    std::vector<std::string> names(later.begin(), later.end());
-    names.insert(names.end(), declared.begin(), declared.end());
-    return names;
-}
-
 } // namespace janus::detail

@@ -15,7 +15,6 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/types/schemas.hpp"
-#include <future>
 
 namespace janus::detail {
 
@@ -23,19 +22,13 @@ namespace {
 
 using Types = std::vector<GrainType const*>;
 
-bool has_name(GrainType const& type, std::string_view name)
-{
-    auto const& older = type.former_names;
-    return type.name == name || std::find(older.begin(), older.end(), name) != older.end();
-}
-
 bool fits(GrainType const& type, std::vector<std::string> const& keys)
 {
     return std::all_of(keys.begin(), keys.end(),
                        [&](std::string const& key) { return !type.key_text(key).empty(); });
 }
 
-// Removes the type arguments from a name such as `shop.Cell[i64]`, as `@was` expects.
+// Removes the type arguments from a name such as `shop.Cell[i64]`, as `@name` expects.
 std::string_view written_name(std::string_view name)
 {
     return name.substr(0, name.find('['));
@@ -63,9 +56,7 @@ GrainType const* renamed(StoredType const& stored, std::vector<StoredType> const
     std::tuple<bool, std::size_t> best_rank;
     bool is_only_one = false;
     for (GrainType const* const type : types) {
-        bool const is_used = std::any_of(all.begin(), all.end(), [&](StoredType const& other) {
-            return has_name(*type, other.name);
-        });
+        bool const is_used = std::ranges::count(all, type->name, &StoredType::name) != 0;
         bool const is_moved = shown_name(type->name) == shown_name(stored.name);
         if (type->persist == Persist::never || !fits(*type, stored.keys) ||
             (is_used && !is_moved)) {
@@ -87,12 +78,13 @@ std::string hint_for(StoredType const& stored, GrainType const* now)
 {
     std::string const name(written_name(stored.name));
     if (now == nullptr) {
-        return fmt::format("If the grain has another name now, write @was(\"{}\") before it", name);
+        return fmt::format("If the grain has another name now, write @name(\"{}\") before it",
+                           name);
     }
     if (written_name(now->name) == name) {
         return fmt::format("It uses '{}'", now->name);
     }
-    return fmt::format("If that is '{}' now, write @was(\"{}\") before that grain",
+    return fmt::format("If that is '{}' now, write @name(\"{}\") before that grain",
                        written_name(now->name), name);
 }
 
@@ -110,9 +102,7 @@ std::string shown_key(std::string const& key)
 std::string warning_for(StoredType const& stored, std::vector<StoredType> const& all,
                         Types const& types)
 {
-    auto const known = std::find_if(types.begin(), types.end(), [&](GrainType const* type) {
-        return has_name(*type, stored.name);
-    });
+    auto const known = std::ranges::find(types, stored.name, &GrainType::name);
     if (known == types.end()) {
         return stored.is_known_to_other_programs
                    ? std::string()
@@ -133,31 +123,19 @@ std::string warning_for(StoredType const& stored, std::vector<StoredType> const&
 
 } // namespace
 
-void warn_of_unread_state(Log& log, Store& store, Renames& renames, std::string const& program)
+void warn_of_unread_state(Log& log, Store& store, std::string const& program)
 {
     Types const types = program_grain_types();
     StoreUser user{program, {}};
     for (GrainType const* const type : types) {
         user.types.emplace_back(type->name);
-        user.types.insert(user.types.end(), type->former_names.begin(), type->former_names.end());
     }
     StoreDiagnosis* const diagnosis = store.features().diagnosis;
     if (diagnosis == nullptr) {
         return;
     }
     std::vector<StoredType> stored = diagnosis->types(user);
-    if (std::ranges::count(stored, rename_row_type, &StoredType::name) != 0) {
-        auto const refreshed = std::make_shared<std::promise<void>>();
-        std::future<void> const waiting = refreshed->get_future();
-        renames.refresh(store, [refreshed](ListResult const&) { refreshed->set_value(); });
-        waiting.wait();
-    }
-    std::erase_if(stored, [&](StoredType const& one) {
-        return is_runtime_row_type(one.name) ||
-               std::ranges::any_of(types, [&](GrainType const* type) {
-                   return std::ranges::count(renames.later_names(*type), one.name) != 0;
-               });
-    });
+    std::erase_if(stored, [](StoredType const& one) { return is_runtime_row_type(one.name); });
     for (StoredType const& type : stored) {
         if (std::string const line = warning_for(type, stored, types); !line.empty()) {
             log.write(LogLevel::warning, line);

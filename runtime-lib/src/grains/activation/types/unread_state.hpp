@@ -9,8 +9,6 @@
 
 namespace janus::detail {
 
-class Renames;
-
-void warn_of_unread_state(Log& log, Store& store, Renames& renames, std::string const& program);
+void warn_of_unread_state(Log& log, Store& store, std::string const& program);
 
 } // namespace janus::detail

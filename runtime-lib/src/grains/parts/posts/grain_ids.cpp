@@ -6,7 +6,6 @@
 #include <janus/values/panic.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/type_names.hpp"
 
 namespace janus::detail {
 
@@ -15,35 +14,25 @@ GrainId id_of(GrainContext const& grain)
     return {String(grain.type().name), Bytes(std::string_view(grain.key()))};
 }
 
-GrainId with_present_name(GrainHost const& host, GrainId grain)
-{
-    GrainType const* const type = type_known_as(host, grain.type.view());
-    if (type != nullptr && type->name != grain.type.view()) {
-        grain.type = String(type->name);
-    }
-    return grain;
-}
-
 Address find_by_id(GrainHost& host, GrainId const& grain, Protocols const& protocols)
 {
     if (grain.type.is_empty()) {
         return {};
     }
     // Checking a key is expensive, and the key of a known grain has been checked before.
-    GrainType const* const type = type_known_as(host, grain.type.view());
+    GrainType const* const type = find_grain_type(host, grain.type.view());
     if (type != nullptr && protocols.empty() &&
         host.inspect(*type, grain.key.view(),
                      [](NameRecord const* name) { return name != nullptr; })) {
         return host.find(*type, std::string(grain.key.view()));
     }
-    GrainId const present = with_present_name(host, grain);
-    return host.find(present.type.view(), std::string(present.key.view()), protocols);
+    return host.find(grain.type.view(), std::string(grain.key.view()), protocols);
 }
 
 std::string text_of_id(GrainHost const& host, GrainId const& grain)
 {
-    GrainType const* const type = type_known_as(host, grain.type.view());
-    return std::string(shown_name(type != nullptr ? type->name : grain.type.view())) +
+    GrainType const* const type = find_grain_type(host, grain.type.view());
+    return std::string(shown_name(grain.type.view())) +
            (type != nullptr ? type->key_text(std::string(grain.key.view())) : "(…)");
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Finds the grain that a stored GrainId refers to, whose type may since have been renamed.
+// Finds the grain that a stored GrainId refers to.
 
 #include <string>
 
@@ -11,8 +11,6 @@ class GrainContext;
 class GrainHost;
 
 GrainId id_of(GrainContext const& grain);
-/// Replaces a former name of the type (`@was`) by the present one.
-GrainId with_present_name(GrainHost const& host, GrainId grain);
 /// Returns an empty address if no node can have such a grain.
 Address find_by_id(GrainHost& host, GrainId const& grain, Protocols const& protocols = {});
 /// Returns the grain's name for the log, such as `Account("ann")`.

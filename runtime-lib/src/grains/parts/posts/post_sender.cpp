@@ -93,7 +93,7 @@ void PostSender::distribute_new_posts()
             progress_.returned.push_back(number);
             continue;
         }
-        GrainId const receiver = with_present_name(grain_.host(), post.receiver);
+        GrainId const& receiver = post.receiver;
         auto const [sequence, is_new] = sequences_.try_emplace(
             receiver, PostSequence::Sender{grain_, state_, progress_, waker_}, receiver);
         sequence->second.append(number);
@@ -160,12 +160,9 @@ OutboxReport PostSender::report_for(OutboxQuery const& query)
     if (stored.sender_type != query.sender_type) {
         return report;
     }
-    // A sequence may have begun before this node learned of the receiver's other name.
-    for (GrainId const& name : {query.receiver, with_present_name(grain_.host(), query.receiver)}) {
-        if (auto const sequence = sequences_.find(name); sequence != sequences_.end()) {
-            JANUS_ASSERT(!sequence->second.pending().empty());
-            report.oldest = std::min(report.oldest, sequence->second.pending().front());
-        }
+    if (auto const sequence = sequences_.find(query.receiver); sequence != sequences_.end()) {
+        JANUS_ASSERT(!sequence->second.pending().empty());
+        report.oldest = std::min(report.oldest, sequence->second.pending().front());
     }
     return report;
 }

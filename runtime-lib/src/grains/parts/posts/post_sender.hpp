@@ -51,7 +51,7 @@ private:
     PostState& state_;
     DeliveryProgress progress_;
     SequenceWaker waker_{grain_};
-    std::map<GrainId, PostSequence, ByKey> sequences_; // by the present name of the receiver
+    std::map<GrainId, PostSequence, ByKey> sequences_; // by receiver
     std::vector<GrainId> ready_;                       // the sequences that the next poll continues
     std::list<GrainId> unstarted_; // the sequences that have yet to deliver anything
     std::size_t recently_started_ = 0;

@@ -131,8 +131,7 @@ Behaviour ReturnedPosts::begin_turn(Grain& object)
                            text_of_id(grain_.host(), post.receiver), shown_error_of(post));
     };
     add_to_history(grain_.cell(), describe, message_.get());
-    return object.on_returned(with_present_name(grain_.host(), post.receiver), message_.release(),
-                              *post.outcome->refusal());
+    return object.on_returned(post.receiver, message_.release(), *post.outcome->refusal());
 }
 
 } // namespace janus::detail

@@ -4,13 +4,10 @@
 
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
-#include "activation/rows/layout_inference.hpp"
 #include "activation/types/schemas.hpp"
-#include "activation/types/type_names.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/signal.hpp"
-#include "store/retired_row.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -21,8 +18,6 @@ namespace {
 constexpr Duration min_orphaned_session_time = minutes(30);
 // A row with many replies is rewritten about this often while they expire.
 constexpr std::int64_t trims_per_retention = 8;
-// A retired row that is kept is normally deleted together with the live row, long before this time.
-constexpr Duration kept_retired_row_interval = days(30);
 
 // An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
 void restore_parts_of_fields(GrainActivation& grain)
@@ -83,11 +78,11 @@ Duration trim_interval(GrainType const& type, PurgePeriod const& period)
 GrainOfRow GrainOfRow::find(GrainHost const& host, StoreKey const& row)
 {
     if (row.type != session_row_type) {
-        return {type_known_as(host, row.type), row.key};
+        return {find_grain_type(host, row.type), row.key};
     }
     // The name of a generic type can contain spaces itself.
     for (auto end = row.key.find(' '); end != row.key.npos; end = row.key.find(' ', end + 1)) {
-        if (GrainType const* const type = type_known_as(host, row.key.substr(0, end))) {
+        if (GrainType const* const type = find_grain_type(host, row.key.substr(0, end))) {
             return {type, row.key.substr(end + 1)};
         }
     }
@@ -121,9 +116,6 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
         plan_.kind = RowEdit::Kind::remove;
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
-    } else if (is_retired(plan_.row)) {
-        PolledTask<> planning = plan_for_retired_row();
-        co_await planning;
     } else {
         PolledTask<> planning = plan_for_grain();
         co_await planning;
@@ -158,31 +150,6 @@ void RowPurge::plan_for_session()
     remove_at(row.stored_at + wait_ms);
 }
 
-// An earlier Janus knows no later names. It refuses a retired row, but without that row it would
-// start the grain from its initial state.
-PolledTask<> RowPurge::plan_for_retired_row()
-{
-    std::int64_t const time = plan_.row.stored_at + period_ms_;
-    if (time <= now_) {
-        Completion<std::optional<bool>> finding(context_.notify);
-        context_.host.runtime().get<LayoutInference>().find_earlier_janus(
-            context_.store, plan_.key.type, finding.callback());
-        std::optional<bool> const has_earlier_janus = co_await finding;
-        std::vector<std::string> const names = stored_names_of(context_.host, grain_.type->name);
-        for (auto later = names.begin();
-             has_earlier_janus.value_or(true) && *later != plan_.key.type; ++later) {
-            auto reading = read({*later, grain_.key});
-            std::optional<StoreRow> const live = co_await reading;
-            if (!live || live->has_state) {
-                plan_.row.purge_at +=
-                    live && has_earlier_janus.has_value() ? kept_retired_row_interval.millis() : 0;
-                co_return;
-            }
-        }
-    }
-    remove_at(time);
-}
-
 // A rewrite keeps `stored_at` and `next_reminder`, and so does not renew the grain's expiry.
 PolledTask<> RowPurge::plan_for_grain()
 {
@@ -215,13 +182,6 @@ PolledTask<> RowPurge::plan_for_grain()
         std::optional<StoreRow> const session = co_await reading;
         if (!session || session->has_state) {
             co_return;
-        }
-    }
-    if (time <= now_) {
-        PolledTask<FormerRows> removing = remove_former_rows();
-        FormerRows const former = co_await removing;
-        if (former == FormerRows::found) {
-            co_return; // this row must hide them until no failover can bring them back
         }
     }
     remove_at(time);
@@ -286,34 +246,6 @@ void RowPurge::remove_at(std::int64_t time)
     if (time <= now_) {
         plan_.kind = RowEdit::Kind::remove;
     }
-}
-
-// An activation would fall back to a row under an older name, so such rows must go first, beginning
-// with the oldest name. A row stays if another type uses it, or a rollback has written it since.
-PolledTask<RowPurge::FormerRows> RowPurge::remove_former_rows()
-{
-    FormerRows result = FormerRows::absent;
-    for (auto names = stored_names_of(context_.host, grain_.type->name);
-         names.back() != plan_.key.type; names.pop_back()) {
-        StoreKey const key{names.back(), grain_.key};
-        auto reading = read(key);
-        std::optional<StoreRow> row = co_await reading;
-        if (row && row->etag == 0) {
-            continue;
-        }
-        result = FormerRows::found;
-        if (!row || row->stored_at > plan_.row.stored_at ||
-            plan_.row.stored_at + period_ms_ > now_ ||
-            type_known_as(context_.host, key.type) != grain_.type) {
-            break;
-        }
-        PolledTask<bool> removing = apply({RowEdit::Kind::remove, key, *std::move(row)});
-        bool const is_removed = co_await removing;
-        if (!is_removed) {
-            break;
-        }
-    }
-    co_return result;
 }
 
 PolledTask<std::optional<StoreRow>> RowPurge::read(StoreKey key)

@@ -48,17 +48,13 @@ public:
     PolledTask<Outcome>& task() { return task_; }
 
 private:
-    enum class FormerRows : std::uint8_t { absent, found };
-
     PolledTask<Outcome> run();
     void plan_for_session();
-    PolledTask<> plan_for_retired_row();
     PolledTask<> plan_for_grain();
     void remove_expired_replies(StoredPosts& posts);
     PolledTask<> remove_settled_marks(StoredPosts& posts);
     std::int64_t deletion_time(StoredPosts const& posts) const;
     void remove_at(std::int64_t time);
-    PolledTask<FormerRows> remove_former_rows();
     PolledTask<std::optional<StoreRow>> read(StoreKey key);
     PolledTask<bool> apply(RowEdit change);
 

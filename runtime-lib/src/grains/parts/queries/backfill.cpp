@@ -10,7 +10,6 @@
 #include "store/key_hash.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/former_views.hpp"
 #include "store/view/view_script.hpp"
 
 namespace janus::detail {
@@ -25,33 +24,22 @@ constexpr Duration schema_check_interval = seconds(60);
 
 class Backfill final : public Body {
 public:
-    Backfill(GrainHost& host, GrainType const& type, GrainView const& view)
-        : host_(host), type_(type), view_(view),
-          keeps_earlier_indexes_(view_of_earlier_janus(view).has_value())
-    {}
+    Backfill(GrainHost& host, GrainType const& type) : host_(host), type_(type) {}
 
     std::string_view name() const noexcept override { return "backfill"; }
     Behaviour run() override
     {
         while (!host_.is_stopping()) {
             Store* const store = try_to_open_store();
-            if (store != nullptr && host_.routes == nullptr && !store->is_shared() &&
-                view_.present_type.empty()) {
+            if (store != nullptr && host_.routes == nullptr && !store->is_shared()) {
                 co_return; // Every row in such a store was written by this process.
-            }
-            if (store != nullptr && view_.present_type.empty() && store->is_shared()) {
-                Task<> following = follow_renames(*store);
-                co_await following;
             }
             if (store != nullptr && is_responsible()) {
                 Task<> updating = update_schema(*store);
                 co_await updating;
                 FindIncomplete search;
                 Task<bool> filling = fill_all(*store, search);
-                bool const has_finished = co_await filling;
-                if (has_finished && std::exchange(keeps_earlier_indexes_, false)) {
-                    schema_check_ = {};
-                }
+                co_await filling;
                 Task<> retrying = retry_failed(*store);
                 co_await retrying;
             } else {
@@ -84,30 +72,12 @@ private:
     }
     Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
 
-    // Starts a backfill for each later name of the type. This also keeps the names fresh for the
-    // queries, which must not wait for the other requests to the store.
-    Task<> follow_renames(Store& store)
-    {
-        auto refreshing =
-            call_store<ListResult>([&](auto done) { host_.renames().refresh(store, done); });
-        co_await refreshing;
-        auto const known = std::exchange(view_, host_.renames().view_of(type_)).former_types;
-        for (GrainView const& view : views_of_all_names(view_)) {
-            if (view.type != view_.type && std::ranges::count(known, view.type) == 0 &&
-                !host_.is_stopping()) {
-                start_background_scan(host_, std::make_unique<Backfill>(host_, type_, view));
-                schema_check_ = {};
-            }
-        }
-    }
-
     Task<> update_schema(Store& store)
     {
         if (now() < schema_check_.due) {
             co_return;
         }
-        UpdateSchema const request{schema_check_.request.only_adds || keeps_earlier_indexes_};
-        auto updating = call_view(store, {view_, request});
+        auto updating = call_view(store, {view_, schema_check_.request});
         ViewResult const result = co_await updating;
         if (result.status == StoreStatus::done) {
             schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
@@ -174,7 +144,7 @@ private:
         for (ViewResult::Row const& row : rows) {
             keys.push_back(row.key);
         }
-        auto reading = read_rows(host_, type_, view_.type, keys);
+        auto reading = read_rows(host_, type_, keys);
         std::vector<LoadResult> results = co_await reading;
         FillColumns fill;
         bool has_read_all = true;
@@ -197,9 +167,7 @@ private:
 
     GrainHost& host_;
     GrainType const& type_;
-    GrainView view_;
-    // Queries use the columns of an earlier Janus until the first pass has ended.
-    bool keeps_earlier_indexes_;
+    GrainView const& view_ = type_.exposed->view;
     SchemaCheck schema_check_{};
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search_ =
@@ -212,9 +180,7 @@ void start_backfills(GrainHost& host)
 {
     for (GrainType const* const type : host.types()) {
         if (type->exposed != nullptr) {
-            for (GrainView const& view : views_of_all_names(type->exposed->view)) {
-                start_background_scan(host, std::make_unique<Backfill>(host, *type, view));
-            }
+            start_background_scan(host, std::make_unique<Backfill>(host, *type));
         }
     }
 }

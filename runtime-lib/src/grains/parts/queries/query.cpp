@@ -4,7 +4,6 @@
 #include <janus/query.hpp>
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include <fmt/format.h>
@@ -16,7 +15,6 @@
 #include "parts/queries/row_columns.hpp"
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/former_views.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -99,7 +97,7 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
             incomplete.push_back(&row);
         }
     }
-    auto reading = read_rows(host, type, view.type, keys);
+    auto reading = read_rows(host, type, keys);
     std::vector<LoadResult> results = co_await reading;
     for (std::size_t i = 0; i < keys.size(); ++i) {
         bool const is_older = results[i].row.stored_at < incomplete[i]->times.stored_at;
@@ -151,16 +149,11 @@ Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView c
 }
 
 // A node without a lease may have missed a failover, and may be connected to the former primary.
-Task<ViewResult> select_under_name(GrainHost& host, GrainType const& type, GrainView const& view,
-                                   SelectPage const& page)
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
 {
+    GrainView const& view = type.exposed->view;
     auto selecting = select_visible(host.store(), type, view, page);
     ViewResult result = co_await selecting;
-    std::optional<GrainView> const earlier = view_of_earlier_janus(view);
-    if (earlier && result.refusal == ViewResult::Refusal::not_ready) {
-        auto repeating = select_visible(host.store(), type, *earlier, page);
-        result = co_await repeating;
-    }
     if (result.refusal == ViewResult::Refusal::not_ready &&
         host.runtime().should_inject(bugs::ignores_incomplete_index)) {
         result.status = StoreStatus::done;
@@ -171,45 +164,6 @@ Task<ViewResult> select_under_name(GrainHost& host, GrainType const& type, Grain
     auto completing = complete_rows(host, type, view, result.rows);
     bool const is_complete = co_await completing;
     co_return is_complete ? std::move(result) : ViewResult();
-}
-
-// Makes one page out of the pages of all names. A grain is in two of them if it was first written
-// under the present name during the query.
-std::vector<ViewResult::Row> merge_pages(GrainView const& view, SelectPage const& page,
-                                         std::vector<ViewResult::Row> rows)
-{
-    std::map<std::pair<ColumnValue, std::string>, ViewResult::Row*> ordered;
-    for (ViewResult::Row& row : rows) {
-        auto const value = decode_columns(view, row.columns)[page.column];
-        ordered[{as_indexed(value.value_or(ColumnValue())), row.key}] = &row;
-    }
-    std::vector<ViewResult::Row> merged;
-    std::set<std::string> keys;
-    while (!ordered.empty() && merged.size() < page.limit) {
-        auto const next = page.descending ? std::prev(ordered.end()) : ordered.begin();
-        if (keys.insert(next->second->key).second) {
-            merged.push_back(std::move(*next->second));
-        }
-        ordered.erase(next);
-    }
-    return merged;
-}
-
-// The oldest name is read first, so that a grain whose state moves to a later one is not missed.
-Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
-{
-    std::vector<GrainView> const views = views_of_all_names(host.renames().view_of(type));
-    ViewResult all{StoreStatus::done};
-    for (GrainView const& view : views) {
-        auto selecting = select_under_name(host, type, view, page);
-        ViewResult result = co_await selecting;
-        if (views.size() == 1 || result.status != StoreStatus::done) {
-            co_return result;
-        }
-        std::ranges::move(result.rows, std::back_inserter(all.rows));
-    }
-    all.rows = merge_pages(type.exposed->view, page, std::move(all.rows));
-    co_return all;
 }
 
 std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::Row> rows)

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "activation/rows/layout_inference.hpp"
 #include "activation/rows/state_restoring.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
@@ -43,7 +42,7 @@ Task<ViewResult> call_view(Store& store, ViewRequest request)
 }
 
 Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
-                                        std::string_view type_name, std::vector<std::string> keys)
+                                        std::vector<std::string> keys)
 {
     struct Reads {
         std::vector<LoadResult> results;
@@ -57,7 +56,7 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
         reads->results.resize(keys.size());
         reads->pending = keys.size();
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            host.store().read({std::string(type_name), keys[i]},
+            host.store().read({std::string(type.name), keys[i]},
                               [reads, i, done](LoadResult found) {
                                   reads->results[i] = std::move(found);
                                   if (--reads->pending == 0) {
@@ -67,20 +66,6 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
         }
     });
     std::vector<LoadResult> results = co_await reading;
-    for (LoadResult& result : results) {
-        if (result.status == StoreStatus::done && lacks_layout(type, result.row)) {
-            auto inferring = call_store<InferredLayout>([&](auto done) {
-                host.runtime().get<LayoutInference>().infer(host.store(), type, type_name,
-                                                            result.row, std::move(done));
-            });
-            InferredLayout inferred = co_await inferring;
-            result.status = inferred.status;
-            result.row.layout = std::move(inferred.layout);
-            if (result.status != StoreStatus::done) {
-                result.row = {};
-            }
-        }
-    }
     co_return results;
 }
 

@@ -14,10 +14,9 @@ namespace janus::detail {
 /// Yields the result of `StoreViews::use_view`.
 Task<ViewResult> call_view(Store& store, ViewRequest request);
 
-/// Reads the rows of the given grains together, under the present or a former name of their type.
-/// The results have the order of `keys`.
+/// Reads the rows of the given grains together. The results have the order of `keys`.
 Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
-                                        std::string_view type_name, std::vector<std::string> keys);
+                                        std::vector<std::string> keys);
 
 /// Returns the columns that this program would write for the row. It keeps the members that other
 /// versions have stored, so that their queries continue to work. A state that cannot be decoded

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "store/retired_row.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/former_views.hpp"
 
 namespace janus::detail {
 
@@ -26,14 +24,6 @@ struct MemoryView {
         return found;
     }
 
-    bool is_replaced(std::string const& key) const
-    {
-        return std::ranges::any_of(later_names_of(view), [&](std::string_view name) {
-            auto const later = rows.find({std::string(name), key});
-            return later != rows.end() && is_in_effect(later->second);
-        });
-    }
-
     static bool is_selected(SelectPage const& page, ColumnValue const& value)
     {
         if (page.equals) {
@@ -52,7 +42,7 @@ struct MemoryView {
         std::map<Position, StoreRow const*, decltype(precedes)> selected(precedes);
         for (Entry const* const row : rows_with_state()) {
             StoreColumns const& columns = row->second.columns;
-            if (columns.indexed == hidden_row || is_replaced(row->first.key)) {
+            if (columns.indexed == hidden_row) {
                 continue;
             }
             auto const value = decode_columns(view, {columns.indexed})[page.column];

@@ -23,7 +23,6 @@ struct SqlPhrases {
     std::string begin_writing;        ///< Begins a transaction that changes the schema.
     std::string raise_format;         ///< Marks the store as one that has views.
     std::string script_preamble = {}; ///< The first statement of `view_script`, if any.
-    std::string shard_column = {};    ///< The column that any join of the table needs, if any.
 };
 
 /// Spells the SQL in which engines differ. Any thread may use a dialect.

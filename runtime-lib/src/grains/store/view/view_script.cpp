@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "store/view/former_views.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -90,8 +89,7 @@ void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const&
 Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
                           std::vector<SchemaObject> existing, bool only_adds)
 {
-    // The objects of a former name stay, for a rollback.
-    if (only_adds || !view.present_type.empty()) {
+    if (only_adds) {
         ignore_other_versions(existing, view, dialect);
     }
     Statements changes;
@@ -108,11 +106,6 @@ Statements view_script(GrainView const& view, SqlDialect const& dialect)
     // The view counts as present here, because its statements need a guard.
     SchemaObject const present{std::string(view.name), true, true};
     Statements script = schema_changes(view, dialect, {present}, false);
-    for (GrainView const& former : views_of_all_names(view)) {
-        if (former.type != view.type) {
-            add_index_changes(script, ViewSql(former, dialect), dialect, {});
-        }
-    }
     if (!dialect.phrases.script_preamble.empty()) {
         script.insert(script.begin(), dialect.phrases.script_preamble);
     }

@@ -6,9 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "store/checksum.hpp"
-#include "store/retired_row.hpp"
 #include "store/view/columns.hpp"
-#include "store/view/former_views.hpp"
 
 namespace janus::detail {
 
@@ -96,24 +94,6 @@ std::string ViewSql::is_shown() const
                        hidden_row);
 }
 
-std::string ViewSql::is_current() const
-{
-    std::string columns = "key AS later_key";
-    std::string join = "later_key = key";
-    if (std::string const& shard = dialect_.phrases.shard_column; !shard.empty()) {
-        columns += fmt::format(", {} AS later_shard", shard);
-        join += " AND later_shard = " + shard;
-    }
-    std::string condition = is_shown();
-    for (std::string_view const name : later_names_of(view_)) {
-        condition += fmt::format(
-            " AND NOT EXISTS (SELECT 1 FROM (SELECT {} FROM {} WHERE type = {} AND etag <> 0 AND "
-            "(bytes IS NOT NULL OR checksum <> {})) later WHERE {})",
-            columns, dialect_.phrases.table, quote_sql(name, '\''), retired_checksum, join);
-    }
-    return condition;
-}
-
 std::string ViewSql::lacks(std::string_view name) const
 {
     return fmt::format("type = {} AND coalesce(indexed_fields <> '{}', true) AND {} IS NULL",
@@ -189,7 +169,7 @@ ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& v
                                   ? fmt::format("{}{}, ", indexed_value_of(column), direction)
                                   : "";
     return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}",
-                        dialect_.select_rows(both_objects), is_current(), condition, order, key(),
+                        dialect_.select_rows(both_objects), is_shown(), condition, order, key(),
                         direction, page.limit),
             fmt::format(R"({{"value":{}}})", indexed_json(value)),
             after_key != nullptr ? *after_key : std::string()};
@@ -211,7 +191,7 @@ ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* a
             fmt::format(" AND {} {} {}", value, skips_max ? "<" : "<=", bound_for(column, "max"));
     }
     return {fmt::format("{0} WHERE {1} AND {2} ORDER BY {3}{5}, {4}{5} LIMIT {6}",
-                        dialect_.select_rows(both_objects), is_current(), condition, value, key(),
+                        dialect_.select_rows(both_objects), is_shown(), condition, value, key(),
                         page.descending ? " DESC" : "", page.limit),
             fmt::format(R"({{"min":{},"max":{}}})", indexed_json(min), indexed_json(max))};
 }
@@ -258,7 +238,7 @@ std::vector<ViewIndex> ViewSql::indexes() const
 }
 
 // The subquery makes the view read-only. PostgreSQL would otherwise pass a DELETE on to the table.
-std::string ViewSql::select_shown_values() const
+std::string ViewSql::view_definition() const
 {
     std::vector<std::string> columns;
     for (ViewColumn const& column : view_.columns) {
@@ -270,25 +250,7 @@ std::string ViewSql::select_shown_values() const
     return fmt::format(
         "SELECT {}\nFROM (SELECT type, indexed_fields, plain_fields FROM {} WHERE {}) g",
         columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")),
-        dialect_.phrases.table, is_current());
-}
-
-std::string ViewSql::view_definition() const
-{
-    std::vector<std::string> parts;
-    for (GrainView const& one : views_of_all_names(view_)) {
-        parts.push_back(ViewSql(one, dialect_).select_shown_values());
-    }
-    return fmt::to_string(fmt::join(parts, "\nUNION ALL\n"));
-}
-
-std::string ViewSql::has_any_mark(std::string_view before, std::string_view after) const
-{
-    std::vector<std::string> parts;
-    for (GrainView const& one : views_of_all_names(view_)) {
-        parts.push_back(fmt::format("{}{}{}", before, ViewSql(one, dialect_).name_prefix(), after));
-    }
-    return fmt::format("({})", fmt::join(parts, " OR "));
+        dialect_.phrases.table, is_shown());
 }
 
 std::string ViewSql::view_mark() const

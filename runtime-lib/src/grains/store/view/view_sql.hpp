@@ -46,9 +46,6 @@ public:
     /// those of other people, which are never dropped, and the present definition from earlier
     /// ones.
     std::string view_mark() const;
-    /// Returns a condition that holds for a view of the grain type under any of its names. The
-    /// condition for one name is `before`, the prefix of its marks, and `after`.
-    std::string has_any_mark(std::string_view before, std::string_view after) const;
 
 private:
     std::string indexed_value_of(ViewColumn const& column) const;
@@ -56,8 +53,6 @@ private:
     std::string shown_value_of(ViewColumn const& column) const;
     std::string const& key() const { return dialect_.phrases.key; }
     std::string is_shown() const;
-    std::string is_current() const;
-    std::string select_shown_values() const;
     std::string lacks(std::string_view name) const;
     std::string has_failed() const;
     ViewIndex index(std::string_view label, std::string const& columns,
