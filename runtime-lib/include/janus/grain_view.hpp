@@ -44,8 +44,6 @@ struct GrainView {
     std::uint32_t revision; ///< The `@revision` of the grain type.
     /// Lists all parts of the key in their order, and then the exposed fields.
     std::span<ViewColumn const> columns;
-    /// Set by the runtime, to name the columns as an earlier Janus does.
-    bool ignores_since = false;
 };
 
 } // namespace janus

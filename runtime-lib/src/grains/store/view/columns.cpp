@@ -123,19 +123,7 @@ void merge_object(std::string& object, std::string const& other)
 
 std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column)
 {
-    return view.ignores_since || column.since == 0 ? view.revision : column.since;
-}
-
-std::optional<GrainView> view_of_earlier_janus(GrainView const& view)
-{
-    if (std::ranges::all_of(view.columns, [&](ViewColumn const& column) {
-            return revision_of_column(view, column) == view.revision;
-        })) {
-        return std::nullopt;
-    }
-    GrainView earlier = view;
-    earlier.ignores_since = true;
-    return earlier;
+    return column.since == 0 ? view.revision : column.since;
 }
 
 std::string json_name(GrainView const& view, ViewColumn const& column)
@@ -214,20 +202,12 @@ std::string indexed_json(ColumnValue const& value)
 }
 
 ColumnEncoder::ColumnEncoder(GrainView const& view, std::string_view mark_value)
-    : marks_(fmt::format("{{\"{}\":{}", completeness_mark(view), mark_value))
+    : mark_(fmt::format("{{\"{}\":{}", completeness_mark(view), mark_value))
 {
     auto const head = [](std::string const& name) { return fmt::format(",\"{}\":", name); };
-    std::optional<GrainView> const earlier = view_of_earlier_janus(view);
-    if (earlier) {
-        marks_.append(head(completeness_mark(*earlier))).append(mark_value);
-    }
     for (ViewColumn const& column : view.columns) {
         columns_.push_back(
-            {column, {head(json_name(view, column))}, {head(indexed_name(view, column))}});
-        if (revision_of_column(view, column) != view.revision) {
-            columns_.back().plain_heads.push_back(head(json_name(*earlier, column)));
-            columns_.back().indexed_heads.push_back(head(indexed_name(*earlier, column)));
-        }
+            {column, head(json_name(view, column)), head(indexed_name(view, column))});
     }
 }
 
@@ -238,15 +218,14 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
     JANUS_ASSERT(values.size() == columns_.size());
     fmt::memory_buffer indexed;
     fmt::memory_buffer plain;
-    auto const add = [](fmt::memory_buffer& object, Heads const& heads, std::string const& json) {
-        for (std::string const& head : heads) {
-            object.append(head);
-            object.append(json);
-        }
+    auto const add = [](fmt::memory_buffer& object, std::string const& head,
+                        std::string const& json) {
+        object.append(head);
+        object.append(json);
     };
-    indexed.append(marks_);
+    indexed.append(mark_);
     for (std::size_t i = 0; i < values.size(); ++i) {
-        auto const& [column, plain_heads, indexed_heads] = columns_[i];
+        auto const& [column, plain_head, indexed_head] = columns_[i];
         if (column.type == ColumnType::opaque) {
             continue;
         }
@@ -254,13 +233,13 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
         make_storable(value);
         auto const* const text = std::get_if<std::string>(&value);
         if (column.role != ColumnRole::indexed) {
-            add(plain, plain_heads, column_json(value));
+            add(plain, plain_head, column_json(value));
         } else if (is_indexed_by_bits(column) ||
                    (text != nullptr && text->size() > max_indexed_text)) {
-            add(plain, plain_heads, column_json(value));
-            add(indexed, indexed_heads, indexed_json(as_indexed(std::move(value))));
+            add(plain, plain_head, column_json(value));
+            add(indexed, indexed_head, indexed_json(as_indexed(std::move(value))));
         } else {
-            add(indexed, indexed_heads, indexed_json(value));
+            add(indexed, indexed_head, indexed_json(value));
         }
     }
     plain.resize(std::max<std::size_t>(plain.size(), 1));
@@ -299,13 +278,6 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
         } else {
             values.emplace_back();
         }
-    }
-    if (std::optional<GrainView> const earlier = view_of_earlier_janus(view);
-        earlier &&
-        !std::ranges::all_of(values, [](auto const& value) { return value.has_value(); })) {
-        std::ranges::transform(
-            values, decode_columns(*earlier, columns), values.begin(),
-            [](auto const& own, auto const& other) { return own ? own : other; });
     }
     return values;
 }

@@ -29,9 +29,6 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 
 /// Returns the revision since which the column's values have their present meaning.
 std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column);
-/// Returns the view as an earlier Janus has it, which names all columns by the type's revision.
-/// Returns nothing if these are the same names. Rows have both, so that Janus can be upgraded.
-std::optional<GrainView> view_of_earlier_janus(GrainView const& view);
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
 /// column's type and revision, so that a value is never read with another meaning than it was
 /// written with.
@@ -64,14 +61,13 @@ public:
     StoreColumns encode(ColumnValues values) const;
 
 private:
-    using Heads = std::vector<std::string>; // `,"name":` for each name of a column
     struct Column {
         ViewColumn column;
-        Heads plain_heads;
-        Heads indexed_heads;
+        std::string plain_head; // `,"name":`
+        std::string indexed_head;
     };
 
-    std::string marks_; // the beginning of the indexed object
+    std::string mark_; // the beginning of the indexed object
     std::vector<Column> columns_;
 };
 
