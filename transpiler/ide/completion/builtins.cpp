@@ -96,7 +96,6 @@ constexpr AnnotationWords all_annotations[] = {
     {"invalidates"},
     {"json"},
     {"kept"},
-    {"key", "by_encoding"},
     {"length"},
     {"length_of"},
     {"lifecycle", "idle_timeout on_first_message"},

@@ -284,7 +284,10 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
             actor_.options.refuses_unknown = *at == 1;
         }
     } else if (name == "key") {
-        actor_.options.has_encoded_key = choose(first, annotation.span, {"by_encoding"}) == 0U;
+        environment_.report(
+            Diagnostic{Code::S2001, annotation.span, "a key cannot be compared by its encoding"}
+                .suggest("remove `@key`, and use a key whose equal values have one encoding, such "
+                         "as an integer, a `String` or a sorted list"));
     } else if (name == "placement") {
         if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
             actor_.options.is_pinned) {
@@ -337,6 +340,7 @@ void AnnotationReader::read(ast::Annotation const& annotation)
     }
     std::vector<std::string_view> known{"requires", "mailbox", "reductions", "memory", "pledge"};
     known.insert(known.end(), grains.begin(), grains.end());
+    std::erase_if(known, [](std::string_view word) { return word == "was" || word == "key"; });
     unknown_annotation(environment_, annotation, known);
 }
 

@@ -169,9 +169,7 @@ void RequirementCollector::add(Actor& actor)
         require(need::Sendable{}, {parameter->type}, parameter->span);
         if (actor.grain) {
             require(need::Storable{.is_key = true}, {parameter->type}, parameter->span);
-            if (!actor.options.has_encoded_key) {
-                require(need::CanonicalKey{}, {parameter->type}, parameter->span);
-            }
+            require(need::CanonicalKey{}, {parameter->type}, parameter->span);
         }
         bind(*parameter);
     }

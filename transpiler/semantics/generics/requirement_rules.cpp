@@ -93,13 +93,8 @@ public:
 
     Problem operator()(need::CanonicalKey) const
     {
-        Problem found = because(why_key_is_ambiguous(environment_, type_), Code::S2040,
-                                "cannot be the key of a grain");
-        if (found) {
-            found->suggest("to keep grains that are already stored, write `@key(.by_encoding)` "
-                           "before the grain");
-        }
-        return found;
+        return because(why_key_is_ambiguous(environment_, type_), Code::S2040,
+                       "cannot be the key of a grain");
     }
 
     Problem operator()(need::FitsLiteral const& need) const

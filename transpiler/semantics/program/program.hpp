@@ -293,7 +293,6 @@ struct ActorOptions {
     std::optional<std::int64_t> max_post_attempts; // @retry(times: n)
     std::optional<std::int64_t> key_retention_ms;  // @idempotency(keep: ms)
     bool refuses_unknown = false;                  // @evolve(.refuse)
-    bool has_encoded_key = false;                  // @key(.by_encoding)
     bool is_movable = false;                       // @placement(.movable)
     bool is_pinned = false;                        // @placement(.pinned)
     bool is_exposed = false;                       // @expose
