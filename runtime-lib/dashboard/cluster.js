@@ -45,9 +45,8 @@ function activity(reports, windowMs) {
     return { ...group, rate: published * 1000 / (last.uptime_ms - earliest.uptime_ms) };
   });
   const cores = perSecond(last.cpu_ms, first.cpu_ms) / 1000;
-  // A node with an older Janus reports neither histogram.
   const [http, commits] = ["http_latency_counts", "commit_latency_counts"].map((field) => {
-    const latencies = (last[field] ?? []).map((count, index) => perSecond(count, first[field][index]));
+    const latencies = last[field].map((count, index) => perSecond(count, first[field][index]));
     return { latencies, calls: sum(latencies, (count) => count) };
   });
   return { types, groups, cores, http, commits, calls: sum(types, (type) => type.calls) };

@@ -18,7 +18,7 @@ class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
 
-    // `read` changes nothing, not even an old format. Only `create` makes a missing file.
+    // `read` changes nothing. Only `create` makes a missing file.
     enum class Access : std::uint8_t { read, write, create };
     // Throws Problem or StoreError.
     OpenStore(std::string const& where, Access access);

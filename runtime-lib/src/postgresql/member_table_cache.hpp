@@ -1,8 +1,8 @@
 #pragma once
 // MemberTableCache keeps what one session has read from the membership tables, so that the server
 // sends the document and each report only when they have changed. It needs no help from the
-// writers, which may run an earlier Janus. Discard it with its session, because another server may
-// reuse transaction ids. It is not thread-safe.
+// writers. Discard it with its session, because another server may reuse transaction ids. It is not
+// thread-safe.
 
 #include <map>
 

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "postgresql/schema.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "store/view/view_sql.hpp"
 
@@ -24,9 +23,6 @@ SqlPhrases postgresql_phrases()
         // PostgreSQL sorts unless the order includes an expression that is null.
         .orders_by_constant = true,
         .begin_writing = "BEGIN",
-        .raise_format = fmt::format("INSERT INTO janus_format VALUES ({}) ON CONFLICT DO NOTHING",
-                                    postgresql_format_with_views),
-        .script_preamble = add_field_columns_sql,
     };
 }
 

@@ -61,27 +61,6 @@ void queue_deletions(Pipeline& server, TableRequest const& request)
                  {forgotten});
 }
 
-// A table that is published for logical replication can be updated only if it has a replica
-// identity. All other tables of the store have a primary key, which serves as that identity.
-// Older versions of Janus did not set the identity, and only the table's owner can set it.
-void add_replica_identity(Pipeline& server)
-try {
-    server.queue(R"(
-        SELECT FROM pg_class WHERE oid = 'janus_members'::regclass AND relreplident = 'd'
-            AND pg_has_role(relowner, 'USAGE'))");
-    if (server.run().back().count() != 0) {
-        // All heartbeats wait while the statement waits for its lock, so it must give up soon.
-        server.queue("SELECT set_config('lock_timeout', '500ms', true)");
-        server.queue("ALTER TABLE janus_members REPLICA IDENTITY FULL");
-        server.run();
-    }
-} catch (PostgresError const& error) {
-    // A running backup must not keep the node from starting. The next session tries again.
-    if (error.ends_session()) {
-        throw;
-    }
-}
-
 class PostgresqlMembers {
 public:
     explicit PostgresqlMembers(std::shared_ptr<SessionGroup> const& group)
@@ -110,9 +89,6 @@ public:
             is_restored_ = is_recovered_to_target(session_.server());
             session_.queue_takeover(number_);
             session_.server().run();
-            if (may_change_schema()) {
-                add_replica_identity(session_.server());
-            }
         }
         if (std::string failure = group_->rows_failure();
             request.heartbeat_node != 0 && !failure.empty()) {
@@ -140,13 +116,12 @@ private:
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_heartbeats (
                     node bigint PRIMARY KEY, counter bigint, at timestamptz, report bytea))");
+            // A table that is published for logical replication needs a primary key to be updated.
             server.queue(R"(
-                CREATE TABLE IF NOT EXISTS janus_members
-                AS SELECT 0::bigint AS version, ''::bytea AS document)");
+                CREATE TABLE IF NOT EXISTS janus_members (
+                    version bigint, document bytea, id bigint PRIMARY KEY DEFAULT 1))");
+            server.queue("INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING");
             server.run();
-        }
-        if (may_change_schema()) {
-            add_replica_identity(server);
         }
         session_.queue_takeover(number_);
         server.queue("UPDATE janus_members SET version = 0 WHERE false"); // checks permission

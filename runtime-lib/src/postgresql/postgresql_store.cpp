@@ -155,7 +155,6 @@ public:
     {
         return {.views = this, .timelines = this, .diagnosis = this, .purging = this};
     }
-    void prepare_purging() override { purge_schema_.begin_upgrade(); }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
         if (!main_->needs_proof() || !std::holds_alternative<SelectPage>(request.operation)) {
@@ -236,8 +235,7 @@ private:
     }
 
     std::shared_ptr<SessionGroup> const group_;
-    PurgeSchema purge_schema_{group_};
-    LaneContext context_{*this, purge_schema_};
+    LaneContext context_{*this};
     std::unique_ptr<MainLane> const main_;
     std::vector<std::string> warnings_; // what was found before there was a log
     std::unique_ptr<LaneRouter> router_;

@@ -156,8 +156,7 @@ private:
         return {StoreStatus::done};
     }
 
-    // The statement never waits for a row, so it cannot deadlock with a batch of commits. An old
-    // version of Janus may have stored a long key as it is, so both forms are tried.
+    // The statement never waits for a row, so it cannot deadlock with a batch of commits.
     void fill_columns(GrainView const& view, Tables tables, FillColumns const& fill)
     {
         Pipeline::Array keys(Pipeline::Array::bytea), etags, write_ids,
@@ -175,7 +174,7 @@ private:
                 FROM unnest($2::bytea[], $3::int8[], $4::int8[], $5::text[], $6::text[])
                     AS f(key, etag, write_id, indexed, plain),
                 LATERAL (SELECT key FROM janus_grains
-                         WHERE type = $1 AND key = ANY (ARRAY[f.key, {}]) AND etag = f.etag
+                         WHERE type = $1 AND key = ANY (ARRAY[{}]) AND etag = f.etag
                              AND coalesce(write_id, 0) = f.write_id /*+AND bucket = ?*/
                          FOR UPDATE SKIP LOCKED) g)
             UPDATE janus_grains g

@@ -85,15 +85,8 @@ try {
     session.open();
     Pipeline& server = session.server();
     begin_snapshot(session);
-    if (!has_store(server)) {
-        throw StoreError(fmt::format("'{}' is not a Janus store; it was not changed", name));
-    }
-    server.queue("SELECT max(version) FROM janus_format");
-    std::uint64_t const format = server.run().back().number(0);
-    if (format > postgresql_format_with_buckets) {
-        throw StoreError(fmt::format("the store '{}' was written by a newer Janus", name));
-    }
-    group->has_buckets = format == postgresql_format_with_buckets;
+    require_tables(server, name);
+    group->has_buckets = has_bucket_column(server);
     visit_postgresql_rows(server, group->has_buckets ? Tables::catalog() : Tables::plain(), visit);
     if (group->has_buckets) {
         visit_rows_of_workers(group, visit);

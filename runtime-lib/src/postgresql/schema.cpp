@@ -3,30 +3,13 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "postgresql/purge_schema.hpp"
+#include "store/store_format.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 constexpr int process_bits = 22; // Linux process ids fit into 22 bits
-
-void add_field_columns(Pipeline& server)
-try {
-    // All commits wait while this statement waits for its lock, so it must give up soon.
-    server.queue("SELECT set_config('lock_timeout', '2s', true)");
-    server.queue(add_field_columns_sql);
-    server.run();
-} catch (PostgresError const& error) {
-    constexpr std::string_view insufficient_privilege = "42501";
-    if (error.sqlstate() != insufficient_privilege) {
-        throw;
-    }
-    std::string const hint =
-        fmt::format("An older Janus has created the store. Let the owner of its tables run: {};",
-                    add_field_columns_sql);
-    throw PostgresError(error.cause(), PostgresError::Kind::refused, hint);
-}
 
 } // namespace
 
@@ -61,14 +44,19 @@ void queue_row_tables(Pipeline& server, Tables tables)
         server.queue(R"(
             CREATE INDEX IF NOT EXISTS janus_reminders ON janus_grains (next_reminder)
             WHERE next_reminder > 0)");
-        queue_purge_schema(server);
+        // No plain write changes a column of this index, so such a write stays a heap-only update.
+        server.queue(R"(
+            CREATE INDEX IF NOT EXISTS janus_purge ON janus_grains (purge_at, type, key)
+            WHERE purge_at > 0 OR indexed_fields = '{}')");
     }
 }
 
-void queue_format(Pipeline& server, std::uint64_t format)
+void queue_format(Pipeline& server)
 {
     server.queue("CREATE TABLE IF NOT EXISTS janus_format (version bigint PRIMARY KEY)");
-    server.queue("INSERT INTO janus_format VALUES ($1) ON CONFLICT DO NOTHING", {format});
+    server.queue(
+        "INSERT INTO janus_format SELECT $1::bigint WHERE NOT EXISTS (SELECT FROM janus_format)",
+        {std::uint64_t{store_format}});
 }
 
 bool has_store(Pipeline& server)
@@ -77,34 +65,29 @@ bool has_store(Pipeline& server)
     return !server.run().back().is_null(0);
 }
 
-std::uint64_t create_tables(Pipeline& server)
+void create_tables(Pipeline& server)
 {
-    // Check first, so that a user of existing tables needs no permission to create any.
-    if (!has_store(server)) {
-        queue_creation_lock(server);
-        queue_row_tables(server, Tables::plain());
-        queue_format(server, postgresql_format);
-    }
-    server.queue("SELECT max(version) FROM janus_format");
-    server.queue("SELECT FROM pg_attribute"
-                 " WHERE attrelid = 'janus_grains'::regclass AND attname = 'plain_fields'");
-    std::vector<Pipeline::Rows> const results = server.run();
-    std::uint64_t const format = results[results.size() - 2].number(0);
-    if (format == postgresql_format && results.back().count() == 0) {
-        add_field_columns(server);
-    }
-    return format;
+    queue_creation_lock(server);
+    queue_row_tables(server, Tables::plain());
+    queue_format(server);
+    server.run();
 }
 
-void require_tables(Pipeline& server)
+void require_tables(Pipeline& server, std::string_view name)
 {
-    server.queue("SELECT FROM pg_attribute WHERE attrelid = to_regclass('janus_grains')"
-                 " AND attname = 'plain_fields' AND to_regclass('janus_format') IS NOT NULL");
-    if (server.run().back().count() == 0) {
-        throw PostgresError("it is empty, or its format is too old to be read without an upgrade",
-                            PostgresError::Kind::refused,
+    if (!has_store(server)) {
+        throw PostgresError("it is empty, or is not a Janus store", PostgresError::Kind::refused,
                             "It was not changed. Check the URL, or start the program on it first.");
     }
+    server.queue("SELECT max(version) FROM janus_format");
+    require_store_format(name, static_cast<std::int64_t>(server.run().back().number(0)));
+}
+
+bool has_bucket_column(Pipeline& server)
+{
+    server.queue("SELECT FROM pg_attribute WHERE attrelid = 'janus_grains'::regclass"
+                 " AND attname = 'bucket' AND to_regclass('janus_buckets') IS NOT NULL");
+    return server.run().back().count() != 0;
 }
 
 // The number is random, because a counter could hand out a number twice after a failover.

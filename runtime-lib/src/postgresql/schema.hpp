@@ -16,20 +16,13 @@ void queue_creation_lock(Pipeline& server);
 bool has_store(Pipeline& server);
 // These two queue the creation of tables that may exist already.
 void queue_row_tables(Pipeline& server, Tables tables);
-void queue_format(Pipeline& server, std::uint64_t format);
-// Creates the tables and columns that are missing, and returns their format version.
-std::uint64_t create_tables(Pipeline& server);
-// Throws PostgresError if `create_tables` would have to change anything.
-void require_tables(Pipeline& server);
-inline constexpr std::uint64_t postgresql_format = 1;
-// The format of a store in which some program exposes fields.
-inline constexpr std::uint64_t postgresql_format_with_views = 2;
-// The format of a store on Citus.
-inline constexpr std::uint64_t postgresql_format_with_buckets = 3;
-// Adds the columns for exposed fields to a table that an older version of Janus has created.
-inline constexpr char const* add_field_columns_sql =
-    "ALTER TABLE janus_grains ADD COLUMN IF NOT EXISTS indexed_fields jsonb,"
-    " ADD COLUMN IF NOT EXISTS plain_fields jsonb";
+void queue_format(Pipeline& server);
+// Creates a store without buckets, unless another program has just created the store.
+void create_tables(Pipeline& server);
+// Throws PostgresError if there is no store, and StoreError if the store has another format.
+void require_tables(Pipeline& server, std::string_view name);
+// Returns whether the store was created for Citus.
+bool has_bucket_column(Pipeline& server);
 
 std::uint64_t new_owner(Pipeline& server);
 // Returns another owner number for the same process.

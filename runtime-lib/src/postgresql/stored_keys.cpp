@@ -15,19 +15,14 @@ bool has_long_key(BatchingStore::Request const& request)
 
 } // namespace
 
-// Older versions stored a long key as it was, if the server could compress it enough. Such a row
-// keeps its key. The purge never deletes that row, so all processes get the same result.
-void StoredKeys::look_up(Pipeline& server, Tables tables, BatchingStore::Requests requests)
+void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
 {
     std::vector<StoreKey const*> asked;
     for (Request const& request : requests) {
         if (has_long_key(request)) {
             StoreKey const& key = *asked.emplace_back(&request.write.key);
-            std::string const sql = tables.sql(R"(
-                SELECT substr($2::bytea, 1, $3::bigint::int) || sha256($2), $1::text
-                /*-WHERE NOT EXISTS (
-                    SELECT FROM janus_grains WHERE type = $1 AND key = $2 AND etag > 0)*/)");
-            server.queue(sql.c_str(), {key.type, key.key, std::uint64_t{max_plain_key}});
+            server.queue("SELECT substr($1::bytea, 1, $2::bigint::int) || sha256($1)",
+                         {key.key, std::uint64_t{max_plain_key}});
         }
     }
     if (asked.empty()) {
@@ -35,9 +30,7 @@ void StoredKeys::look_up(Pipeline& server, Tables tables, BatchingStore::Request
     }
     std::vector<Pipeline::Rows> const found = server.run();
     for (std::size_t i = 0; i < asked.size(); ++i) {
-        if (found[i].count() == 1) {
-            shortened_.emplace(*asked[i], found[i].bytes(0));
-        }
+        shortened_.emplace(*asked[i], found[i].bytes(0));
     }
 }
 

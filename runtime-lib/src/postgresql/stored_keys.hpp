@@ -26,9 +26,9 @@ class StoredKeys {
 public:
     using Request = BatchingStore::Request;
 
-    /// Asks the server about the long keys among `requests`, and does nothing if there are none.
+    /// Has the server hash the long keys among `requests`, and does nothing if there are none.
     /// Throws PostgresError.
-    void look_up(Pipeline& server, Tables tables, BatchingStore::Requests requests);
+    void look_up(Pipeline& server, BatchingStore::Requests requests);
     /// Returns a view of the stored key. The key of a listing is returned as it is.
     StoredKey of(Request const& request) const;
     /// Queues a statement that stores the whole key, if `request` may be the first write under a
@@ -50,7 +50,7 @@ struct KeyArrays {
 /// Returns an SQL expression for the whole key of a row of `janus_grains` that has the alias `g`.
 /// It must pass through `Tables::sql`.
 std::string whole_key_sql();
-/// Returns an SQL expression for the key under which a new row with the key `whole` is stored.
+/// Returns an SQL expression for the key under which the row with the key `whole` is stored.
 std::string stored_key_sql(std::string_view whole);
 
 } // namespace janus::detail

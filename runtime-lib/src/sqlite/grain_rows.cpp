@@ -28,8 +28,7 @@ void bind_json(SqliteStatement& statement, int index, std::string_view json)
 
 // SQLite rewrites the entries of every index whose column is assigned, even if its value stays. It
 // assigns a parameter faster than it copies a column.
-std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields,
-                            char const* bytes_condition = "bytes > x''")
+std::string fast_update_sql(bool sets_indexed_fields, char const* bytes_condition = "bytes > x''")
 {
     return std::string("UPDATE OR FAIL grains SET etag = ?11 + 1, epoch = ?3, owner = ?4,"
                        " write_id = ?5, revision = ?6, stored_at = ?7, bytes = ?8, checksum = ?9,"
@@ -38,7 +37,7 @@ std::string fast_update_sql(std::string const& row_id, bool sets_indexed_fields,
                                 : " WHERE indexed_fields IS ?13 AND") +
            " type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"
            " AND next_reminder = ?10 AND " +
-           bytes_condition + " AND ?12 = " + row_id;
+           bytes_condition + " AND ?12 = rowid";
 }
 
 ListResult keys_of(SqliteStatement& statement)
@@ -57,9 +56,8 @@ ListResult keys_of(SqliteStatement& statement)
 } // namespace
 
 GrainRows::GrainRows(StoreFile& file)
-    : file_(file), row_id_(file.has_row_ids() ? "rowid" : "1"), row_ids_(cached_row_ids),
-      find_(file.connection(),
-            ("SELECT " + row_id_ + " FROM grains WHERE type = ?1 AND key = ?2").c_str()),
+    : file_(file), row_ids_(cached_row_ids),
+      find_(file.connection(), "SELECT rowid FROM grains WHERE type = ?1 AND key = ?2"),
       select_(
           file.connection(),
           "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
@@ -76,10 +74,9 @@ GrainRows::GrainRows(StoreFile& file)
               " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
               " indexed_fields = ?13, plain_fields = ?14"
               " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
-      update_plain_(file.connection(), fast_update_sql(row_id_, false).c_str()),
-      update_indexed_(file.connection(), fast_update_sql(row_id_, true).c_str()),
-      update_with_pieces_(file.connection(),
-                          fast_update_sql(row_id_, false, "bytes = x''").c_str()),
+      update_plain_(file.connection(), fast_update_sql(false).c_str()),
+      update_indexed_(file.connection(), fast_update_sql(true).c_str()),
+      update_with_pieces_(file.connection(), fast_update_sql(false, "bytes = x''").c_str()),
       extend_piece_(file.connection(),
                     "UPDATE OR FAIL pieces SET bytes = CAST(bytes || ?3 AS BLOB) WHERE rowid ="
                     " (SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2"
@@ -100,14 +97,11 @@ GrainRows::GrainRows(StoreFile& file)
             " WHERE (type, key) >= (?1, ?2) AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
       due_(file.connection(),
            "SELECT type, key, next_reminder, 0, 0 FROM grains WHERE next_reminder > 0"
-           " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3")
-{
-    if (file.has_row_ids()) {
-        move_to_end_.emplace(file.connection(),
-                             "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains)"
-                             " WHERE type = ?1 AND key = ?2");
-    }
-}
+           " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3"),
+      move_to_end_(file.connection(),
+                   "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains)"
+                   " WHERE type = ?1 AND key = ?2")
+{}
 
 LoadResult GrainRows::load(StoreKey const& key)
 {
@@ -221,8 +215,8 @@ CommitResult GrainRows::write(StoreWrite const& write)
         run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes));
     }
     // SQLite does not merge the pages of rows that have shrunk, so each would need its own write.
-    if (is_piece && had_bytes_in_row && move_to_end_) {
-        run(bind_key(*move_to_end_, write.key));
+    if (is_piece && had_bytes_in_row) {
+        run(bind_key(move_to_end_, write.key));
     }
     return done;
 }

@@ -53,7 +53,6 @@ private:
     bool run(SqliteStatement& statement);
 
     StoreFile& file_;
-    std::string const row_id_; // the SQL expression for the row id
     // Caches row ids by the hash of the key, to save the index lookup. An entry may be wrong.
     std::vector<std::int64_t> row_ids_;
     SqliteStatement find_;
@@ -75,7 +74,7 @@ private:
     SqliteStatement drop_pieces_;
     SqliteStatement list_;
     SqliteStatement due_;
-    std::optional<SqliteStatement> move_to_end_; // empty if the table has no row ids
+    SqliteStatement move_to_end_;
 };
 
 } // namespace janus::detail

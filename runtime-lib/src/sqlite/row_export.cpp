@@ -47,13 +47,7 @@ try {
     connection.wait_when_busy();
     connection.forbid_changes();
     connection.run("BEGIN");
-    if (connection.number("SELECT count(*) FROM sqlite_master"
-                          " WHERE name IN ('grains', 'pieces')") != 2) {
-        throw StoreError(fmt::format("'{}' is not a Janus store; it was not changed", address));
-    }
-    if (connection.number("PRAGMA user_version") > sqlite_format_with_views) {
-        throw StoreError(fmt::format("the store '{}' was written by a newer Janus", address));
-    }
+    require_sqlite_store(connection, address);
     visit_sqlite_rows(connection, visit);
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(address, error));

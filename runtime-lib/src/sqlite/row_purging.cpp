@@ -19,20 +19,6 @@ SqliteStatement& for_row(SqliteStatement& statement, StoreKey const& key)
 
 } // namespace
 
-// The index uses no column that a plain write assigns. The UPDATE finds the sessions of older
-// versions, and the rows that were erased before `indexed_fields` existed.
-void add_purge_index(SqliteConnection& connection)
-{
-    if (connection.number("SELECT count(*) FROM pragma_table_info('grains')"
-                          " WHERE name = 'purge_at'") == 0) {
-        connection.run("ALTER TABLE grains ADD COLUMN purge_at INTEGER NOT NULL DEFAULT 0");
-        connection.run("UPDATE grains SET purge_at = 1 WHERE indexed_fields IS NULL"
-                       " AND (bytes IS NULL OR revision = 0 OR type = '@session')");
-    }
-    connection.run("CREATE INDEX IF NOT EXISTS purge ON grains (purge_at, type, key)"
-                   " WHERE purge_at > 0 OR indexed_fields = '{}'");
-}
-
 RowPurging::RowPurging(StoreFile& file)
     : file_(file), list_(file.connection(), R"(
           SELECT * FROM (

@@ -6,9 +6,6 @@
 
 namespace janus::detail {
 
-/// Adds the column and the index for the purge if they are missing. An older Janus can ignore both.
-void add_purge_index(SqliteConnection& connection);
-
 class RowPurging {
 public:
     explicit RowPurging(StoreFile& file);

@@ -115,6 +115,12 @@ void SqliteConnection::forbid_changes()
     run("PRAGMA query_only=ON");
 }
 
+void SqliteConnection::allow_changes()
+{
+    sqlite3_db_config(handle_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, nullptr);
+    run("PRAGMA query_only=OFF");
+}
+
 void SqliteConnection::read_blob(char const* table, char const* column, std::int64_t row_id,
                                  std::string& to)
 {

@@ -53,6 +53,7 @@ public:
     void wait_when_busy();
     // Makes all writes fail, and leaves the log as it is. Call it before the first statement.
     void forbid_changes();
+    void allow_changes();
     // Appends a large value to `to`, avoiding the extra copy that a statement would make.
     void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "sqlite/store_file.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -21,7 +20,6 @@ SqlPhrases sqlite_phrases()
         // SQLite sorts if the order includes an expression that is constant.
         .orders_by_constant = false,
         .begin_writing = "BEGIN IMMEDIATE",
-        .raise_format = fmt::format("PRAGMA user_version={}", sqlite_format_with_views),
     };
 }
 

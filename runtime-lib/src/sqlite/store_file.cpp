@@ -14,13 +14,11 @@
 
 #include "platform/platform.hpp"
 #include "sqlite/error_text.hpp"
-#include "sqlite/row_purging.hpp"
+#include "store/store_format.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-constexpr std::int64_t format_version = sqlite_format_with_views; // the newest one
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
 {
@@ -65,30 +63,45 @@ std::string const& checked_path(std::string const& path)
     return path;
 }
 
-// A copy through SQL text, as `sqlite3 .dump` makes it, has lost the application id and the format
-// version. Returns the format that its tables show, or 0 if they are not those of a store.
-std::int64_t format_of_sql_copy(SqliteConnection& connection)
+bool has_tables(SqliteConnection& connection)
 {
-    return connection.number(R"(
-        SELECT 1 + EXISTS (SELECT 1 FROM pragma_table_info('pieces'))
-            + EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'index' AND name GLOB 'janus_*')
-        FROM pragma_application_id, pragma_user_version
-        WHERE application_id = 0 AND user_version = 0
-            AND (SELECT group_concat(name) FROM pragma_table_info('grains'))
-                GLOB 'type,key,etag,epoch,owner,write_id,revision,stored_at,bytes*'
-            AND (SELECT group_concat(name) FROM pragma_table_info('processes'))
-                GLOB 'number,process_id*')");
+    return connection.number("SELECT count(*) FROM sqlite_master") != 0;
 }
 
 } // namespace
 
+// The tables identify a store and its format, because a copy through SQL text, as `sqlite3 .dump`
+// makes it, has lost the application id and the user version.
+void require_sqlite_store(SqliteConnection& connection, std::string const& path)
+{
+    if (!has_tables(connection)) {
+        refuse(path, "it is empty",
+               "It was not changed. Check the path, or start the program on it first.");
+    }
+    if (connection.number("PRAGMA application_id") != sqlite_application_id &&
+        connection.number("SELECT count(*) FROM pragma_table_info('grains')"
+                          " WHERE name IN ('etag', 'epoch', 'write_id')") != 3) {
+        refuse(path, "it is not a Janus store, but the database of another program",
+               "It was not changed. Choose another file with --store PATH.");
+    }
+    std::int64_t format = connection.number("PRAGMA user_version");
+    if (connection.number("SELECT count(*) FROM pragma_table_info('janus_format')") != 0) {
+        format = std::max(format, connection.number("SELECT max(version) FROM janus_format"));
+    }
+    require_store_format(path, format);
+}
+
 StoreFile::StoreFile(std::string const& path, Mode mode)
 try : connection_(checked_path(path)) {
     connection_.wait_when_busy();
+    connection_.forbid_changes(); // so that a file that is refused stays unchanged
+    if (mode == Mode::read || has_tables(connection_)) {
+        require_sqlite_store(connection_, path);
+    }
     if (mode == Mode::read) {
-        prepare_reading(path);
         return;
     }
+    connection_.allow_changes();
     prepare(path);
     lock_.emplace(path + ".processes");
     take_number();
@@ -100,62 +113,24 @@ try : connection_(checked_path(path)) {
            "Check the permissions of the folder, or choose another file with --store PATH.");
 }
 
-// The checks come before any write, so that a foreign or newer file stays unchanged.
-void StoreFile::check_format(std::string const& path)
-{
-    std::int64_t const tables = connection_.number("SELECT count(*) FROM sqlite_master");
-    // This comes before the id is read, because another process may be restoring the id.
-    bool const is_sql_copy = format_of_sql_copy(connection_) != 0;
-    std::int64_t const owner = connection_.number("PRAGMA application_id");
-    std::int64_t const version = connection_.number("PRAGMA user_version");
-    if (tables != 0 && owner != sqlite_application_id && !is_sql_copy) {
-        refuse(path, "it is the database of another program",
-               "It was not changed. Choose another file with --store PATH.");
-    }
-    if (version > format_version) {
-        refuse(
-            path,
-            fmt::format("it was written by a newer Janus (store format {}, this program knows {})",
-                        version, format_version),
-            "It was not changed. Build the program with that Janus, or choose another file with "
-            "--store PATH.");
-    }
-}
-
-void StoreFile::prepare_reading(std::string const& path)
-{
-    connection_.forbid_changes();
-    check_format(path);
-    if (connection_.number("SELECT count(*) FROM pragma_table_info('grains')"
-                           " WHERE name = 'plain_fields'") == 0) {
-        refuse(path, "it is empty, or its format is too old to be read without an upgrade",
-               "It was not changed. Start the program on it, or on a copy, and try again.");
-    }
-}
-
 void StoreFile::prepare(std::string const& path)
 {
-    check_format(path);
     use_write_ahead_log();
     connection_.run("PRAGMA synchronous=FULL");
     // On macOS, a plain fsync leaves the data in the cache of the disk. Other systems ignore this.
     connection_.run("PRAGMA fullfsync=ON");
     connection_.run("BEGIN IMMEDIATE");
     try {
-        if (std::int64_t const format = format_of_sql_copy(connection_); format != 0) {
-            connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
-                                        sqlite_application_id, format)
-                                .c_str());
-        } else if (connection_.number("PRAGMA user_version") == 0) {
+        if (has_tables(connection_)) { // another process may have created them just now
+            require_sqlite_store(connection_, path);
+        } else {
             create_tables();
         }
-        add_optional_columns();
-        if (connection_.number("PRAGMA user_version") < 2) {
-            upgrade_to_pieces(path);
+        if (connection_.number("PRAGMA user_version") != store_format) {
+            connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
+                                        sqlite_application_id, store_format)
+                                .c_str());
         }
-        add_field_columns();
-        add_purge_index(connection_);
-        connection_.run("CREATE TABLE IF NOT EXISTS stamp (value BLOB)"); // see FileWatch
         connection_.run("COMMIT");
     } catch (...) {
         connection_.try_run("ROLLBACK");
@@ -183,66 +158,31 @@ void StoreFile::use_write_ahead_log()
     }
 }
 
+// The index `purge` uses no column that a plain write assigns. FileWatch uses the table `stamp`.
 void StoreFile::create_tables()
 {
-    connection_.run(("PRAGMA application_id=" + std::to_string(sqlite_application_id)).c_str());
-    connection_.run("CREATE TABLE processes ("
-                    " number INTEGER PRIMARY KEY AUTOINCREMENT,"
-                    " process_id INTEGER NOT NULL)");
-    connection_.run("CREATE TABLE grains ("
-                    " type TEXT NOT NULL, key BLOB NOT NULL,"
-                    " etag INTEGER NOT NULL, epoch INTEGER NOT NULL, owner INTEGER NOT NULL,"
-                    " write_id INTEGER NOT NULL, revision INTEGER NOT NULL,"
-                    " stored_at INTEGER NOT NULL, bytes BLOB,"
-                    " PRIMARY KEY (type, key))");
-}
-
-// Adds what older programs can ignore, so that the format version need not change.
-void StoreFile::add_optional_columns()
-{
-    connection_.run("CREATE TABLE IF NOT EXISTS claims ("
-                    " type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,"
-                    " PRIMARY KEY (type, key)) WITHOUT ROWID");
-    if (connection_.number("SELECT count(*) FROM pragma_table_info('claims')"
-                           " WHERE name = 'epoch'") == 0) {
-        connection_.run("ALTER TABLE claims ADD COLUMN epoch INTEGER NOT NULL DEFAULT 1");
-    }
-    if (connection_.number("SELECT count(*) FROM pragma_table_info('processes')"
-                           " WHERE name = 'program'") == 0) {
-        connection_.run("ALTER TABLE processes ADD COLUMN program TEXT");
-        connection_.run("ALTER TABLE processes ADD COLUMN types TEXT");
-        connection_.run("ALTER TABLE processes ADD COLUMN first INTEGER");
-    }
-}
-
-void StoreFile::add_field_columns()
-{
-    if (connection_.number("SELECT count(*) FROM pragma_table_info('grains')"
-                           " WHERE name = 'indexed_fields'") == 0) {
-        connection_.run("ALTER TABLE grains ADD COLUMN indexed_fields TEXT");
-        connection_.run("ALTER TABLE grains ADD COLUMN plain_fields TEXT");
-    }
-}
-
-// A program of format 1 would mistake a state that is stored in pieces for an empty one. It refuses
-// an upgraded store when it starts, so the upgrade only has to check for programs that are running
-// now.
-void StoreFile::upgrade_to_pieces(std::string const& path)
-{
-    ProcessLock const others(path + ".processes");
-    SqliteStatement all(connection_, "SELECT number, process_id FROM processes");
-    while (all.step()) {
-        if (others.is_held(all.number(0))) {
-            refuse(path, fmt::format("process {} uses it with an older Janus", all.number(1)),
-                   "It was not changed. Stop that process; the next start upgrades the store.");
-        }
-    }
-    connection_.run("ALTER TABLE grains ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0");
-    connection_.run("ALTER TABLE grains ADD COLUMN next_reminder INTEGER NOT NULL DEFAULT 0");
-    connection_.run("CREATE INDEX reminders ON grains (next_reminder) WHERE next_reminder > 0");
-    connection_.run("CREATE TABLE pieces (type TEXT NOT NULL, key BLOB NOT NULL,"
-                    " etag INTEGER NOT NULL, bytes BLOB NOT NULL, UNIQUE (type, key, etag))");
-    connection_.run("PRAGMA user_version=2");
+    connection_.run(R"(
+        CREATE TABLE janus_format (version INTEGER NOT NULL);
+        CREATE TABLE processes (
+            number INTEGER PRIMARY KEY AUTOINCREMENT, program TEXT, types TEXT, first INTEGER,
+            process_id INTEGER NOT NULL);
+        CREATE TABLE grains (
+            type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, epoch INTEGER NOT NULL,
+            owner INTEGER NOT NULL, write_id INTEGER NOT NULL, revision INTEGER NOT NULL,
+            stored_at INTEGER NOT NULL, bytes BLOB, checksum INTEGER NOT NULL DEFAULT 0,
+            next_reminder INTEGER NOT NULL DEFAULT 0, indexed_fields TEXT, plain_fields TEXT,
+            purge_at INTEGER NOT NULL DEFAULT 0, PRIMARY KEY (type, key));
+        CREATE TABLE claims (
+            type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,
+            epoch INTEGER NOT NULL DEFAULT 1, PRIMARY KEY (type, key)) WITHOUT ROWID;
+        CREATE TABLE pieces (
+            type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
+            UNIQUE (type, key, etag));
+        CREATE TABLE stamp (value BLOB);
+        CREATE INDEX reminders ON grains (next_reminder) WHERE next_reminder > 0;
+        CREATE INDEX purge ON grains (purge_at, type, key)
+            WHERE purge_at > 0 OR indexed_fields = '{}')");
+    connection_.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
 }
 
 // The lock is taken before the commit, so that a process that sees the number also sees the lock. A
@@ -293,11 +233,6 @@ bool StoreFile::has_issued_own_number()
 {
     return connection_.number("SELECT max(seq) FROM sqlite_sequence WHERE name = 'processes'") >=
            (own_number_ & 0xFFFF'FFFF);
-}
-
-bool StoreFile::has_row_ids()
-{
-    return connection_.number("SELECT wr FROM pragma_table_list('grains')") == 0;
 }
 
 std::int64_t StoreFile::process_id(std::int64_t number)

@@ -1,5 +1,5 @@
 #pragma once
-// StoreFile opens an SQLite file, checks that it is a usable Janus store, and upgrades its format.
+// StoreFile opens or creates an SQLite file, and checks that it is a usable Janus store.
 // If the constructor throws StoreError, it has changed nothing. One thread at a time may use it.
 
 #include <atomic>
@@ -14,8 +14,9 @@ namespace janus::detail {
 
 /// Marks a file as a store. Its bytes are "JNUS".
 inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
-/// The format of a file in which some program exposes fields. Other files have format 2.
-inline constexpr std::int64_t sqlite_format_with_views = 3;
+
+/// Throws StoreError unless the file is a store of the present format. It only reads.
+void require_sqlite_store(SqliteConnection& connection, std::string const& path);
 
 class StoreFile {
 public:
@@ -33,21 +34,13 @@ public:
     // Returns false if the store dates from before this process took its number.
     bool has_issued_own_number();
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
-    // Returns false for an older store whose table `grains` is WITHOUT ROWID. Such a table is not
-    // converted, because copying it would take too long.
-    bool has_row_ids();
     // Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
 
 private:
-    void check_format(std::string const& path);
-    void prepare_reading(std::string const& path);
     void prepare(std::string const& path);
     void use_write_ahead_log();
     void create_tables();
-    void add_optional_columns();
-    void add_field_columns();
-    void upgrade_to_pieces(std::string const& path);
     void take_number();
     void delete_claims_of_dead_processes();
 

@@ -114,7 +114,7 @@ public:
         }
         for (json::value const& facts : older_) {
             Schema& schema = old_.schemas.emplace_back(Schema{facts});
-            if (Schema const* const later = new_.counterpart_of(schema)) {
+            if (Schema const* const later = new_.schema_of(schema.name())) {
                 schema.add_secrets_of(*later);
             }
         }

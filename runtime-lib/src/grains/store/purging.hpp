@@ -69,9 +69,6 @@ class StorePurging {
 public:
     using CandidatesListed = std::function<void(CandidatePage)>;
 
-    /// Adds what a store of an older Janus lacks for purging. It may block briefly, and continue in
-    /// the background. `list_candidates` fails until it has finished.
-    virtual void prepare_purging() {}
     /// Lists candidates in the order of their positions. The cost does not depend on other rows.
     virtual void list_candidates(CandidateQuery query, CandidatesListed done) = 0;
     /// Carries out the edit before all later requests for its row, or never.

@@ -43,7 +43,6 @@ public:
     StoreFeatures features() override;
     // Fails until all members have written back, because the rows may lack commits until then.
     void use_view(ViewRequest const& request, ViewUsed done) override;
-    void prepare_purging() override { store_->features().purging->prepare_purging(); }
     void list_candidates(CandidateQuery query, CandidatesListed done) override;
     // Fails until all members have written back.
     void edit(RowEdit change, Committed done) override;

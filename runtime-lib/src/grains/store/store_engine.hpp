@@ -45,7 +45,7 @@ struct StoreEngine {
     /// Visits every row that was ever written, as of one moment, and changes nothing in the store.
     /// The rows lack their owner, epoch, write id and columns. Throws StoreError. It may be null.
     void (*export_rows)(std::string const& address, RowVisitor const& visit) = nullptr;
-    /// Works like `open` for a caller that only reads, but neither creates nor upgrades the store.
+    /// Works like `open` for a caller that only reads, but does not create the store.
     /// If it is null, such a caller uses `open`.
     std::unique_ptr<Store> (*open_for_reading)(std::string const& address) = nullptr;
 };

@@ -117,7 +117,7 @@ void create_distributed_tables(Session& session)
         server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
-        queue_format(server, postgresql_format_with_buckets);
+        queue_format(server);
     }
     server.queue("COMMIT");
     server.commit();

@@ -72,9 +72,6 @@ std::string PostgresError::hint() const
     if (sqlstate_ == "42501") {
         return "Let the user create tables in its schema, and read and write those named janus_*.";
     }
-    if (sqlstate_ == "55000" && cause().find("janus_members") != std::string::npos) {
-        return "Let the table's owner run: ALTER TABLE janus_members REPLICA IDENTITY FULL;";
-    }
     if (sqlstate_ == "26000" || sqlstate_ == "42P05") {
         return "A pooler seems to run in transaction mode; use its session mode, or connect "
                "directly.";

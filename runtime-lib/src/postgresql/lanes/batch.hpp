@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "postgresql/connection/pipeline.hpp"
-#include "postgresql/purge_schema.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "store/batching_store.hpp"
 
@@ -17,9 +16,8 @@ namespace janus::detail {
 
 class Batch {
 public:
-    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys,
-          PurgeSchema::Level purge_schema = PurgeSchema::Level::nothing)
-        : server_(server), owner_(owner), keys_(keys), purge_schema_(purge_schema)
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys)
+        : server_(server), owner_(owner), keys_(keys)
     {}
 
     // Makes the transaction fail almost at once if it meets a lock. Call it before `add`.
@@ -68,7 +66,6 @@ private:
     Pipeline& server_;
     std::uint64_t const owner_;
     StoredKeys const& keys_;
-    PurgeSchema::Level const purge_schema_;
     std::set<std::uint64_t> dead_owners_;
     Tables tables_ = Tables::plain(); // of the requests that are being added
     std::vector<BatchingStore::Requests> added_;

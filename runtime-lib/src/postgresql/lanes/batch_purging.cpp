@@ -79,10 +79,6 @@ void Batch::queue_unprepared(std::string_view sql, std::initializer_list<Pipelin
 
 void Batch::queue_candidates(Request& request)
 {
-    if (purge_schema_ != PurgeSchema::Level::index) {
-        request.list_result = {StoreStatus::unavailable};
-        return;
-    }
     static std::string const sql = fmt::format(R"(
         SELECT type, {}, key, purge_at, stored_at, owner,
             /*-NOT pg_try_advisory_xact_lock_shared(owner)*/ /*+true*/
@@ -125,10 +121,7 @@ void Batch::queue_edits(Group edits)
         return one->purge->edit.kind == RowEdit::Kind::remove &&
                one->write.key.key.size() > max_plain_key;
     };
-    std::erase_if(edits, [&](Request const* one) { // see StoredKeys::look_up
-        return removes_long_key(one) && keys_.of(*one).second == one->write.key.key;
-    });
-    if (edits.empty() || purge_schema_ == PurgeSchema::Level::nothing) {
+    if (edits.empty()) {
         return;
     }
     if (tables_.has_buckets()) {
@@ -199,7 +192,7 @@ void Batch::queue_whole_key_removal(std::string_view stored_key)
 
 void Batch::queue_purge_times(Group const& commits)
 {
-    if (commits.empty() || purge_schema_ == PurgeSchema::Level::nothing) {
+    if (commits.empty()) {
         return;
     }
     KeyArrays const rows(keys_, commits);

@@ -293,15 +293,13 @@ void Lane::for_each_group(Requests requests, std::function<void(Tables, Requests
 StoredKeys Lane::look_up_keys(Requests requests)
 {
     StoredKeys keys;
-    for_each_group(requests, [&](Tables tables, Requests group) {
-        keys.look_up(session_.server(), tables, group);
-    });
+    keys.look_up(session_.server(), requests);
     return keys;
 }
 
 Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
 {
-    Batch batch(session_.server(), owner_, keys, context_.purge_schema.level());
+    Batch batch(session_.server(), owner_, keys);
     if (first != nullptr) {
         session_.server().queue(first);
         batch.skip_result();

@@ -37,7 +37,6 @@ public:
 /// Holds what all lanes of a store share. Any thread may use it.
 struct LaneContext {
     BatchingStore const& store;
-    PurgeSchema& purge_schema;
     LaneRouter* router = nullptr; ///< Is set before the first request.
     std::atomic<std::uint64_t> owner{0};
     std::atomic<std::uint64_t> wanted_timeline{0};

@@ -10,29 +10,28 @@ namespace janus::detail {
 namespace {
 
 // Returns whether the store has buckets.
-bool open_tables(Session& session, SchemaChanges changes)
+bool open_tables(Session& session, SchemaChanges changes, std::string_view name)
 {
     Pipeline& server = session.server();
     bool const is_citus = has_citus(server);
     if (is_citus) {
         require_coordinator(server);
     }
-    if (changes == SchemaChanges::forbidden) {
-        require_tables(server);
-    } else if (is_citus && !has_store(server)) {
+    // A user of existing tables needs no permission to create any.
+    if (changes == SchemaChanges::allowed && is_citus && !has_store(server)) {
         create_distributed_tables(session);
     }
-    std::uint64_t const format = create_tables(server);
-    if (format > postgresql_format_with_buckets) {
-        throw PostgresError("it was written by a newer Janus", PostgresError::Kind::refused,
-                            "It was not changed. Build the program with that Janus.");
+    if (changes == SchemaChanges::allowed && !has_store(server)) {
+        create_tables(server);
     }
-    if (format == postgresql_format_with_buckets && !is_citus) {
+    require_tables(server, name);
+    bool const has_buckets = has_bucket_column(server);
+    if (has_buckets && !is_citus) {
         throw PostgresError("its tables were made for Citus, which this server lacks",
                             PostgresError::Kind::refused,
                             "Move a store with `janusc state dump` and `janusc state restore`.");
     }
-    return format == postgresql_format_with_buckets;
+    return has_buckets;
 }
 
 } // namespace
@@ -44,7 +43,7 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
     std::unique_ptr<MainLane> lane;
     try {
         first.open();
-        group->has_buckets = open_tables(first, group->schema_changes);
+        group->has_buckets = open_tables(first, group->schema_changes, context.store.name());
         if (group->has_buckets) {
             first.plan_for_buckets();
         }
@@ -88,7 +87,6 @@ void MainLane::on_opened()
     check_server();
     session_.queue_takeover(owner());
     prepare(tables_);
-    context_.purge_schema.check(server);
     proof_.check_standbys(session_);
     is_pooled_ = session_.is_pooled();
     server_->group->rows_wait_for_standby = session_.waits_for_standby();

@@ -7,7 +7,6 @@
 
 #include "../store/postgresql_clients.hpp"
 #include "postgresql/postgresql_dialect.hpp"
-#include "postgresql/schema.hpp"
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
@@ -243,25 +242,13 @@ TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of ot
     CHECK(client.sql("SELECT owner FROM \"Old \"\"ones\"\"\"") == "ann\n");
     CHECK_THROWS(client.sql("SELECT owner FROM accounts"));
     CHECK(client.indexes() == index_names(old_accounts, client.dialect));
-    CHECK_NOTHROW(client.open()); // with the raised format
 }
 
-TEMPLATE_TEST_CASE("a store without the columns is upgraded when it is opened", "[store][query]",
-                   SqliteClient, PostgresqlClient)
+TEMPLATE_TEST_CASE("the script of a view can be repeated", "[store][query]", SqliteClient,
+                   PostgresqlClient)
 {
     TestType client;
     put(*client.open(), "ann", {});
-    client.sql("DROP INDEX IF EXISTS purge"); // SQLite refuses to drop a column of an index
-    for (char const* const column : {"indexed_fields", "plain_fields"}) {
-        client.sql(fmt::format("ALTER TABLE {} DROP COLUMN {}", client.table, column));
-    }
-    auto const store = client.open();
-    CHECK(store_calls::load(*store, row_key("ann")).row.bytes == "state");
-    CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 5}}) == "ann ");
-    char const* const format = std::is_same_v<TestType, SqliteClient>
-                                   ? "SELECT user_version - 1 FROM pragma_user_version"
-                                   : "SELECT max(version)::text FROM janus_format";
-    CHECK(client.sql(format) == "1\n"); // an older Janus can still use the store
     for (int repetition = 0; repetition < 2; ++repetition) {
         std::vector<std::string> const script = view_script(accounts, client.dialect);
         if constexpr (std::is_same_v<TestType, SqliteClient>) {
@@ -270,7 +257,6 @@ TEMPLATE_TEST_CASE("a store without the columns is upgraded when it is opened", 
             std::ranges::for_each(script, [&](std::string const& one) { client.sql(one); });
         }
     }
-    CHECK(client.sql(format) == "2\n");
     CHECK(client.indexes() == index_names(accounts, client.dialect));
 }
 
@@ -365,20 +351,6 @@ TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[s
     CHECK(client.sql(count) == "1\n");
     client.sql("UPDATE janus_grains SET type = 'Other'");
     CHECK(client.sql(count) == "0\n");
-}
-
-TEST_CASE("a role that may not add the columns is shown the statement", "[store][query]")
-{
-    PostgresqlClient client;
-    client.open();
-    client.sql("ALTER TABLE janus_grains DROP COLUMN indexed_fields, DROP COLUMN plain_fields");
-    client.sql("CREATE ROLE clerk LOGIN");
-    client.sql("GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO clerk");
-    std::string const url = client.server.url() + "&user=clerk";
-    CHECK_THROWS_WITH(janus::open_store(url, "test"),
-                      Catch::Matchers::ContainsSubstring(add_field_columns_sql));
-    client.sql(add_field_columns_sql);
-    CHECK_NOTHROW(janus::open_store(url, "test"));
 }
 
 TEST_CASE("the client encoding of a role does not change exposed text", "[store][query]")

@@ -174,17 +174,6 @@ void only_errors_of_the_row_are_permanent(Setting& s)
     }
 }
 
-void long_key_of_an_older_version_keeps_its_row(Setting& s)
-{
-    s.person.sql("INSERT INTO janus_grains (type, key, owner, etag, bytes)"
-                 " VALUES ('old', repeat('a', 9000)::bytea, 1, 1, 'kept')");
-    StoreKey const key{"old", std::string(9'000, 'a')};
-    CHECK(load(*s.store, key).row.bytes == "kept");
-    CHECK(commit(*s.store, write_of(key, 1, 2, "new")).status == StoreStatus::done);
-    CHECK(s.person.sql("SELECT count(*) FROM janus_grains WHERE type = 'old'") == 1);
-    CHECK((result_of<janus::ListResult>(*s.store, &Store::list, key, 1U).keys.at(0) == key));
-}
-
 void added_column_breaks_no_prepared_statement(Setting& s)
 {
     s.person.sql("ALTER TABLE janus_grains ADD note text");
@@ -210,11 +199,10 @@ void no_heartbeat_without_a_session_for_rows(Setting& s)
     CHECK(exchange_with(*table, {.heartbeat_node = 1}).failure == "");
 }
 
-TEST_CASE("the store copes with what an administrator or an older version has done", "[store]")
+TEST_CASE("the store copes with what an administrator has done", "[store]")
 {
     Setting setting;
     only_errors_of_the_row_are_permanent(setting);
-    long_key_of_an_older_version_keeps_its_row(setting);
     added_column_breaks_no_prepared_statement(setting);
     no_heartbeat_without_a_session_for_rows(setting);
 }

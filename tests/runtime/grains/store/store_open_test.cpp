@@ -150,38 +150,25 @@ TEST_CASE("an empty file becomes a store", "[store][sqlite]")
     CHECK(refusal(folder.file("store.db")).empty());
 }
 
-TEST_CASE("a store of format 1 is upgraded when no older program uses it", "[store][sqlite]")
+TEST_CASE("a copy through SQL text keeps its format", "[store][sqlite]")
 {
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
-    auto older = janus::open_sqlite_store(path);
-    run_sql(path, "DROP TABLE pieces; ALTER TABLE grains DROP checksum; PRAGMA user_version=1;"
-                  "DROP INDEX purge; ALTER TABLE grains DROP purge_at;"
-                  "DROP INDEX reminders; ALTER TABLE grains DROP next_reminder;"
-                  "ALTER TABLE grains DROP indexed_fields; ALTER TABLE grains DROP plain_fields;"
-                  "INSERT INTO grains VALUES ('t', x'6b', 4, 1, 1, 0, 1, 0, zeroblob(5000))");
-    CHECK(says(refusal(path), "uses it with an older Janus"));
-    older.reset();
-    janus::StoreRow const row = store_calls::load(*janus::open_sqlite_store(path), {"t", "k"}).row;
-    CHECK((row.etag == 4 && row.bytes.size() == 5'000 && row.checksum == 0));
+    janus::open_sqlite_store(path);
+    run_sql(path, "PRAGMA user_version=0; PRAGMA application_id=0");
+    CHECK(refusal(path).empty());
+    run_sql(path, "PRAGMA user_version=0; UPDATE janus_format SET version = 99");
+    CHECK(says(refusal(path), "newer Janus (store format 99"));
 }
 
-TEST_CASE("writes find their rows even if the row ids have changed or do not exist",
-          "[store][sqlite]")
+TEST_CASE("writes find their rows even if the row ids have changed", "[store][sqlite]")
 {
     using namespace store_calls;
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
-    janus::open_sqlite_store(path);
-    bool const is_older = GENERATE(false, true);
-    if (is_older) {
-        run_sql(path, "DROP TABLE grains; CREATE TABLE grains (type, key, etag, epoch, owner,"
-                      " write_id, revision, stored_at, bytes, checksum, next_reminder,"
-                      " PRIMARY KEY (type, key)) WITHOUT ROWID");
-    }
     auto const store = janus::open_sqlite_store(path);
     for (std::uint64_t etag = 0; etag < 4; ++etag) {
-        if (etag == 3 && !is_older) { // swap the two row ids, as VACUUM may
+        if (etag == 3) { // swap the two row ids, as VACUUM may
             run_sql(path, "UPDATE grains SET rowid = -rowid; UPDATE grains SET rowid = 3 + rowid");
         }
         for (std::string const key : {"a", "b"}) {

@@ -205,7 +205,6 @@ private:
 void start_purge(GrainHost& host, Store& store)
 {
     if (!host.is_stopping()) {
-        store.features().purging->prepare_purging();
         start_background_scan(host, std::make_unique<PurgeScan>(host, store));
     }
 }

@@ -13,16 +13,14 @@ namespace janus::detail {
 
 /// Holds the pieces of a dialect that do not depend on a view.
 struct SqlPhrases {
-    std::string table;                ///< The table of grains.
-    std::string key;                  ///< The expression by which indexes order keys.
-    std::string values_parameter;     ///< `ViewStatement::values`, as a JSON object.
-    std::string key_parameter;        ///< `ViewStatement::key`, comparable with `key`.
-    std::string index_prefix = {};    ///< Precedes the columns of every index.
-    std::string index_manner = {};    ///< Follows CREATE INDEX and DROP INDEX.
-    bool orders_by_constant = false;  ///< ORDER BY must include a column that WHERE has fixed.
-    std::string begin_writing;        ///< Begins a transaction that changes the schema.
-    std::string raise_format;         ///< Marks the store as one that has views.
-    std::string script_preamble = {}; ///< The first statement of `view_script`, if any.
+    std::string table;               ///< The table of grains.
+    std::string key;                 ///< The expression by which indexes order keys.
+    std::string values_parameter;    ///< `ViewStatement::values`, as a JSON object.
+    std::string key_parameter;       ///< `ViewStatement::key`, comparable with `key`.
+    std::string index_prefix = {};   ///< Precedes the columns of every index.
+    std::string index_manner = {};   ///< Follows CREATE INDEX and DROP INDEX.
+    bool orders_by_constant = false; ///< ORDER BY must include a column that WHERE has fixed.
+    std::string begin_writing;       ///< Begins a transaction that changes the schema.
 };
 
 /// Spells the SQL in which engines differ. Any thread may use a dialect.

@@ -84,8 +84,6 @@ void ignore_other_versions(std::vector<SchemaObject>& existing, GrainView const&
 
 } // namespace
 
-// The format is raised, because a version of Janus that does not know the JSON objects would leave
-// stale values in them. Until a program has exposed a field, such a version can still be used.
 Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
                           std::vector<SchemaObject> existing, bool only_adds)
 {
@@ -95,9 +93,6 @@ Statements schema_changes(GrainView const& view, SqlDialect const& dialect,
     Statements changes;
     add_index_changes(changes, ViewSql(view, dialect), dialect, existing);
     add_view_changes(changes, view, dialect, existing);
-    if (!changes.empty()) {
-        changes.insert(changes.begin(), dialect.phrases.raise_format);
-    }
     return changes;
 }
 
@@ -106,9 +101,6 @@ Statements view_script(GrainView const& view, SqlDialect const& dialect)
     // The view counts as present here, because its statements need a guard.
     SchemaObject const present{std::string(view.name), true, true};
     Statements script = schema_changes(view, dialect, {present}, false);
-    if (!dialect.phrases.script_preamble.empty()) {
-        script.insert(script.begin(), dialect.phrases.script_preamble);
-    }
     if (!view.name.empty()) {
         std::ranges::copy(dialect.create_view_guarded(view), std::back_inserter(script));
     }
