@@ -37,8 +37,6 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git make zstd
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # a test builds an earlier commit
       - uses: actions/cache@v4
         with:
           path: ${{ env.CCACHE_DIR }}

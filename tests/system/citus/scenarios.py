@@ -377,7 +377,7 @@ def upgrade(lab):
     """A rehearsal reads all workers, and a query shows a renamed grain once."""
     old = (HERE / "counters.jan").read_text()
     new = old.replace("Counter(", "Tally(").replace("Counter.by_", "Tally.by_")
-    rename = '@was("counters.Counter") @view'
+    rename = '@name("counters.Counter") @view'
     for folder, text in ("old", old), ("new", new.replace("@view", rename)):
         os.mkdir(folder)
         Path(folder, "counters.jan").write_text(text)
@@ -395,7 +395,7 @@ def upgrade(lab):
         top = lambda: re.findall(r'"count":(\d+)', service.call("top")[1])
         wait_until(lambda: top() == ["501", "499", "498"], "the query shows the new row alone")
         view = lambda: service.schema.sql("SELECT count(*), max(count) FROM counters")
-        wait_until(lambda: view() == "500|501", "the new version has replaced the view")
+        wait_until(lambda: view() == "500|501", "the view shows the new count")
         service.nodes[0].kill()
         service.schema.sql("DROP VIEW counters")
         script = run("janusc", "schema", "sql", "postgresql", "new/counters.jan")

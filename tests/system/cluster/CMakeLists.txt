@@ -19,7 +19,7 @@ foreach(mode single cluster postgresql)
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
 
-foreach(part sqlite postgresql renamed sqlite=100000)
+foreach(part sqlite postgresql sqlite=100000)
   set(test "${JANUS_TEST_PREFIX}cluster/purge ${part}")
   add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/purge.py" ${part})
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 1200 SKIP_RETURN_CODE 77

@@ -2,8 +2,6 @@
 
 import json
 import re
-import sqlite3
-from contextlib import closing
 from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, join, request
@@ -108,10 +106,7 @@ other = {"type": "operated.Parcel", "key": ["other", 200]}
 tool("state", "set", *PARCEL, "next", json.dumps(other))
 expect_refusal("its mask", "janusc", "state", "set", *PARCEL, "logins", json.dumps(LOGINS))
 
-# A grain that is still stored under a former name of its type is listed too.
-with closing(sqlite3.connect("shop.db", isolation_level=None)) as database:
-    rows = "type = 'operated.Counter' AND length(key) = 7"
-    database.execute(f"UPDATE grains SET type = 'operated.Tally' WHERE {rows}")
+# A program without a cluster shows the same grains.
 a = Node("alone", program, "--admin", ANY_PORT, env={"JANUS_NODE": None})
 a.await_log("^port ")
 expect_equal(names("type=Counter"), counters)

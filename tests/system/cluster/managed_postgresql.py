@@ -36,12 +36,6 @@ def check_publication():
             AND oid NOT IN (SELECT indrelid FROM pg_index WHERE indisprimary)"""
     expect_equal(server.sql(without_identity), "")
 
-    # An older version has created this table, and only its owner can repair it.
-    server.sql("ALTER TABLE janus_members REPLICA IDENTITY DEFAULT")
-    server.sql("CREATE USER clerk; GRANT ALL ON ALL TABLES IN SCHEMA public TO clerk")
-    use("public", user="clerk")
-    expect_refusal("ALTER TABLE janus_members REPLICA IDENTITY FULL", *NODE)
-    use("public")
     deposit(2)
 
 

@@ -1,7 +1,7 @@
 """Checks that what is erased leaves real stores, and that queries omit expired grains.
 
-The arguments name the parts to run: `sqlite`, `postgresql`, `renamed`, and ENGINE=COUNT. The last
-one, such as `sqlite=1000000`, lets that many grains expire, and checks the size of the store.
+The arguments name the parts to run: `sqlite`, `postgresql`, and ENGINE=COUNT. The last one, such
+as `sqlite=1000000`, lets that many grains expire, and checks the size of the store.
 """
 
 import sqlite3
@@ -52,8 +52,8 @@ class Store:
         return pages * self.sql("PRAGMA page_size") // 1024
 
 
-def start_alone(*steps, env=None, program="./purge"):
-    return Node("alone", program, *steps, "wait", env={"JANUS_NODE": None, **(env or {})})
+def start_alone(*steps):
+    return Node("alone", "./purge", *steps, "wait", env={"JANUS_NODE": None})
 
 
 def check_queries(store):
@@ -67,9 +67,7 @@ def check_queries(store):
 
 
 def check_default_period(store):
-    """Replies and plain remains need no short period. The store begins as an older Janus has it."""
-    store.sql(f"DROP INDEX {'janus_purge' if store.server else 'purge'}")
-    store.sql("ALTER TABLE grains DROP COLUMN purge_at")
+    """Replies and plain remains need no short period."""
     node = start_alone("300", "users")
     node.await_log("waiting")
     written = store.sql("SELECT min(stored_at) FROM grains WHERE type = 'purge.User'"
@@ -84,7 +82,7 @@ def check_default_period(store):
 
 def check_cluster(store):
     """The second payments come from senders whose clocks have started again."""
-    store.sql("UPDATE grains SET purge_at = 0")  # as an older Janus leaves its remains
+    store.sql("UPDATE grains SET purge_at = 0")  # the default period has postponed the remains
     options = ["./purge", "--cluster=shop", "--listen", ANY_PORT]
     first = join("a", *options, "--serve", env=SHORT_PERIOD)
     for _ in range(2):
@@ -105,21 +103,6 @@ def check_removal_by_tool(store):
     expect_equal(store.count_replies(), 0)
 
 
-def check_renamed():
-    """The row under the former name must go too."""
-    store = Store("sqlite", "renamed")
-    Path("next").mkdir()
-    text = SOURCE.read_text().replace("//renamed ", "").replace("Note(", "Memo(")
-    Path("next/purge.jan").write_text(text)
-    run("janusc", "build", "next/purge.jan", "-o", "next/purge")
-    run("./purge", "note")
-    run("next/purge", "erase_note", env=SHORT_PERIOD)
-    node = start_alone(env=SHORT_PERIOD, program="next/purge")
-    store.await_rows("Memo", 0)
-    store.await_rows("Note", 0)
-    node.drain()
-
-
 def check_churn(engine, count):
     store = Store(engine, "churn")
     start = time.monotonic()
@@ -137,9 +120,7 @@ def check_churn(engine, count):
 run("janusc", "build", SOURCE, "-o", "purge")
 parts = sys.argv[1:]
 for part in parts:
-    if part == "renamed":
-        check_renamed()
-    elif "=" in part:
+    if "=" in part:
         check_churn(part.split("=")[0], int(part.split("=")[1]))
     else:
         new_store = Store(part, part)

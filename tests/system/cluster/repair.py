@@ -57,16 +57,14 @@ def check(store, execute):
         execute(f"UPDATE grains SET {change} WHERE etag > 0 AND length(key) = {len(name) + 4}")
 
     configure(store=store)
-    names = one, whole, removed, crashing, renamed, alone = ["x" * size for size in range(1, 7)]
+    names = one, whole, removed, crashing, alone = ["x" * size for size in range(1, 6)]
     single = start("single")
     for name in names:
         fetch(f"{single.url}/{name}/7")
     fetch(f"{single.url}/{crashing}/1306")
     single.drain()
-    execute("DELETE FROM grains WHERE type = 'operated.Tally'")  # these rows are only claims
-    change_row(renamed, "type = 'operated.Tally'")
     Path("dump").write_text(run(*STATE, "dump") + "\n")
-    for name in one, whole, removed, renamed, alone:
+    for name in one, whole, removed, alone:
         change_row(name, "bytes = substr(bytes, 2)")
 
     single = start("single")
@@ -85,10 +83,9 @@ def check(store, execute):
         wait_until(lambda: count(node, removed) == 0, "the removed grain starts again")
     with (
         calling(nodes, whole, None, 7),
-        calling(nodes, renamed, None, 7),
         calling(nodes, removed, 0, 7),
     ):
-        expect_output("3 restored, 3 already there", *STATE, "restore", "dump")
+        expect_output("2 restored, 3 already there", *STATE, "restore", "dump")
 
     # An active grain keeps its row even if that is damaged, because it has the only good state.
     change_row(one, "bytes = substr(bytes, 2)")

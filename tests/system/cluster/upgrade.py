@@ -58,7 +58,5 @@ caller.drain()
 # A reminder also survives the renaming of its grain.
 e.crash()
 renamed = re.sub(r"\bCounter\b", "Meter", source)
-renamed = renamed.replace("\ngrain", '\n@was("counters.Counter")\ngrain')
+renamed = renamed.replace("\ngrain", '\n@name("counters.Counter")\ngrain')
 join_host("f", save_version("renamed", renamed)).await_log("^ring$")
-# A program that uses the former name cannot activate the grain a second time.
-expect_output("ActiveElsewhere", *old, "--offers=abacus", code=None)

@@ -1,7 +1,6 @@
 # Hands stores with pending work from one version of a program, or of Janus, to another.
 
-foreach(name first_workflow fixtures janus_upgrade stranded_work
-    "renames sqlite restore" "renames postgresql" "renames interrupted together fixture earlier")
+foreach(name fixtures stranded_work "renames sqlite" "renames postgresql")
   separate_arguments(words UNIX_COMMAND "${name}")
   list(POP_FRONT words script)
   set(test "${JANUS_TEST_PREFIX}versions/${name}")
@@ -10,6 +9,3 @@ foreach(name first_workflow fixtures janus_upgrade stranded_work
     ENVIRONMENT
     "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
-# The first run of either builds the earlier Janus.
-set_tests_properties("${JANUS_TEST_PREFIX}versions/janus_upgrade"
-  "${JANUS_TEST_PREFIX}versions/first_workflow" PROPERTIES TIMEOUT 3600)

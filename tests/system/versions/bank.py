@@ -1,18 +1,15 @@
 """Builds versions of bank.jan, and inspects their stores."""
 
-import fcntl
-import os
 import re
 import sqlite3
 import time
 from contextlib import closing
 from pathlib import Path
 
-from nodes import ROOT, Node, configure
+from nodes import Node, configure
 from postgresql import Server, find_programs
-from processes import Process, Skip, attempt, expect, expect_equal, run, wait_until
+from processes import expect, expect_equal, run, wait_until
 
-EARLIER_COMMIT = "d5fa9910"
 FOLDER = Path(__file__).parent
 
 
@@ -22,7 +19,7 @@ class Store:
     def __init__(self, engine, name=None):
         self.file = f"{name or engine}.db"
         self.server = Server(name or engine).create().start() if engine == "postgresql" else None
-        self.fixture = FOLDER / "fixtures" / f"{EARLIER_COMMIT}_{engine}.sql"
+        self.fixture = FOLDER / "fixtures" / f"{engine}.sql"
         configure(store=self.server.url() if self.server else self.file)
 
     def connect(self):
@@ -76,11 +73,6 @@ def build(source=FOLDER / "bank.jan"):
     return run("janusc", "run", "--no-run", source)
 
 
-def build_with(janusc):
-    run(janusc, "build", FOLDER / "bank.jan", "-o", "bank")
-    return "./bank"
-
-
 def start(*command):
     node = Node("program", *command, "wait", env={"JANUS_NODE": None})
     node.await_log("waiting")
@@ -93,29 +85,3 @@ def expect_report(*command, paid, accounts=10, reminded=0, notes=0, visits=0):
         f"{accounts} accounts, {paid} indexed, {reminded} reminded, {notes} notes, {paid} paid, "
         f"{paid} credited, {visits} visits",
     )
-
-
-def build_janus(folder):
-    # All builds share this folder, so `./dev test newest` must not lend it its libraries.
-    system = {"PATH": os.environ.get("JANUS_TEST_SYSTEM_PATH", os.environ["PATH"])}
-    run("cmake", "-S", folder, "--preset", "dev", env=system | {"CMAKE_PREFIX_PATH": None})
-    command = ["cmake", "--build", folder / "build/dev", "--target", "janus_installed"]
-    building = Process([*command, "--parallel", len(os.sched_getaffinity(0))], "build.log", system)
-    wait_until(lambda: not building.is_running(), "the earlier Janus is built", 3000, interval=1)
-    building.expect_exit()
-
-
-def earlier_janusc():
-    """Returns $EARLIER_JANUSC, or else builds the earlier commit in the folder `build`."""
-    if "EARLIER_JANUSC" in os.environ:
-        return os.environ["EARLIER_JANUSC"]
-    folder = ROOT / "build" / EARLIER_COMMIT
-    archive = Path("earlier.tar").absolute()
-    if attempt("git", "-C", ROOT, "archive", "-o", archive, EARLIER_COMMIT).returncode != 0:
-        raise Skip(f"this copy of the repository lacks the commit {EARLIER_COMMIT}")
-    folder.mkdir(parents=True, exist_ok=True)
-    with open(folder / ".lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # Two tests may get here at once.
-        run("tar", "-xf", archive, "-C", folder)
-        build_janus(folder)
-    return folder / "build/dev/bin/janusc"

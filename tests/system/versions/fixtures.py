@@ -1,4 +1,4 @@
-"""Continues the work in stores that an earlier Janus has written; see write_fixtures.py."""
+"""Continues the work in stores that were saved in the present format; see write_fixtures.py."""
 
 import re
 
@@ -33,6 +33,6 @@ store.execute(re.sub(r"(?m)^PRAGMA .*", "", store.fixture.read_text()))
 expect_output("0 damaged", "janusc", "state", "verify")
 store.finish_work(program)
 expect_report(program, paid=20, reminded=10, notes=24)
-expect_equal(store.count("user_version = 3", "pragma_user_version"), 1)
+expect_equal(store.count("user_version = 4", "pragma_user_version"), 1)
 Store("sqlite", "mill").execute("CREATE TABLE grains (type, key); CREATE TABLE processes (number)")
 expect_output("another program", "janusc", "state", "ls", code=2)

@@ -1,11 +1,11 @@
-"""Lets the earlier Janus write the stores that fixtures.py loads. It is not a test.
+"""Writes the stores that fixtures.py loads. It is not a test; see docs/internals/testing.md.
 
 libfaketime sets the clock back, so that the rows are in the past of every machine.
 """
 
 import re
 
-from bank import Store, build_with, earlier_janusc
+from bank import Store, build
 from postgresql import find_programs
 from processes import run, shifted_clock
 
@@ -25,7 +25,7 @@ def dump(store):
         return "\n".join([*lines, *database.iterdump(), ""])
 
 
-program = build_with(earlier_janusc())
+program = build()
 for engine in "sqlite", "postgresql":
     written = Store(engine)
     run(program, "first", "report", env=PAST)

@@ -79,6 +79,6 @@ changed 's/i32/String/' 1 'the sessions in progress would start from their defau
 changed 's/pages/views/' 1 '@was("pages")'
 changed 's/var pages/@was("pages") var views/' 0 'was renamed to `views`'
 changed 's/Session.Replicated/Volatile.Ephemeral/' 1 'Visit.session: is gone'
-changed 's/^grain Visit/@was("bank.Visit") grain Stay/' 1 '@name("bank.Visit")'
+changed 's/^grain Visit/grain Stay/' 1 '@name("bank.Visit")'
 
 finish

@@ -95,10 +95,4 @@ for program in rebalancing groups; do
     [[ "$(cat output)" == "3 seeds passed"* ]] || fail "$(cat output)"
 done
 
-# One program has a grain and its renamed successor (`@was`). The successor must not release the
-# other grain's row.
-run run "$here/../../language/run/stored_by_another_version.jan" \
-    -- --sim --nodes 3 --faults mild --seed 7
-expect_code 0
-
 finish

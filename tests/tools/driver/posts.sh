@@ -26,7 +26,7 @@ grain Order(number: i64) implements OrderMsg do
     end
 end
 
-//new @was("shop.Stock")
+//new @name("shop.Stock")
 grain Stock implements StockMsg do //new-name
     var reserved: [String]
     on_activate do
@@ -82,7 +82,7 @@ run state ls shop.Order
 expect_output 2
 run run new/shop.jan -- refuse
 expect_output '["tea"]'
-expect_code 0 'Depot() has returned the post StockMsg.Reserve to Order(1) with sold_out'
+expect_code 0 'Stock() has returned the post StockMsg.Reserve to Order(1) with sold_out'
 list outbox
 expect_output 'shop.Order [2]: StockMsg.Gift to shop.Stock []
 shop.Order [2]: StockMsg.Reserve to shop.Stock []'

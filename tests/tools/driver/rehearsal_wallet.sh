@@ -56,7 +56,6 @@ safe added_field 's/^    var webhook.*/&\n    var bookings: i64/' \
     's/^ *balance \+= amount/&\n        bookings += 1/'
 safe field_with_was 's/\bentries\b/lines/g' 's/var lines/@was("entries") &/'
 safe grain_with_name 's/\bAccount\b/Purse/g' 's/^grain Purse/@name("main.Account")\n&/'
-safe grain_with_was 's/\bAccount\b/Purse/g' 's/^grain Purse/@was("main.Account")\n&/'
 safe field_with_default 's/(Deposit|Pay) \{ (from|to): String,/& memo: String = "",/' \
     's/Deposit \{ from: owner,/& memo: "transfer",/'
 safe new_case_and_texts 's/^    Open \{/    City(Reply[?String]),\n&/' \

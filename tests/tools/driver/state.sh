@@ -122,7 +122,7 @@ changed 's/Plants, Meat/Herbs, Meat/' 1 '@was("Plants")'
 changed 's/Plants, Meat/@was("Plants") Herbs, Meat/' 0 'was renamed to `Herbs`'
 changed 's/Never, //' 1 'visit.Never: would be unreadable'
 changed 's/weight/mass/' 1 '@was("weight")'
-changed 's/Pen(/Cage(/' 1 '@was("zoo.Pen")'
+changed 's/Pen(/Cage(/' 1 '@name("zoo.Pen")'
 changed 's/area: String/area: bool/; s/"north"/true/; /latin1/d' 1 'its key has changed'
 run schema diff zoo.jan zoo.jan
 expect_output ''

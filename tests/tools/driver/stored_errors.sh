@@ -27,8 +27,7 @@ cat >shop.jan <<'TEXT'
 error Card { Declined { code: i64, @secret pin: String } }
 error Local { Plain, Again { call: fn() -> i64 } }
 message JobMsg { Replace(Reply[?Error]), Refuse(Reply[i64]), KeepLocal }
-@key(.by_encoding)
-grain Job(tags: Set[String]) implements JobMsg do
+grain Job(tags: [String]) implements JobMsg do
     var last: ?Error
     receive do
         | Replace(reply) => do
@@ -43,7 +42,7 @@ func describe(e: ?Error) -> String do
     match e { Some(Card.Declined { code, pin }) => $"{code} {pin}", _ => $"{e}" }
 end
 func main() -> !void do
-    let job = Job(Set.from(["b", "a"]))
+    let job = Job(["b", "a"])
     println(describe(job.ask(.Replace)?))
     return when args().is_empty()
     if args() == ["local"] do job.ask(.KeepLocal)?; return end

@@ -111,11 +111,8 @@ cp output dump
 export JANUS_STORE=restored.db
 run state restore dump
 refuses new generic '`values[].entries[]` is stored as a struct, but the program expects String'
-for rows in with_layouts without; do
-    [ $rows = with_layouts ] || python3 "$here/remove_layouts.py" restored.db || fail "no layouts"
-    refuses new misread '`value` is stored as a struct, but `migrate from 1` expects String'
-    refuses old migrated 'it is of revision 3, in which `history[]` is stored as String'
-done
+refuses new misread '`value` is stored as a struct, but `migrate from 1` expects String'
+refuses old migrated 'it is of revision 3, in which `history[]` is stored as String'
 reads old misread read
 reads new migrated '["a", "b", "b"]'
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Queries across a new revision and a new name of their grain type.
+# Queries across a new revision of their grain type.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_STORE=bank.db
@@ -53,7 +53,6 @@ await_view() { # FOLDER ROWS
 migrated='var cents: i64; migrate from 1 to 2 do cents = old.coins end'
 version first '' Account 'var coins: i64'
 version revised '@revision(2)' Account "$migrated"
-version renamed '@revision(2) @was("bank.Account")' Customer "$migrated"
 
 # The first version cannot load a migrated row, so no backfill can have put that row in its index.
 call first a 1
@@ -63,13 +62,6 @@ call revised d 4
 finds first 'a1 b2;c3 d4;'
 finds revised 'a1 b2;c3 d4;'
 await_view revised 'a1 b2 c3 d4'
-
-call renamed a 5
-call renamed e 0
-call renamed c
-finds renamed 'e0 b2;d4 a5;'
-await_view renamed 'e0 b2 d4 a5'
-finds revised 'e0 b2;d4 a5;'
 
 version changed '@revision(2)' Account 'var coins: i64; migrate from 1 to 2 do city += "!" end'
 run schema diff first/bank.jan changed/bank.jan

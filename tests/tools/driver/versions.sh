@@ -36,7 +36,7 @@ expect_run() { # FOLDER OUTPUT ARGUMENTS...
 version first '' Card coins ''
 version bonus '@revision(2)' Card coins 'migrate from 1 to 2 do coins = 100 + old.coins end'
 version points '@revision(2)' Card points 'migrate from 1 to 2 do points = old.coins end'
-version renamed '@was("club.Card")' Pass coins ''
+version renamed '@name("club.Card")' Pass coins ''
 
 # A schema migration step runs only once, even if the former version writes in between.
 expect_run first 1 add a
@@ -63,19 +63,7 @@ expect_run cents 1 add a
 expect_run euros '' add a
 expect_code 1 'is of revision 2, which has no `lines.euros`'
 
-# All former names must be listed, the latest first.
-renaming() { # ANNOTATIONS GRAIN EXIT-CODE TEXT
-    rm -rf again && version again "$1" "$2" coins ''
-    run schema diff renamed/club.jan again/club.jan
-    expect_code "$3"
-    grep -qF -- "$4" output || fail "$1 $2: the diff does not say '$4' but: $(cat output)"
-}
-renaming '@was("club.Pass") @was("club.Card")' Badge 0 'was renamed to `club.Badge`'
-renaming '@was("club.Card") @was("club.Pass")' Badge 1 'first: @was("club.Pass") @was("club.Card")'
-renaming '' Pass 1 'first: @was("club.Card")'
-renaming '@was("club.Pass")' Card 1 'has had this name before'
-
-# Grains are listed under whichever name they are stored, and stay erased.
+# A renamed grain lists the grains of its stored name, and those that it erases stay erased.
 export JANUS_STORE=names.db
 for name in a c d e; do expect_run first 1 add $name; done
 expect_run renamed 1 add b

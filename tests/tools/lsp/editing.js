@@ -338,13 +338,10 @@ end
 };
 editorTest("a grain keeps its stored name, and a child its id", team, async (editor) => {
     assert.deepEqual(await renamed(editor, main, "‸Box", "Case"), [
-        '@was("main.Box")',
+        '@name("main.Box")',
         "grain Case do",
     ]);
-    assert.deepEqual(await renamed(editor, main, "‸Case", "Box"), [
-        '@was("main.Case")',
-        "grain Box do",
-    ]);
+    assert.deepEqual(await renamed(editor, main, "‸Case", "Box"), ["grain Box do"]);
     assert.match((await renamed(editor, main, "‸Worker", "Hand")).join(), /child\("Hand"\)/);
     assert.equal((await renamed(editor, main, "Hand(‸size: 1", "count")).length, 3);
 });

@@ -65,7 +65,7 @@ TEST_CASE("a warning about an unknown stored type suggests its likeliest new nam
     std::string const text = warnings(path);
     INFO(text);
     CHECK(has(text, "'bank.Account'"));
-    CHECK(has(text, "If that is 'sample.Account' now, write @was(\"bank.Account\")"));
+    CHECK(has(text, "If that is 'sample.Account' now, write @name(\"bank.Account\")"));
 }
 
 TEST_CASE("stored keys whose type differs from the program's are reported", "[grain][sqlite]")
