@@ -73,7 +73,7 @@ detail::DescriptionFrame describe(NodeSession& session, std::string const& type)
 }
 
 // Returns the schema for the key in a `GrainRef`. The key counts as secret unless the node denies
-// that, which a node with an older Janus never does. A node that has gone must not hide its reply.
+// that. A node that has gone must not hide its reply.
 Schema describe_target(NodeSession& session, std::string const& type)
 try {
     String const description = describe(session, type).schema;

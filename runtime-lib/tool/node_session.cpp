@@ -83,7 +83,8 @@ PolledTask<> NodeSession::connect(std::string address, std::string& failure)
     received_bytes_ = 0;
     auto receiving = receive(FrameKind::client_status);
     std::optional<std::string> const content = co_await receiving;
-    Option<detail::StatusFrame> const status = decode<detail::StatusFrame>(content.value_or(""));
+    Option<detail::StatusFrame> const status =
+        detail::decode_record<detail::StatusFrame>(content.value_or(""));
     if (status.is_none() || !status->is_serving || status->is_draining) {
         failure = "the node is starting, draining, or cut off from its cluster";
     }

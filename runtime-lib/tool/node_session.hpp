@@ -32,7 +32,7 @@ public:
         std::optional<std::string> content;
         bool has_timed_out = false;
         run([&] { return send_and_receive(frame, F::kind, timeout, content, has_timed_out); });
-        if (Option<F> decoded = content ? decode<F>(*content) : Option<F>()) {
+        if (Option<F> decoded = content ? detail::decode_record<F>(*content) : Option<F>()) {
             return *std::move(decoded);
         }
         return has_timed_out ? AskError{AskError::Timeout{}} : AskError{AskError::NodeLost{}};

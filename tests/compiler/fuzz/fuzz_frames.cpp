@@ -15,8 +15,10 @@ std::string conversation(ActorName const& actor)
 {
     ActorName const there{9, 1, 1, {}, {}};
     std::string message;
-    append_message(message, *janus::encode(MessageHead{actor, "wire_sample.PortMsg", 1, {there}}),
-                   "\x0A");
+    append_message(
+        message,
+        *janus::encode(MessageHead{actor, "wire_sample.PortMsg", 1, {ChainedCaller{there}}}),
+        "\x0A");
     return to_frame(ProbeFrame{1, janus::Bytes(MembershipView{1, {}, {Member{}}}.document())}) +
            message + to_frame(MailboxFrame{actor, true}) +
            to_frame(ControlFrame{actor, {GrainControl::subscribe, 1}}) +

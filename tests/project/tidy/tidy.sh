@@ -205,7 +205,7 @@ membership: values codec seams message task store grain peer
 placement: values seams observe message actor task store grain peer membership
 rebalancing: values message task grain peer membership placement
 group: values seams scheduler message actor wire peer membership
-session: values seams message actor task store grain peer membership placement
+session: values codec seams message actor task store grain peer membership placement
 client: values codec seams message actor task wire grain schema peer placement
 supervision: values seams message actor
 files: values platform seams scheduler message actor task

@@ -404,7 +404,7 @@ TEST_CASE("a client of another version or cluster is told why it is refused", "[
         RawClient(sim, {.version = 9, .oldest_version = 8, .cluster = "", .node = id, .link = 1})
             .handshake.refusal.to_std(),
         Catch::Matchers::ContainsSubstring(
-            "the client supports the wire versions 8 to 9, and the node 2 to 2"));
+            "the client supports the wire versions 8 to 9, and the node 3 to 3"));
     CHECK_THAT(
         RawClient(sim, {.cluster = "other", .node = id, .link = 1}).handshake.refusal.to_std(),
         Catch::Matchers::ContainsSubstring("wants the cluster 'other'"));

@@ -111,48 +111,7 @@ struct GreetingFrame {
     }
 };
 
-// An output archive that collects the names of the fields.
-struct FieldNames {
-    using is_saving = std::true_type;
-
-    template <class T> FieldNames& operator&(boost::serialization::nvp<T> const& field)
-    {
-        names.append(" ").append(field.name());
-        return *this;
-    }
-
-    std::string names;
-};
-
-template <class Record> std::string written_fields(Record record)
-{
-    FieldNames archive;
-    record.serialize(archive, 0);
-    return archive.names;
-}
-
 } // namespace
-
-// A node refuses a frame with an unknown field, so one more field breaks rolling upgrades.
-TEST_CASE("the frames between nodes have only the fields of wire version 2", "[link]")
-{
-    CHECK(written_fields(Hello{.cluster = "sim", .node = 9}) ==
-          " version oldest_version cluster node to attempt probes received types");
-    CHECK(written_fields(Received{}) == " count");
-    CHECK(written_fields(TypesFrame{}) == " types");
-    CHECK(written_fields(MessageHead{}) == " to type revision callers transferred admitted");
-    CHECK(written_fields(ReplyFrame{}) == " call content");
-    CHECK(written_fields(CancelFrame{}) == " call");
-    CHECK(written_fields(SignalFrame{}) == " what to from monitor reason");
-    CHECK(written_fields(ControlFrame{}) ==
-          " grain kind exchange node epoch reason only_if_hosted activates is_target_too_old "
-          "is_requested revision bytes");
-    CHECK(written_fields(MailboxFrame{}) == " actor state");
-    CHECK(written_fields(WatchFrame{}) == " actor");
-    CHECK(written_fields(EndedFrame{}) == " actor");
-    CHECK(written_fields(ProbeFrame{}) ==
-          " view roster sent promises confirms view_digest timeline reaches_store");
-}
 
 TEST_CASE("an idle node sends heartbeats, and replaces a connection that stays silent", "[link]")
 {

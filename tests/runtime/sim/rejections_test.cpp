@@ -179,8 +179,9 @@ TEST_CASE("no corrupt byte harms a node, before or after the handshake", "[world
     std::string data = to_frame(Impostor::hello()) + to_frame(MailboxFrame{grain, true}) +
                        to_frame(ControlFrame{grain, {GrainControl::subscribe, 1}}) +
                        to_frame(Received{});
-    append_message(data, *janus::encode(MessageHead{grain, "wire_sample.PortMsg", 1, {grain}}),
-                   "\x0A");
+    append_message(
+        data, *janus::encode(MessageHead{grain, "wire_sample.PortMsg", 1, {ChainedCaller{grain}}}),
+        "\x0A");
     for (std::string const& whole :
          {data, to_frame(probes) + to_frame(ProbeFrame{99, janus::Bytes("x")})}) {
         for (std::size_t at = 0; at < whole.size(); at += JANUS_SANITIZED ? 7 : 1) {
@@ -229,7 +230,7 @@ TEST_CASE("nodes connect if they share a wire version, whichever side dials", "[
         CHECK(other.count(Rejected::unauthenticated) == 0);
     } else {
         CHECK(other.is_closed);
-        CHECK(other.logged("wire versions 3 to 3, this node 2 to 2. Upgrade all nodes by one") ==
+        CHECK(other.logged("wire versions 4 to 4, this node 3 to 3. Upgrade all nodes by one") ==
               1);
     }
 }

@@ -97,8 +97,7 @@ ConnectFailure NodeConnection::explain_missing_handshake() const
     if (std::string const failure = state_->has_ended ? stream().failure() : "";
         failure.starts_with("TLS")) {
         return {fmt::format("{}. The nodes and the client need --tls, with certificates for one "
-                            "cluster from one authority; see `janusc cert --help`. A node of an "
-                            "older version of Janus refuses every client like this",
+                            "cluster from one authority; see `janusc cert --help`",
                             failure),
                 true};
     }

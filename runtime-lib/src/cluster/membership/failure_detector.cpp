@@ -125,7 +125,7 @@ bool FailureDetector::is_small_cluster() const noexcept
 }
 
 // A node that has not been confirmed keeps its view to itself, because it may have read that view
-// from a copy of the store, and members of the previous release would believe it.
+// from a copy of the store.
 bool FailureDetector::should_send_view(std::uint64_t their_view_version, bool reads_table) const
 {
     if (!has_been_active_ || their_view_version >= owner_.view().view) {

@@ -3,8 +3,8 @@
 // endian), its kind (8 bits) and its content. Decoding untrusted bytes is safe. A FrameReader is
 // not thread-safe.
 //
-// The content is a record with named fields. A receiver accepts a record that lacks a field, but
-// refuses one with an unknown field. Never send a new field to a node of the previous release.
+// The content is a record with named fields. A receiver skips the fields that it does not know, and
+// an absent field has its default. docs/internals/formats.md has the rules for changing a frame.
 
 #include <cstdint>
 #include <optional>
@@ -20,6 +20,7 @@
 #include <janus/string.hpp>
 #include <janus/values/exit_reason.hpp>
 
+#include "codec/records.hpp"
 #include "message/grain_directory.hpp"
 #include "wire/references.hpp"
 
@@ -73,9 +74,8 @@ struct Hello {
     // The range of wire versions that the node supports. Two nodes use the newest version that they
     // share. A release that raises `version` must keep supporting the previous version, so that
     // nodes can be upgraded one by one.
-    // Version 1 encoded enums by position, and was never part of a release.
-    std::uint32_t version = 2;
-    std::uint32_t oldest_version = 2;
+    std::uint32_t version = 3;
+    std::uint32_t oldest_version = 3;
     String cluster;
     std::uint64_t node = 0;
     std::uint64_t to = 0;       // the intended node, because addresses are reused
@@ -103,14 +103,10 @@ struct Hello {
         archive& boost::serialization::make_nvp("probes", probes);
         archive& boost::serialization::make_nvp("received", received);
         archive& boost::serialization::make_nvp("types", types);
-        // A node from before there were clients would refuse a handshake with these fields.
-        constexpr bool is_saving = requires { requires Archive::is_saving::value; };
-        if (!is_saving || link != 0 || has_expired || !refusal.is_empty()) {
-            archive& boost::serialization::make_nvp("link", link);
-            archive& boost::serialization::make_nvp("resumes", resumes);
-            archive& boost::serialization::make_nvp("has_expired", has_expired);
-            archive& boost::serialization::make_nvp("refusal", refusal);
-        }
+        archive& boost::serialization::make_nvp("link", link);
+        archive& boost::serialization::make_nvp("resumes", resumes);
+        archive& boost::serialization::make_nvp("has_expired", has_expired);
+        archive& boost::serialization::make_nvp("refusal", refusal);
     }
 };
 
@@ -141,11 +137,26 @@ struct TypesFrame {
     }
 };
 
+// One link in the chain of a request's callers; see remote_chain.hpp.
+struct ChainedCaller {
+    ActorName actor = {};           // empty for a post
+    bool is_post = false;           // the chain begins with the delivery of a post
+    bool is_sender_stalled = false; // see PostDelivery
+
+    friend bool operator==(ChainedCaller const&, ChainedCaller const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("actor", actor, "#1");
+        archive& stored_field("is_post", is_post, "#2");
+        archive& stored_field("is_sender_stalled", is_sender_stalled, "#3");
+    }
+};
+
 struct MessageHead {
     ActorName to;
     String type; // see `wire_names_of`
     std::uint32_t revision = 0;
-    List<ActorName> callers;     // see remote_chain.hpp
+    List<ChainedCaller> callers;
     bool is_transferred = false; // from the mailbox of a migrating grain
     bool is_admitted = false;    // `try_send` has accepted the message, so it must not be refused
 
@@ -225,6 +236,7 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("is_requested", control.is_requested);
         archive& boost::serialization::make_nvp("revision", control.revision);
         archive& boost::serialization::make_nvp("bytes", control.bytes);
+        archive& boost::serialization::make_nvp("layout", control.layout);
     }
 };
 
@@ -284,9 +296,9 @@ struct ProbeFrame {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("view", view);
-        archive& boost::serialization::make_nvp("roster", membership);
+        archive& boost::serialization::make_nvp("membership", membership);
         archive& boost::serialization::make_nvp("sent", sent);
-        archive& boost::serialization::make_nvp("promises", grants_lease);
+        archive& boost::serialization::make_nvp("grants_lease", grants_lease);
         archive& boost::serialization::make_nvp("confirms", confirms);
         archive& boost::serialization::make_nvp("view_digest", view_digest);
         archive& boost::serialization::make_nvp("timeline", timeline);
@@ -310,7 +322,7 @@ struct Frame {
     std::size_t size() const noexcept { return 5 + content.size(); }
     template <class F> Option<F> as() const
     {
-        return kind == F::kind ? decode<F>(content) : Option<F>();
+        return kind == F::kind ? decode_record<F>(content) : Option<F>();
     }
 };
 

@@ -71,7 +71,7 @@ void MessageReceiver::on_message(std::string_view frame)
 bool MessageReceiver::on_head(std::string_view bytes)
 {
     check_mailbox();
-    Option<MessageHead> head = decode<MessageHead>(bytes);
+    Option<MessageHead> head = decode_record<MessageHead>(bytes);
     last_ = {};
     if (head.is_none()) {
         return false;

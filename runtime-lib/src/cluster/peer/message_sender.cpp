@@ -93,7 +93,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
         ++sampled_turn->remote_messages;
     }
     calls_.add(std::move(message.calls));
-    List<ActorName> callers;
+    List<ChainedCaller> callers;
     ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
         watch_for_abandonment(*request);

@@ -7,8 +7,6 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
-// A caller on this node, which does not exist, stands for the post at the start of a chain.
-constexpr std::uint64_t node_of_post = UINT64_MAX;
 
 // A caller in a received chain. `waiter` is set only on the caller's own node, because a request to
 // that caller ends up there.
@@ -22,38 +20,36 @@ struct RemoteLink final : ReplySlot {
 
 } // namespace
 
-List<ActorName> export_callers(ReplySlot const& request, PeerReferences& table)
+List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table)
 {
-    List<ActorName> callers;
+    List<ChainedCaller> callers;
     for (ReplySlot const* link = &request;
          link != nullptr && !link->has_reply() && callers.len() < max_chain_length;
          link = link->parent) {
         if (link->operations == &RemoteLink::own_operations) {
-            callers.push(static_cast<RemoteLink const*>(link)->name);
+            callers.push({static_cast<RemoteLink const*>(link)->name, link->is_post,
+                          link->is_sender_stalled});
         } else if (link->is_post) {
-            ActorName post;
-            post.node = node_of_post;
-            post.number = link->is_sender_stalled ? 1 : 0;
-            callers.push(std::move(post));
+            callers.push({.is_post = true, .is_sender_stalled = link->is_sender_stalled});
         } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
             if (Address const caller = address_of(*link->waiter);
                 caller.generation == link->waiter_generation) {
                 ActorName name = table.name_of(caller);
                 name.node = table.this_node();
-                callers.push(std::move(name));
+                callers.push({std::move(name)});
             }
         }
     }
     return callers;
 }
 
-void import_callers(ReplySlot& request, List<ActorName> const& callers, ReferenceTable& table)
+void import_callers(ReplySlot& request, List<ChainedCaller> const& callers, ReferenceTable& table)
 {
     for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
-        auto* const link = new RemoteLink(callers[i]);
-        link->is_post = link->name.node == node_of_post;
-        link->is_sender_stalled = link->is_post && link->name.number != 0;
-        if (link->name.node == table.this_node()) {
+        auto* const link = new RemoteLink(callers[i].actor);
+        link->is_post = callers[i].is_post;
+        link->is_sender_stalled = link->is_post && callers[i].is_sender_stalled;
+        if (!link->is_post && link->name.node == table.this_node()) {
             Address const caller = table.import_actor(link->name, {});
             link->waiter = caller.cell;
             link->waiter_generation = caller.generation;

@@ -5,13 +5,14 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/list.hpp>
 
+#include "peer/frames.hpp"
 #include "peer/peer_references.hpp"
 
 namespace janus::detail {
 
 // Returns the waiting callers that can receive requests, each with its node, most recent first.
-List<ActorName> export_callers(ReplySlot const& request, PeerReferences& table);
+List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table);
 // Attaches the chain to a request that has just been decoded.
-void import_callers(ReplySlot& request, List<ActorName> const& callers, ReferenceTable& table);
+void import_callers(ReplySlot& request, List<ChainedCaller> const& callers, ReferenceTable& table);
 
 } // namespace janus::detail

@@ -13,7 +13,7 @@ public:
 
     /// Asks every other member for the subscriptions to this node's grains that it only caches.
     void revoke();
-    /// Returns true once all members have replied. An earlier version of Janus never does.
+    /// Returns true once all members have replied.
     bool are_released() const { return awaited_replies_ <= 0; }
 
 private:

@@ -7,8 +7,7 @@ namespace janus::detail {
 
 namespace {
 
-// A member that takes longer probably runs an earlier Janus, and then gets a `revoke` for each
-// grain.
+// A member that takes longer may be slow or cut off, and then gets a `revoke` for each grain.
 constexpr Duration bulk_release_timeout = milliseconds(500);
 // The network thread attends to its connections after this time.
 constexpr Duration unloading_slice = milliseconds(20);

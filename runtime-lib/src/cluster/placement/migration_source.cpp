@@ -112,15 +112,15 @@ void MigrationSource::transfer_state()
     if (!context_.state) {
         return;
     }
-    // An earlier Janus refuses a frame with a new field, so the layout travels in an unused one.
-    ExitReason const layout{ExitReason::error{String(context_.state->layout)}};
+    Bytes const layout(context_.state->layout);
     std::string_view rest = context_.state->bytes;
     do {
         std::string_view const piece = rest.substr(0, piece_size);
         context_.send(offer_, {.kind = GrainControl::state,
-                               .reason = layout,
+
                                .revision = context_.state->revision,
-                               .bytes = Bytes(piece)});
+                               .bytes = Bytes(piece),
+                               .layout = layout});
         rest.remove_prefix(piece.size());
     } while (!rest.empty());
 }

@@ -85,10 +85,7 @@ void MigrationTarget::on_control(GrainControl const& control)
         }
         state_->bytes += control.bytes.view();
         state_->revision = control.revision;
-        ExitReason const carrier = control.reason.unwrap_or(ExitReason{}); // see `transfer_state`
-        if (auto const* const layout = get_if<ExitReason::error>(&carrier.value)) {
-            state_->layout = layout->item0.view();
-        }
+        state_->layout = control.layout.view();
     }
 }
 

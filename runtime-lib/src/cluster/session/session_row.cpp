@@ -19,7 +19,7 @@ constexpr Duration failed_claim_delay = milliseconds(50);
 
 CopyLocation CopyLocation::in(StoreRow const& row)
 {
-    Option<CopyLocation> const decoded = decode<CopyLocation>(row.bytes);
+    Option<CopyLocation> const decoded = decode_record<CopyLocation>(row.bytes);
     return row.has_state && decoded ? *decoded : CopyLocation();
 }
 
@@ -98,6 +98,7 @@ PolledTask<SessionRow::Written> SessionRow::write(CopyLocation location)
     // The purge deletes the row if all nodes that have a copy end before the session does.
     write.purge_at = write.erase ? purge_at_once : write.stored_at + session_lifetime.millis();
     if (!write.erase) {
+        location.newer = location_.newer;
         write.bytes = encode(location).unwrap();
         write.checksum = checksum_of(write.bytes);
     }

@@ -59,6 +59,7 @@ struct GrainControl {
     bool is_requested = false;      // in `offer`: the program or an operator has chosen the target
     std::uint32_t revision = 0;     // in `state`
     Bytes bytes = {};               // in `state`
+    Bytes layout = {};              // in `state`
     std::uint64_t from = 0;         // the sending node, which the receiver fills in
 };
 

@@ -18,7 +18,7 @@ struct LoadedRow;
 struct TransferredState {
     std::string bytes;
     std::uint32_t revision = 0;
-    std::string layout = {}; ///< Is empty if the source runs an earlier Janus.
+    std::string layout = {}; ///< Is empty if the type has no schema.
 };
 
 /// Returns whether a deactivation leaves the grain's latest state out of its row.
