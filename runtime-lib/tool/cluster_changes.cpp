@@ -61,19 +61,20 @@ int change_membership(OpenStore& store, std::function<void(ClusterView&)> const&
     return 0;
 }
 
-void with_move_request(OpenStore& store, std::function<MoveRequest(ClusterView const&)> const& make,
-                       std::function<void()> const& wait)
+void with_operator_request(OpenStore& store,
+                           std::function<OperatorRequest(ClusterView const&)> const& make,
+                           std::function<void()> const& wait)
 {
     // After 2.5 s every node has seen a request, and its command may have been killed.
     constexpr int max_polls = 50;
     constexpr int poll_interval_us = 50'000;
-    MoveRequest seen;
+    OperatorRequest seen;
     for (int polls = 0;; ++polls) {
         ClusterView view(store);
-        MoveRequest& request = view.membership.settings.move;
-        MoveRequest own = make(view);
+        OperatorRequest& request = view.membership.settings.request;
+        OperatorRequest own = make(view);
         polls = std::exchange(seen, request) == request ? polls : 0;
-        if (request != MoveRequest() && polls < max_polls) {
+        if (request.number != 0 && polls < max_polls) {
             detail::EventCount().sleep_for(0, poll_interval_us);
             continue;
         }
@@ -84,8 +85,8 @@ void with_move_request(OpenStore& store, std::function<MoveRequest(ClusterView c
     }
     wait();
     change_membership(store, [&](ClusterView& view) {
-        if (view.membership.settings.move == seen) {
-            view.membership.settings.move = {};
+        if (view.membership.settings.request == seen) {
+            view.membership.settings.request = {};
         }
     });
 }
@@ -102,9 +103,10 @@ int migrate_grain(Command const& command)
             throw Problem(fmt::format("node '{}' does not offer what {} requires",
                                       command.words.back(), type));
         }
-        return MoveRequest{view.membership.view, String(type), Bytes(key.key), target.id};
+        return OperatorRequest{view.membership.view,
+                               detail::MigrationRequest{String(type), Bytes(key.key), target.id}};
     };
-    with_move_request(command.store, make, [&] {
+    with_operator_request(command.store, make, [&] {
         wait_for(
             10, [&] { return command.store.read(key).owner == target.id; },
             "the grain was not migrated: it is busy, or not all of its state is stored");

@@ -18,7 +18,7 @@ struct ClusterView {
         if (!found || found->view == 0) {
             throw Problem(
                 found ? "no cluster has used this store; start a program with --cluster NAME"
-                      : "the membership table is damaged, or was written by a newer Janus");
+                      : "the membership table is damaged, or comes from another version of Janus");
         }
         membership = *std::move(found);
         std::ranges::copy_if(membership.members, std::back_inserter(living),
@@ -53,7 +53,7 @@ struct ClusterView {
         }
         std::set<std::string> known;
         for (detail::Member const& member : living) {
-            for (auto const& [name, revision] : member.types) {
+            for (auto const& [name, revision] : member.program.types) {
                 known.insert(name.to_std());
             }
         }
@@ -72,12 +72,13 @@ struct ClusterView {
 // Applies `change` to the newest view until the result has been stored. Returns the exit code 0.
 int change_membership(OpenStore& store, std::function<void(ClusterView&)> const& change);
 
-using MoveRequest = decltype(detail::ClusterSettings::move);
+using detail::OperatorRequest;
 
 // The view holds one request to move a grain or its row. This function waits until other commands
 // have had their turn, shows the request that `make` returns to the nodes, and withdraws it after
 // `wait` has ended. `make` may be called several times.
-void with_move_request(OpenStore& store, std::function<MoveRequest(ClusterView const&)> const& make,
-                       std::function<void()> const& wait);
+void with_operator_request(OpenStore& store,
+                           std::function<OperatorRequest(ClusterView const&)> const& make,
+                           std::function<void()> const& wait);
 
 } // namespace janus::tool

@@ -17,11 +17,10 @@ void HandoverRequests::publish_until(std::function<bool()> const& is_done)
     if (requests_.is_empty()) {
         return;
     }
-    Bytes const encoded(encode(requests_).unwrap());
     auto const make = [&](ClusterView const& view) {
-        return MoveRequest{view.membership.view, String(detail::handover_marker), encoded, tool_};
+        return OperatorRequest{view.membership.view, none, requests_, tool_};
     };
-    with_move_request(store_, make, [&] {
+    with_operator_request(store_, make, [&] {
         for (int polls = 0; polls < max_polls && !is_done(); ++polls) {
             detail::EventCount().sleep_for(0, poll_interval_us);
         }

@@ -2,7 +2,7 @@
 // HandoverRequests asks the members of a cluster for rows, through the membership view that they
 // read every second. RowHandover is the other side. Its methods throw Problem.
 
-#include "membership/handover_request.hpp"
+#include "membership/membership_view.hpp"
 #include "open_store.hpp"
 
 namespace janus::tool {

@@ -103,7 +103,7 @@ TEST_CASE("only activations and drains fall back to an unsuitable host", "[clust
 
     Member newer = view.members[0];
     newer.id = 100;
-    newer.types = {{janus::String(type.name), 2}};
+    newer.program.types = {{janus::String(type.name), 2}};
     view.members.push_back(newer);
     for (int i = 0; i < 10; ++i) {
         CHECK(choose(PlacementReason::activation) == newer.id);
@@ -125,7 +125,7 @@ TEST_CASE("a host gives a newer row away before it activates the grain", "[clust
     sim.world.store().rows().begin()->second.revision = 2;
     janus::detail::Placement& placement = sim.world.member(0).placement();
     janus::detail::MembershipView view = *placement.membership();
-    view.find(sim.world.peers(1).self())->types = {{janus::String("world_test.Tally"), 2}};
+    view.find(sim.world.peers(1).self())->program.types = {{janus::String("world_test.Tally"), 2}};
     placement.set_membership(view);
     CHECK(sim.ask(1, 0) == "1");
     CHECK((sim.hosted(0) == 0 && sim.hosted(1) == 1));

@@ -96,7 +96,7 @@ TEST_CASE("a shard that moves fails no call, and then depends on its new worker"
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("only a cluster of more than 64 nodes divides the reminder scan", "[cluster]")
+TEST_CASE("only a cluster of at least 64 nodes divides the reminder scan", "[cluster]")
 {
     using Ids = std::vector<janus::detail::NodeId>;
     janus::detail::MembershipView view;
@@ -105,15 +105,15 @@ TEST_CASE("only a cluster of more than 64 nodes divides the reminder scan", "[cl
             Member& member = view.members.emplace_back();
             member.id = view.members.size();
             member.status = Member::active;
-            member.types.push({janus::String("Cart"), 1});
+            member.program.types.push({janus::String("Cart"), 1});
         }
     };
-    grow_to(64);
+    grow_to(63);
     CHECK(choose_scanners(view, "Cart") == Ids{1});
     grow_to(100);
     view.members[1].is_draining = true;
     CHECK(choose_scanners(view, "Cart") == Ids{1, 3, 4});
-    view.members[70].types = {{janus::String("Cart"), 2}};
+    view.members[70].program.types = {{janus::String("Cart"), 2}};
     CHECK(choose_scanners(view, "Cart") == Ids{71});
     CHECK(choose_scanners(view, "Unknown").empty());
 }

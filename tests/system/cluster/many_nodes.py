@@ -6,9 +6,6 @@ machine may stall and evict any node, so the test waits for results and only pri
 
 NODES is 100 by default, or 72 with fewer than four cores. The probes of 100 nodes alone saturate
 two cores. Leases then keep lapsing, and the calls may not get through in time.
-
-If $EARLIER_PROGRAM names many_nodes.jan as built by a Janus that allows only 64 members, one node
-runs that program before and after the cluster is large, and the bytes that it reads are compared.
 """
 
 import contextlib
@@ -28,8 +25,6 @@ from processes import attempt, expect, expect_equal, wait_until
 
 DEFAULT_SIZE = 100 if len(os.sched_getaffinity(0)) >= 4 else 72
 SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else DEFAULT_SIZE
-FORMER_LIMIT = min(64, SIZE)
-EARLIER = os.environ.get("EARLIER_PROGRAM")
 STEP_TIMEOUT = 900  # seconds for each step
 WAVE = 6  # nodes join one at a time, so starting more of them together would only add load
 CELLS = 1000
@@ -127,9 +122,8 @@ def cpu_seconds(process):
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def measure_idle(node, proxies, seconds=10):
-    """Returns the bytes per second that each proxy has read."""
-    before = {name: dict(proxy.bytes) for name, proxy in proxies.items()}
+def measure_idle(node, proxy, seconds=10):
+    before = dict(proxy.bytes)
     cpu, began = cpu_seconds(node), time.monotonic()
     wait_until(lambda: time.monotonic() > began + seconds, "the measurement is over")
     elapsed = time.monotonic() - began
@@ -138,12 +132,8 @@ def measure_idle(node, proxies, seconds=10):
         f"{node.memory_mib()} MiB and {len(os.listdir(f'/proc/{node.pid}/fd'))} descriptors; the "
         f"server has {server.sql('SELECT sum(numbackends) FROM pg_stat_database')} connections"
     )
-    reads = {}
-    for name, proxy in proxies.items():
-        rates = {way: (proxy.bytes[way] - before[name][way]) / elapsed for way in proxy.bytes}
-        print(f"  {name} reads {rates['read']:.0f} and writes {rates['written']:.0f} bytes/s")
-        reads[name] = rates["read"]
-    return reads
+    rates = {way: (proxy.bytes[way] - before[way]) / elapsed for way in proxy.bytes}
+    print(f"  it reads {rates['read']:.0f} and writes {rates['written']:.0f} bytes/s")
 
 
 server = Server().create()
@@ -155,31 +145,12 @@ configure(cluster="many", store=server.url(), listen=ANY_PORT, workers="1")
 driver = Node("driver", "many_nodes", reads_input=True)
 nodes.append(driver)
 await_members()
-proxies = {"this Janus": CountingProxy("present")}
-observed = start(store=proxies["this Janus"].url)
-if EARLIER:
-    earlier_proxy = CountingProxy("earlier")
-    earlier = start(EARLIER, earlier_proxy.url)
-with step(f"growing to {FORMER_LIMIT} nodes"):
-    grow_to(FORMER_LIMIT)
-if EARLIER:
-    reads = measure_idle(observed, {**proxies, "the earlier Janus": earlier_proxy})
-    print(f"  ratio of the reads: {reads['this Janus'] / reads['the earlier Janus']:.3f}")
-    if SIZE > FORMER_LIMIT:
-        refused = Node("refused", "many_nodes", "--serve")
-        refused.await_log(f"node '{earlier.name}' runs an earlier Janus")
-        refused.expect_exit(2)
-    write_to_all_grains()
-    stop([earlier])
-
+proxy = CountingProxy("proxy")
+observed = start(store=proxy.url)
 with step(f"growing to {SIZE} nodes"):
     grow_to(SIZE)
 write_to_all_grains()
-measure_idle(observed, proxies)
-if EARLIER and SIZE > FORMER_LIMIT:
-    refused = Node("too_early", EARLIER, "--serve")
-    refused.await_log("written by a newer Janus")
-    refused.expect_exit(2)
+measure_idle(observed, proxy)
 
 with step(f"replacing {SIZE // 10} nodes under load"):
     rounds = len(driver.logged("raised to"))
@@ -203,9 +174,6 @@ write_to_all_grains()
 
 with step(f"stopping all but {SIZE // 5} nodes at once"):
     stop(nodes[SIZE // 5 :])
-if EARLIER:
-    start(EARLIER)
-    await_members()
 write_to_all_grains()
 evictions = [row for row in tool("events") if row["event"].startswith("dead")]
 print(f"{len(evictions)} evictions, of which {len(victims)} were intended")

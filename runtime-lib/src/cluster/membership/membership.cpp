@@ -359,7 +359,7 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
     if (outcome.kind == TableClient::Outcome::unreadable) {
         notify_listeners([](MembershipListener& listener) {
             listener.on_join_refused(
-                "its membership table is damaged, or was written by a newer Janus\n"
+                "its membership table is damaged, or was written by another version of Janus\n"
                 "Build the program with the same Janus version as the other nodes.");
         });
     }

@@ -108,7 +108,7 @@ private:
     bool is_view_valid_ = true; // false once the store may have lost a part of that view's history
     Phase phase_ = Applying{};
     Goal goal_ = Goal::serve;
-    std::optional<Ballot> reported_ballot_; // as of the last request
+    Option<Ballot> reported_ballot_; // as of the last request
     std::atomic<bool> is_cut_off_from_store_{false};
     PolledTask<> life_ = run();
 };

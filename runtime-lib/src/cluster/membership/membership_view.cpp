@@ -1,116 +1,47 @@
 #include "membership/membership_view.hpp"
 
 #include <algorithm>
-#include <charconv>
 
-#include <fmt/format.h>
-
-#include <janus/codec.hpp>
+#include "codec/records.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-constexpr std::uint32_t view_format = 2;
-using Document = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>>;
+constexpr std::uint32_t view_format = 4;
+// Even a small cluster remembers so many members that have left, and as many that have died.
+constexpr std::size_t min_former_members = 64;
 
-// The document of a large cluster lists the types of each program once, and then the number of each
-// member's program.
-constexpr std::uint32_t large_view_format = 3;
-using HostedTypes = std::tuple<decltype(Member::types), decltype(Member::actors)>;
-using LargeDocument = std::tuple<std::uint32_t, std::uint64_t, ClusterSettings, List<Member>,
-                                 List<HostedTypes>, List<std::uint32_t>>;
+struct ListedMember {
+    Member member;
+    std::uint32_t program = 0; // an index into `ViewDocument::programs`
 
-// An older node cannot read a member that has an unknown field, but it preserves this entry of
-// `actors`, which is not the signature of any actor.
-constexpr std::string_view large_cluster_marker = "janus: 256 members";
-
-// An older node discards a report that has an unknown field. Newer fields are therefore encoded as
-// entries of `grains` with the count 0, which older nodes ignore. No type's name has these
-// prefixes.
-constexpr std::string_view warning_prefix = "warning: ";
-constexpr std::string_view ballot_prefix = "ballot: ";
-constexpr std::string_view draining_prefix = "draining: ";
-constexpr std::string_view leaving_prefix = "leaving: ";
-
-// A ballot is two numbers, and then a letter from `a` to `p` for each four members.
-constexpr std::size_t votes_per_letter = 4;
-
-std::string text_of_ballot(Ballot const& ballot)
-{
-    std::string letters((ballot.is_against.size() + votes_per_letter - 1) / votes_per_letter, 'a');
-    for (std::size_t i = 0; i < ballot.is_against.size(); ++i) {
-        char& letter = letters[i / votes_per_letter];
-        letter = static_cast<char>(letter + (ballot.is_against[i] ? 1 << i % votes_per_letter : 0));
+    template <class Archive> void serialize(Archive& archive, unsigned version)
+    {
+        archive& boost::serialization::make_nvp("program", program);
+        member.serialize(archive, version);
     }
-    return fmt::format("{} {} {}", ballot.table_version, ballot.view_digest, letters);
-}
+};
 
-std::optional<Ballot> read_ballot(std::string_view text)
-{
-    Ballot ballot;
-    for (std::uint64_t* const number : {&ballot.table_version, &ballot.view_digest}) {
-        auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), *number);
-        text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-        if (error != std::errc() || !text.starts_with(' ')) {
-            return std::nullopt;
-        }
-        text.remove_prefix(1);
-    }
-    for (char const letter : text) {
-        if (letter < 'a' || letter > 'p') {
-            return std::nullopt;
-        }
-        for (std::size_t i = 0; i < votes_per_letter; ++i) {
-            ballot.is_against.push_back(((letter - 'a') >> i & 1) != 0);
-        }
-    }
-    return ballot;
-}
+// The document lists each program once, so that it does not grow with members times types.
+struct ViewDocument {
+    std::uint32_t format = 0;
+    std::uint64_t view = 0;
+    ClusterSettings settings;
+    List<ListedMember> members;
+    List<MemberProgram> programs;
+    NewerFields newer;
 
-std::optional<MembershipView> read_large_view(std::string_view document)
-{
-    Option<LargeDocument> const found = decode<LargeDocument>(document);
-    if (found.is_none()) {
-        return std::nullopt;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("format", format, "#1");
+        archive& stored_field("view", view, "#2");
+        archive& stored_field("settings", settings, "#3");
+        archive& stored_field("members", members, "#4");
+        archive& stored_field("programs", programs, "#5");
+        newer.serialize_with(archive);
     }
-    auto const& [format, version, settings, members, programs, numbers] = *found;
-    if (format != large_view_format || numbers.len() != members.len()) {
-        return std::nullopt;
-    }
-    MembershipView view{version, settings, {members.begin(), members.end()}};
-    auto member = view.members.begin();
-    for (std::uint32_t const number : numbers) {
-        if (number >= programs.len()) {
-            return std::nullopt;
-        }
-        std::tie(member->types, member->actors) = programs[number];
-        member->supports_large_cluster = member->is_live();
-        ++member;
-    }
-    return view;
-}
-
-std::string large_document(MembershipView const& view)
-{
-    List<Member> members;
-    List<HostedTypes> programs;
-    List<std::uint32_t> numbers;
-    for (Member member : view.members) {
-        HostedTypes const program{std::exchange(member.types, {}),
-                                  std::exchange(member.actors, {})};
-        auto const& known = programs;
-        auto const number = std::find(known.begin(), known.end(), program) - known.begin();
-        if (number == programs.len()) {
-            programs.push(program);
-        }
-        numbers.push(static_cast<std::uint32_t>(number));
-        members.push(std::move(member));
-    }
-    return encode(LargeDocument(large_view_format, view.view, view.settings, members, programs,
-                                numbers))
-        .unwrap();
-}
+};
 
 // Dead members have a separate quota from those that left, because a dead member may only be
 // suspended and must still be able to learn of its death.
@@ -134,7 +65,7 @@ std::string_view Member::status_text() const
 
 std::uint32_t Member::revision_of(std::string_view type) const
 {
-    for (auto const& [known, revision] : types) {
+    for (auto const& [known, revision] : program.types) {
         if (known.view() == type) {
             return revision;
         }
@@ -144,35 +75,35 @@ std::uint32_t Member::revision_of(std::string_view type) const
 
 std::optional<MembershipView> MembershipView::read(std::string_view document)
 {
-    Option<Document> const found = document.empty() ? Document() : decode<Document>(document);
-    if (found.is_none() || std::get<0>(*found) > view_format) {
-        return read_large_view(document);
+    if (document.empty()) {
+        return MembershipView();
     }
-    auto const& [format, its_view, its_settings, all] = *found;
-    MembershipView result{its_view, its_settings, {all.begin(), all.end()}};
-    String const marker(large_cluster_marker);
-    for (Member& member : result.members) {
-        if (member.actors.contains(marker)) {
-            member.supports_large_cluster = true;
-            member.actors = member.actors.filter([&](String const& one) { return one != marker; });
+    Option<ViewDocument> const found = decode_record<ViewDocument>(document);
+    if (found.is_none() || found->format != view_format) {
+        return std::nullopt;
+    }
+    MembershipView result{found->view, found->settings, {}, found->newer};
+    for (ListedMember const& listed : found->members) {
+        if (listed.program >= found->programs.len()) {
+            return std::nullopt;
         }
+        result.members.emplace_back(listed.member).program = found->programs[listed.program];
     }
     return result;
 }
 
 std::string MembershipView::document() const
 {
-    if (is_large()) {
-        return large_document(*this);
-    }
-    List<Member> all;
-    for (Member member : members) {
-        if (member.supports_large_cluster) {
-            member.actors.push(String(large_cluster_marker));
+    ViewDocument written{view_format, view, settings, {}, {}, newer};
+    for (Member const& member : members) {
+        auto const& known = written.programs;
+        auto const index = std::find(known.begin(), known.end(), member.program) - known.begin();
+        if (index == known.len()) {
+            written.programs.push(member.program);
         }
-        all.push(std::move(member));
+        written.members.push({member, static_cast<std::uint32_t>(index)});
     }
-    return encode(Document(view_format, view, settings, all)).unwrap();
+    return encode(written).unwrap();
 }
 
 Member const* MembershipView::find(NodeId id) const
@@ -246,7 +177,7 @@ std::uint64_t MembershipView::digest() const
 void MembershipView::add(Member member)
 {
     ++view;
-    std::size_t const quota = std::max(former_max_members, count_live());
+    std::size_t const quota = std::max(min_former_members, count_live());
     for (Member::Status const status : {Member::left, Member::left, Member::dead, Member::dead}) {
         forget_oldest_above(quota, status, *this);
     }
@@ -267,10 +198,8 @@ void MembershipView::remove(NodeId id, Member::Status status, String reason, std
     gone.reason = std::move(reason);
     gone.ended_at = now;
     gone.socket = {};
-    gone.types = {};
-    gone.actors = {};
+    gone.program = {};
     gone.votes = {};
-    gone.supports_large_cluster = false;
 }
 
 void MembershipView::evict_all(std::int64_t now)
@@ -284,44 +213,12 @@ void MembershipView::evict_all(std::int64_t now)
 
 NodeReport NodeReport::read(std::string_view bytes)
 {
-    Option<NodeReport> const found = decode<NodeReport>(bytes);
-    if (!found) {
-        return {};
-    }
-    NodeReport report = *found;
-    report.grains = {};
-    for (auto const& [name, count] : (*found).grains) {
-        if (name.view().starts_with(warning_prefix)) {
-            report.warnings.push(String(name.view().substr(warning_prefix.size())));
-        } else if (name.view().starts_with(ballot_prefix)) {
-            report.requested.ballot = read_ballot(name.view().substr(ballot_prefix.size()));
-        } else if (name.view().starts_with(draining_prefix)) {
-            report.requested.is_draining = true;
-        } else if (name.view().starts_with(leaving_prefix)) {
-            report.requested.reason_to_leave = String(name.view().substr(leaving_prefix.size()));
-        } else {
-            report.grains.push({name, count});
-        }
-    }
-    return report;
+    return decode_record<NodeReport>(bytes).unwrap_or(NodeReport());
 }
 
 std::string NodeReport::bytes() const
 {
-    NodeReport encoded = *this;
-    for (String const& warning : warnings) {
-        encoded.grains.push({String(warning_prefix) + warning, 0});
-    }
-    if (requested.ballot) {
-        encoded.grains.push({String(ballot_prefix) + String(text_of_ballot(*requested.ballot)), 0});
-    }
-    if (requested.is_draining) {
-        encoded.grains.push({String(draining_prefix), 0});
-    }
-    if (!requested.reason_to_leave.is_empty()) {
-        encoded.grains.push({String(leaving_prefix) + requested.reason_to_leave, 0});
-    }
-    return encode(encoded).unwrap();
+    return encode(*this).unwrap();
 }
 
 std::int64_t NodeReport::load() const

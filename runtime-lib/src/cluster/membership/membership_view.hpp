@@ -7,16 +7,30 @@
 #include <tuple>
 #include <vector>
 
-#include <boost/core/nvp.hpp>
-
 #include <janus/bytes.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
 #include <janus/values/time_values.hpp>
 
+#include "membership/operator_request.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {
+
+// What the program of a member can run.
+struct MemberProgram {
+    List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
+    List<String> actors; // the signatures of the actor types that it can start
+    NewerFields newer = {};
+
+    friend bool operator==(MemberProgram const&, MemberProgram const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("types", types, "#1");
+        archive& stored_field("actors", actors, "#2");
+        newer.serialize_with(archive);
+    }
+};
 
 struct Member {
     enum Status : std::uint8_t { joining, active, left, dead };
@@ -25,19 +39,17 @@ struct Member {
     String name;
     String zone;
     String address;
-    String socket; // boot, network namespace and address; unique among live processes
-    List<std::tuple<String, std::uint32_t>> types; // hostable grain types and their revisions
-    List<String> actors; // the signatures of the actor types that it can start
+    String socket;         // boot, network namespace and address; unique among live processes
+    MemberProgram program; // is encoded apart, because most members have the same
     std::uint8_t status = joining;
     bool is_draining = false;
-    // How long it may serve after a heartbeat. The default applies to documents of format 1.
+    // How long it may serve after a heartbeat.
     Duration grace_period = minutes(2);
     List<NodeId> votes;         // the members that vote to evict it
     String reason;              // one word that explains why it ended
     std::int64_t joined_at = 0; // milliseconds since 1970, for display
     std::int64_t ended_at = 0;
-    // False if it runs a Janus that allows only 64 members. The document encodes it in `actors`.
-    bool supports_large_cluster = false;
+    NewerFields newer = {};
 
     bool is_live() const noexcept { return status <= active; }
     // Returns whether it withdrew because it could not reach all members. It will try again.
@@ -50,20 +62,19 @@ struct Member {
     friend bool operator==(Member const&, Member const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& boost::serialization::make_nvp("id", id);
-        archive& boost::serialization::make_nvp("name", name);
-        archive& boost::serialization::make_nvp("zone", zone);
-        archive& boost::serialization::make_nvp("address", address);
-        archive& boost::serialization::make_nvp("socket", socket);
-        archive& boost::serialization::make_nvp("types", types);
-        archive& boost::serialization::make_nvp("actors", actors);
-        archive& boost::serialization::make_nvp("status", status);
-        archive& boost::serialization::make_nvp("is_draining", is_draining);
-        archive& boost::serialization::make_nvp("grace_period", grace_period);
-        archive& boost::serialization::make_nvp("votes", votes);
-        archive& boost::serialization::make_nvp("reason", reason);
-        archive& boost::serialization::make_nvp("joined_at", joined_at);
-        archive& boost::serialization::make_nvp("ended_at", ended_at);
+        archive& stored_field("id", id, "#1");
+        archive& stored_field("name", name, "#2");
+        archive& stored_field("zone", zone, "#3");
+        archive& stored_field("address", address, "#4");
+        archive& stored_field("socket", socket, "#5");
+        archive& stored_field("status", status, "#6");
+        archive& stored_field("is_draining", is_draining, "#7");
+        archive& stored_field("grace_period", grace_period, "#8");
+        archive& stored_field("votes", votes, "#9");
+        archive& stored_field("reason", reason, "#10");
+        archive& stored_field("joined_at", joined_at, "#11");
+        archive& stored_field("ended_at", ended_at, "#12");
+        newer.serialize_with(archive);
     }
 };
 
@@ -74,31 +85,30 @@ struct ClusterSettings {
     // adoption because no failover has preceded it.
     std::uint64_t timeline = 1;
     bool is_rebalancing_paused = false;
-    // The last migration that an operator requested: its number, type, key and target.
-    // It also carries HandoverRequests, because an older node cannot read a view with a new field.
-    std::tuple<std::uint64_t, String, Bytes, NodeId> move;
+    OperatorRequest request;
+    NewerFields newer = {};
 
     friend bool operator==(ClusterSettings const&, ClusterSettings const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& boost::serialization::make_nvp("name", name);
-        archive& boost::serialization::make_nvp("timeline", timeline);
-        archive& boost::serialization::make_nvp("is_frozen", is_rebalancing_paused);
-        archive& boost::serialization::make_nvp("move", move);
+        archive& stored_field("name", name, "#1");
+        archive& stored_field("timeline", timeline, "#2");
+        archive& stored_field("is_rebalancing_paused", is_rebalancing_paused, "#3");
+        archive& stored_field("request", request, "#4");
+        newer.serialize_with(archive);
     }
 };
 
 struct MembershipView {
     static constexpr std::size_t max_members = 256;
-    // The limit of earlier versions of Janus. Up to this size, they can read the document.
-    static constexpr std::size_t former_max_members = 64;
 
     // The version. Votes, grace periods and the adopted timeline change without incrementing it.
     std::uint64_t view = 0;
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
+    NewerFields newer = {};
 
-    // Returns nothing if the document is damaged or has a newer format. An empty document is an
+    // Returns nothing if the document is damaged or has another format. An empty document is an
     // empty view.
     static std::optional<MembershipView> read(std::string_view document);
     std::string document() const;
@@ -111,9 +121,6 @@ struct MembershipView {
     bool is_active(NodeId id) const;
     std::size_t count(Member::Status status) const;
     std::size_t count_live() const { return count(Member::joining) + count(Member::active); }
-    // Returns whether earlier versions of Janus allow no cluster of this size. No member runs such
-    // a version then.
-    bool is_large() const { return count_live() > former_max_members; }
 
     // Returns whether this view can succeed `earlier`: no live member is missing, and no status has
     // moved backwards.
@@ -140,18 +147,30 @@ struct MembershipView {
 struct Ballot {
     std::uint64_t table_version = 0; // the ballot is invalid for any other version of the table
     std::uint64_t view_digest = 0;
-    std::vector<bool> is_against; // for each live member, in order; may have padding
+    List<std::uint32_t> against; // the positions among the live members, in ascending order
 
     friend bool operator==(Ballot const&, Ballot const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("table_version", table_version, "#1");
+        archive& stored_field("view_digest", view_digest, "#2");
+        archive& stored_field("against", against, "#3");
+    }
 };
 
 // The changes to the view that a member asks for, so that one write can serve many members.
 struct RequestedChanges {
-    std::optional<Ballot> ballot;
+    Option<Ballot> ballot;
     bool is_draining = false;
     String reason_to_leave; // empty unless the member has given up its lease for good
 
     friend bool operator==(RequestedChanges const&, RequestedChanges const&) = default;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("ballot", ballot, "#1");
+        archive& stored_field("is_draining", is_draining, "#2");
+        archive& stored_field("reason_to_leave", reason_to_leave, "#3");
+    }
 };
 
 // What a node reports about itself with each heartbeat.
@@ -170,10 +189,12 @@ struct NodeReport {
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& boost::serialization::make_nvp("grains", grains);
-        archive& boost::serialization::make_nvp("unreachable", unreachable);
-        archive& boost::serialization::make_nvp("disconnected", disconnected);
-        archive& boost::serialization::make_nvp("timeline", timeline);
+        archive& stored_field("grains", grains, "#1");
+        archive& stored_field("warnings", warnings, "#2");
+        archive& stored_field("unreachable", unreachable, "#3");
+        archive& stored_field("disconnected", disconnected, "#4");
+        archive& stored_field("timeline", timeline, "#5");
+        archive& stored_field("requested", requested, "#6");
     }
 };
 

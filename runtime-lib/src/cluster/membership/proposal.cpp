@@ -1,5 +1,6 @@
 #include "membership/proposal.hpp"
 
+#include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
@@ -24,7 +25,7 @@ Proposal::Proposal(MembershipContext& context, Identity const& self, TableClient
 
 Ballot const* Proposal::valid_ballot_of(Member const& member, std::uint64_t view_digest) const
 {
-    std::optional<Ballot> const& ballot = table_.heartbeats().requested_by(member.id).ballot;
+    Option<Ballot> const& ballot = table_.heartbeats().requested_by(member.id).ballot;
     if (!ballot || member.status != Member::active || member.id == self_.id() ||
         ballot->table_version != table_.state().version || ballot->view_digest != view_digest) {
         return nullptr;
@@ -44,14 +45,14 @@ void Proposal::carry_ballots()
             ballots[member.id] = ballot;
         }
     }
-    std::size_t position = 0;
+    std::uint32_t position = 0;
     for (Member& member : next_.members) {
         if (ballots.empty() || !member.is_live()) {
             continue;
         }
         member.votes = member.votes.filter([&](NodeId voter) { return !ballots.contains(voter); });
         for (auto const& [voter, ballot] : ballots) {
-            if (position < ballot->is_against.size() && ballot->is_against[position]) {
+            if (std::ranges::binary_search(ballot->against, position)) {
                 member.votes.push(voter);
             }
         }
@@ -138,11 +139,6 @@ std::string Proposal::conflict_with(Member const& member, std::size_t active) co
         return fmt::format("it already has the maximum of {} members\nDrain a node first.",
                            MembershipView::max_members);
     }
-    if (active >= MembershipView::former_max_members && !member.supports_large_cluster) {
-        return fmt::format("node '{}' runs an earlier Janus, which allows only {} members\n"
-                           "Upgrade all nodes before you add more.",
-                           member.name.view(), MembershipView::former_max_members);
-    }
     if (!self_.numbers_its_name && member.name == self_.description.name) {
         return fmt::format("it already has a node named '{}'\nChoose another name with --node.",
                            member.name.view());
@@ -206,7 +202,6 @@ std::string Proposal::apply_to_join(Duration grace_period)
     self.name = free_name();
     self.grace_period = grace_period;
     self.joined_at = context_.wall_time();
-    self.supports_large_cluster = true;
     next_.settings.name = cluster;
     next_.add(std::move(self));
     return {};
@@ -259,12 +254,16 @@ void Proposal::cast_own_votes(FailureDetector const& detector)
     NodeId const self = self_.id();
     Ballot ballot{table_.state().version, table_.view().digest(), {}};
     bool has_changed = false;
+    std::uint32_t position = 0;
     for (Member& member : next_.members) {
         if (!member.is_live()) {
             continue;
         }
         bool const is_against = detector.votes_against(member.id);
-        ballot.is_against.push_back(is_against);
+        if (is_against) {
+            ballot.against.push(position);
+        }
+        ++position;
         if (is_against && !member.votes.contains(self)) {
             member.votes.push(self);
             has_changed = true;

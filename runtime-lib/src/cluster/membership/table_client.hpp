@@ -25,7 +25,7 @@ public:
     struct Outcome {
         enum Kind : std::uint8_t {
             failed,      // the request may still have been written
-            unreadable,  // the document is damaged or has a newer format
+            unreadable,  // the document is damaged or has another format
             read,        // the request did not replace the document
             replaced,    // the request replaced the document
             rolled_back, // the table lacks earlier writes, although its timeline is the same

@@ -4,19 +4,19 @@ namespace janus::detail {
 
 void OperatorCommands::on_settings(ClusterSettings const& settings)
 {
-    auto const& [number, type, key, target] = settings.move;
-    bool const is_new = std::exchange(last_request_, number) != number;
-    if (is_new && placement_.lease.is_held_by(target)) {
-        Address const grain = placement_.host.find(type.view(), std::string(key.view()), {});
-        placement_.host.tell(grain, {.kind = GrainControl::migrate, .node = target});
+    OperatorRequest const& request = settings.request;
+    if (std::exchange(last_request_, request.number) == request.number) {
+        return;
     }
-    if (is_new && type.view() == handover_marker) {
-        auto const requests =
-            decode<List<HandoverRequest>>(key.view()).unwrap_or(List<HandoverRequest>());
-        for (HandoverRequest const& request : requests) {
-            if (placement_.lease.is_held_by(request.owner)) {
-                hand_over(request, target);
-            }
+    if (auto const& migration = request.migration;
+        migration.is_some() && placement_.lease.is_held_by(migration->target)) {
+        Address const grain =
+            placement_.host.find(migration->type.view(), std::string(migration->key.view()), {});
+        placement_.host.tell(grain, {.kind = GrainControl::migrate, .node = migration->target});
+    }
+    for (HandoverRequest const& handover : request.handovers) {
+        if (placement_.lease.is_held_by(handover.owner)) {
+            hand_over(handover, request.tool);
         }
     }
 }

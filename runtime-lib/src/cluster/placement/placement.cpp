@@ -10,12 +10,11 @@ std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
 }
 
 // The oldest members that have the type's highest revision do the scanning. A draining member scans
-// only if no other member knows the type. Only a large cluster divides the work, because an earlier
-// Janus scans either everything or nothing.
+// only if no other member knows the type. A large cluster divides the work.
 std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type)
 {
     constexpr std::size_t members_per_scanner = 32;
-    std::size_t const wanted = view.is_large() ? view.count_live() / members_per_scanner : 1;
+    std::size_t const wanted = std::max<std::size_t>(view.count_live() / members_per_scanner, 1);
     std::vector<NodeId> scanners;
     std::pair<bool, std::uint32_t> best{false, 0};
     for (Member const& member : view.members) {

@@ -21,7 +21,7 @@ bool is_being_upgraded(MembershipView const& membership)
         if (member.is_draining) {
             return true;
         }
-        for (auto const& [type, revision] : member.types) {
+        for (auto const& [type, revision] : member.program.types) {
             if (revisions.try_emplace(type.view(), revision).first->second != revision) {
                 return true;
             }

@@ -83,7 +83,7 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
     std::vector<NodeId> healthy;
     std::vector<NodeId> doubtful;
     for (Member const& member : membership->members) {
-        if (!is_allowed_by(choice, member, self) || !member.actors.contains(signature)) {
+        if (!is_allowed_by(choice, member, self) || !member.program.actors.contains(signature)) {
             continue;
         }
         if (member.id == former) {

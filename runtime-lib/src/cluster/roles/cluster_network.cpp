@@ -118,12 +118,12 @@ void ClusterNetwork::list_hostable_types(Member& self, GrainHost& host) const
     };
     for (GrainType const* const type : host.types()) {
         if (std::ranges::all_of(type->capabilities, is_offered)) {
-            self.types.push({String(type->name), type->revision});
+            self.program.types.push({String(type->name), type->revision});
         }
     }
     for (ActorType const* const type : actor_types(host.runtime().types)) {
         if (std::ranges::all_of(type->capabilities, is_offered)) {
-            self.actors.push(String(type->signature));
+            self.program.actors.push(String(type->signature));
         }
     }
 }

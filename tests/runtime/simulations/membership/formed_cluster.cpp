@@ -24,8 +24,8 @@ Member describe_node(std::size_t number)
     member.name = String(fmt::format("node-{}", number));
     member.address = String(fmt::format(":{}", 1'000 + number));
     for (int type = 0; type < types; ++type) {
-        member.types.push({String(fmt::format("service.Grain{}", type)), 1});
-        member.actors.push(String(fmt::format("service.Worker{}(i64, String)", type)));
+        member.program.types.push({String(fmt::format("service.Grain{}", type)), 1});
+        member.program.actors.push(String(fmt::format("service.Worker{}(i64, String)", type)));
     }
     return member;
 }
@@ -155,7 +155,6 @@ FormedCluster::FormedCluster(Settings const& settings)
         member.id = nodes_.back()->store.owner();
         member.status = Member::active;
         member.grace_period = GracePeriod::normal;
-        member.supports_large_cluster = number >= settings.earlier_nodes;
     }
     store_.set_membership(std::move(view));
     run_until("the cluster has formed", janus::seconds(10),

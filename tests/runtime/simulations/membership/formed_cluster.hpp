@@ -23,7 +23,6 @@ public:
     struct Settings {
         std::uint64_t seed = 1;
         std::size_t nodes = 0;
-        std::size_t earlier_nodes = 0; // this many are listed as running an earlier Janus
         janus::detail::Replication replication = janus::detail::Replication::none;
     };
     struct Totals {

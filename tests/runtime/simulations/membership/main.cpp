@@ -249,23 +249,12 @@ void await_refusal(Run& run, std::size_t node, std::string_view reason)
                   [&] { return run.refusal(node).find(reason) != std::string::npos; });
 }
 
-// The cluster passes the limit of earlier versions only when none of them is left.
 void growth(Settings const& settings)
 {
     if (settings.nodes == MembershipView::max_members) {
         Run full(settings);
         await_refusal(full, full.start(), "maximum of 256 members");
     }
-    if (settings.nodes <= MembershipView::former_max_members) {
-        return;
-    }
-    Run run(
-        {.seed = settings.seed, .nodes = MembershipView::former_max_members, .earlier_nodes = 1});
-    await_refusal(run, run.start(), "'node-0' runs an earlier Janus");
-    run.stop(0);
-    run.run_until("the earlier node has left", seconds(5), [&] { return run.running()[0] != 0; });
-    run.start();
-    run.await_members("64 grow to 65 after an upgrade", run.running(), max_time_per_join * 2);
 }
 
 using Scenario = void (*)(Settings const&);
