@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "api/api_thresholds.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -89,9 +91,9 @@ void make_replacement(std::string& out, std::size_t start)
 // Invalid UTF-8 is replaced when it is written, so its pieces might not add up to the whole.
 bool try_write_growth(std::string& out, String const& before, String const& after)
 {
-    constexpr std::size_t min_saving = 8; // more than the delta adds to the text
     std::size_t const kept = before.view().size();
-    if (kept < min_saving || !after.view().starts_with(before.view()) || !before.is_valid_utf8()) {
+    if (kept < ApiThresholds::min_kept_text_bytes() || !after.view().starts_with(before.view()) ||
+        !before.is_valid_utf8()) {
         return false;
     }
     out += "[\"+\",";

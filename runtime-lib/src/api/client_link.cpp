@@ -2,16 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "api/api_thresholds.hpp"
 #include "api/feeds.hpp"
 
 namespace janus::detail {
-
-namespace {
-
-// A client acknowledges every eighth frame, so a fast one never makes the server wait.
-constexpr std::size_t window_frames = 16;
-
-} // namespace
 
 void ClientLink::add(std::int64_t id, Subscription subscription)
 {
@@ -61,7 +55,7 @@ void ClientLink::send_error(std::int64_t id, ApiFailure const& failure) const
 bool ClientLink::has_capacity(std::int64_t id)
 {
     LockGuard const guard(lock_);
-    if (unacknowledged_.size() < window_frames * subscriptions_.size() &&
+    if (unacknowledged_.size() < ApiThresholds::window_frames() * subscriptions_.size() &&
         unacknowledged_bytes_ < max_api_bytes) {
         return true;
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "seams/thread_stack.hpp"
+#include "seams/threshold.hpp"
 
 namespace janus::detail {
 
@@ -16,7 +17,11 @@ thread_local constinit LockstepThread* own_lockstep_thread = nullptr;
 } // namespace
 
 LockstepThread::LockstepThread(std::function<void()> function)
-    : thread_(start_program_thread([this, call = std::move(function)] { run(call); }))
+    : thread_(start_program_thread(
+          [this, call = std::move(function), choice = ThresholdScope::current()] {
+              ThresholdScope const thresholds(choice);
+              run(call);
+          }))
 {}
 
 LockstepThread::~LockstepThread()

@@ -216,6 +216,8 @@ private:
         made.nodes = settings_.nodes;
         made.faults = plan_.kinds;
         made.faults.always = true;
+        made.thresholds =
+            plan_.kinds.is_empty() ? DrawnThresholds::none : DrawnThresholds::invisible;
         made.schedule = plan_.schedule;
         made.limits = {settings_.time.millis(),
                        default_max_turns * static_cast<std::uint64_t>(limit_factor(settings_))};

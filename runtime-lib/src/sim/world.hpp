@@ -15,6 +15,7 @@
 #include <janus/seams.hpp>
 #include <janus/system.hpp>
 
+#include "seams/threshold.hpp"
 #include "sim/checks/cluster_check.hpp"
 #include "sim/database/model_store.hpp"
 #include "sim/faults/fault_schedule.hpp"
@@ -56,6 +57,7 @@ public:
         Stores* stores = nullptr; // opens the store of a single node, unless it is null
         // Is called after each write to the ModelStore.
         std::function<void(StoreKey const&)> on_stored{};
+        DrawnThresholds thresholds = DrawnThresholds::none;
     };
 
     // All nodes write to `log` and `output`, which must outlive the world.
@@ -140,6 +142,7 @@ private:
 
     std::uint64_t const seed_;
     Settings const settings_;
+    ThresholdScope const thresholds_{{settings_.thresholds, seed_}};
     Log& log_;
     Output& output_;
     ManualClock& clock_;

@@ -194,6 +194,7 @@ private:
     World::Settings choose_settings(std::optional<janus::detail::PlantedBug> planted)
     {
         World::Settings made = world_test::Cluster::settings(2 + random_.below(4), "none", planted);
+        made.thresholds = janus::detail::DrawnThresholds::invisible;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
             made.faults.set(kind.name, one_in(kind.severity == kind.mild ? 2 : 3));
         }

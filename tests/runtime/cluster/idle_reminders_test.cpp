@@ -2,8 +2,8 @@
 
 #include <catch2.hpp>
 
-#include "activation/due/due_pacing.hpp"
 #include "sample_grains.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace idle_reminders_test {
 
@@ -133,7 +133,8 @@ TEST_CASE("a dead worker of the store delays no reminder of another worker", "[c
 
 TEST_CASE("grains whose reminders are due together get their cells in batches", "[cluster]")
 {
-    constexpr std::int64_t grains = 8 * janus::detail::due_batch_size;
+    static std::int64_t const grains =
+        8 * janus::detail::GrainThresholds::due_batch_size.as_signed();
     Sleepers sim(1, grains, janus::seconds(10));
     sim.pass(janus::seconds(8));
     CHECK(record.fired == grains);

@@ -156,6 +156,7 @@ private:
                                                        {&janus::detail::number_message}};
         constexpr std::array<std::size_t, 6> sizes{2, 3, 3, 3, 4, 5};
         World::Settings made = Cluster::settings(sizes[random_.below(6)], "none", planted);
+        made.thresholds = janus::detail::DrawnThresholds::invisible;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
             made.faults.set(kind.name, random_.below(kind.severity == kind.mild ? 2 : 3) == 0);
         }

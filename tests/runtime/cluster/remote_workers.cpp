@@ -110,6 +110,7 @@ private:
     World::Settings choose_settings(std::optional<janus::detail::PlantedBug> planted)
     {
         World::Settings made = world_test::Cluster::settings(3 + random_.below(2), "none", planted);
+        made.thresholds = janus::detail::DrawnThresholds::invisible;
         // Every third seed loses no node, so that all of its messages must be handled.
         bool const only_drains = random_.below(3) == 0;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {

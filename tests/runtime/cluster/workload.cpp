@@ -116,6 +116,7 @@ private:
     {
         constexpr std::array<std::size_t, 8> sizes{2, 3, 3, 3, 3, 4, 5, 6};
         World::Settings made = Cluster::settings(sizes[random_.below(8)], "none", planted);
+        made.thresholds = janus::detail::DrawnThresholds::invisible;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
             made.faults.set(kind.name, one_in(kind.severity == kind.mild ? 2 : 3));
         }

@@ -10,6 +10,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "peer/client_rules.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "peer/peer.hpp"
 #include "placement/route_context.hpp"
 #include "placement/subscription.hpp"
@@ -25,9 +26,6 @@ constexpr Duration locate_interval = seconds(2);
 // Each LocateFrame counts towards the node's limit on open requests, most of which is for asks.
 constexpr std::size_t max_open_locates = max_client_requests / 4;
 constexpr Duration locate_retry_delay = milliseconds(100);
-
-// A cell and its route take about a kilobyte. Beyond this number, idle routes are dropped sooner.
-constexpr std::int64_t max_idle_routes = 65'536;
 
 } // namespace
 
@@ -141,8 +139,9 @@ bool ClientRoute::try_release_cell()
     }
     GrainHost& host = grain_.host();
     if (host_ != 0 && (!idle_timer_.take_fired() || std::exchange(was_used_, false))) {
-        idle_timer_.start(host.cell_count() > max_idle_routes ? seconds(1)
-                                                              : RouteContext::retention_time);
+        idle_timer_.start(host.cell_count() > ClusterThresholds::max_idle_routes.as_signed()
+                              ? seconds(1)
+                              : RouteContext::retention_time);
         return false;
     }
     return host.try_release(grain_.cell());

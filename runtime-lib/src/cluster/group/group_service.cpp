@@ -7,6 +7,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/mailbox/backpressure.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "peer/link/pacing.hpp"
 
 namespace janus::detail {
@@ -23,9 +24,6 @@ constexpr Duration flush_interval = milliseconds(100);
 // This is just longer than a caller waits, so that a query without a reply can then be forgotten.
 constexpr Duration group_query_timeout = seconds(31);
 
-// A turn ends after about this many deliveries, so that members can handle their messages while
-// those are still in the cache.
-constexpr std::size_t max_turn_cost = 8'192;
 // Each signal counts as this many deliveries, so that a turn gives one member fewer messages than
 // that member handles in its own turn.
 constexpr std::size_t signal_cost = 64;
@@ -205,7 +203,8 @@ Turn GroupService::work()
         on_timer();
     }
     queries_.expire();
-    for (turn_cost_ = 0; !queue_.empty() && turn_cost_ < max_turn_cost; turn_cost_ += signal_cost) {
+    for (turn_cost_ = 0; !queue_.empty() && turn_cost_ < ClusterThresholds::max_group_turn_cost();
+         turn_cost_ += signal_cost) {
         handle_queued();
     }
     release_waiting(cell());

@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "peer/cluster_thresholds.hpp"
 #include "placement/route.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// As many migrations run at once as can share one transaction of the store.
-constexpr std::size_t max_concurrent_migrations = 256;
 // This is about the time that such a batch of migrations takes.
 constexpr Duration batch_interval = milliseconds(5);
 
@@ -52,8 +51,8 @@ void Drain::poll_repeatedly()
 
 std::size_t Drain::free_migrations() const
 {
-    return max_concurrent_migrations -
-           std::min(placement_.migrations.count(), max_concurrent_migrations);
+    return ClusterThresholds::max_concurrent_migrations() -
+           std::min(placement_.migrations.count(), ClusterThresholds::max_concurrent_migrations());
 }
 
 // A request counts as a migration until the grain has seen it. A grain that is in the middle of a

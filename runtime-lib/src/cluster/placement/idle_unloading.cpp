@@ -1,4 +1,5 @@
 #include "placement/idle_unloading.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "placement/route.hpp"
 #include "store/recovering_store.hpp"
 #include <algorithm>
@@ -11,8 +12,6 @@ namespace {
 constexpr Duration bulk_release_timeout = milliseconds(500);
 // The network thread attends to its connections after this time.
 constexpr Duration unloading_slice = milliseconds(20);
-// Resuming all hibernating grains at once would take five times their memory.
-constexpr std::size_t max_concurrent_unloadings = 2'048;
 // Grains that are stuck in a hook or wait for a silent node delay the migrations by this time.
 constexpr Duration max_unloading_stall = seconds(1);
 
@@ -49,7 +48,7 @@ PolledTask<> IdleUnloading::run()
     for (auto const& count : placement_.hosted.counts()) {
         hosted += count.second;
     }
-    bool const has_many = hosted > hibernation_threshold;
+    bool const has_many = hosted > ClusterThresholds::many_hosted_grains.as_signed();
     if (!has_many && placement_.host.hibernating().empty()) {
         co_return;
     }
@@ -110,7 +109,8 @@ PolledTask<> IdleUnloading::deactivate_candidates()
 {
     for (bool has_progressed = true; has_progressed;) {
         std::size_t count = in_progress_.count();
-        for (; count < max_concurrent_unloadings && !candidates_.empty(); ++count) {
+        for (; count < ClusterThresholds::max_concurrent_unloadings() && !candidates_.empty();
+             ++count) {
             Candidate const next = candidates_.front();
             candidates_.pop_front();
             post_to_route(placement_.host.find(next.generation, false),

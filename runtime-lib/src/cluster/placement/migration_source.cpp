@@ -7,6 +7,7 @@
 #include "observe/recent_events.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
+#include "peer/cluster_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -108,14 +109,13 @@ PolledTask<Location> MigrationSource::run()
 // The source keeps its copy of the state, in case the migration is aborted.
 void MigrationSource::transfer_state()
 {
-    constexpr std::size_t piece_size = std::size_t{1} << 20; // far below the limit of a frame
     if (!context_.state) {
         return;
     }
     Bytes const layout(context_.state->layout);
     std::string_view rest = context_.state->bytes;
     do {
-        std::string_view const piece = rest.substr(0, piece_size);
+        std::string_view const piece = rest.substr(0, ClusterThresholds::state_piece_bytes());
         context_.send(offer_, {.kind = GrainControl::state,
 
                                .revision = context_.state->revision,

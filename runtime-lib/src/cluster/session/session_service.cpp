@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "peer/cluster_metrics.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "peer/link/pacing.hpp"
 
 namespace janus::detail {
@@ -13,14 +14,9 @@ namespace {
 constexpr Duration session_scan_interval = seconds(1);
 // A drain waits for the scans that hand its sessions over.
 constexpr Duration draining_scan_interval = milliseconds(100);
-// A turn inspects this many sessions, which takes less than a millisecond.
-constexpr std::size_t sessions_per_turn = 256;
 // After a scan that has found no work, this pause for each session keeps the scans of a large table
 // at about 1 % of a core.
 constexpr Duration quiet_pause_per_session = microseconds(200);
-// As many sessions are maintained at once as can share one transaction of the store. The limit
-// keeps the loss of a node from overloading the store and the remaining nodes.
-constexpr std::size_t max_maintained_sessions = 256;
 
 } // namespace
 
@@ -198,7 +194,7 @@ void SessionService::begin_scan()
 void SessionService::continue_scan()
 {
     CopyTable::Copies const& copies = context_.copies.all();
-    for (std::size_t count = 0; count < sessions_per_turn; ++count) {
+    for (std::size_t count = 0; count < ClusterThresholds::sessions_per_turn(); ++count) {
         auto const primary = primaries_.lower_bound(scan_->next_key);
         auto const copy = copies.lower_bound(scan_->next_key);
         if (primary == primaries_.end() && copy == copies.end()) {
@@ -263,13 +259,13 @@ void SessionService::finish_scan()
 // of the store is known to be away.
 void SessionService::start_maintenance()
 {
-    constexpr std::size_t max_postponed_sessions = 32; // bounds the work of each call in an outage
     Placement& placement = context_.placement;
     if (backlog_.empty() || !placement.lease.is_held() || placement.host.is_stopping()) {
         return;
     }
-    std::size_t left = std::min(backlog_.size(), max_postponed_sessions);
-    while (left != 0 && !backlog_.empty() && maintenance_.count() < max_maintained_sessions) {
+    std::size_t left = std::min(backlog_.size(), ClusterThresholds::max_postponed_sessions());
+    while (left != 0 && !backlog_.empty() &&
+           maintenance_.count() < ClusterThresholds::max_maintained_sessions()) {
         SessionKey const key = std::move(backlog_.front());
         backlog_.pop_front();
         if (placement.host.outage().is_away(StoreAccess::write,

@@ -11,6 +11,8 @@
 
 #include <janus/detail/message/address.hpp>
 
+#include "seams/core_thresholds.hpp"
+
 namespace janus::detail {
 
 class IncarnationResource {
@@ -32,7 +34,8 @@ public:
     {
         if (resources_.size() >= next_sweep_) {
             std::erase_if(resources_, [](auto const& known) { return known->has_ended(); });
-            next_sweep_ = std::max(2 * resources_.size(), min_sweep_size);
+            // Sweeping only when the list has doubled keeps `add` at amortised constant time.
+            next_sweep_ = std::max(2 * resources_.size(), CoreThresholds::min_resources_to_sweep());
         }
         resources_.push_back(std::move(resource));
     }
@@ -48,11 +51,8 @@ public:
     }
 
 private:
-    // Sweeping only when the list has doubled keeps `add` at amortised constant time.
-    static constexpr std::size_t min_sweep_size = 8;
-
     std::vector<std::unique_ptr<IncarnationResource>> resources_;
-    std::size_t next_sweep_ = min_sweep_size;
+    std::size_t next_sweep_ = CoreThresholds::min_resources_to_sweep();
 };
 
 /// Adds a resource to the present incarnation of `actor`, in that actor's turn and after all

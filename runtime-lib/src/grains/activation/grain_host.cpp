@@ -21,6 +21,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
 #include "store/recovering_store.hpp"
 #include "store/view/view_request.hpp"
@@ -226,7 +227,8 @@ Address GrainHost::address_of_name(NameTable& shard, NameRecord& name)
 
 bool GrainHost::is_under_memory_pressure() noexcept
 {
-    return (counts_.cells.load(std::memory_order_relaxed) > hibernation_threshold ||
+    return (counts_.cells.load(std::memory_order_relaxed) >
+                GrainThresholds::max_cells.as_signed() ||
             runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }

@@ -14,8 +14,6 @@
 
 namespace janus::detail {
 
-/// Idle grains release their cells once a node has more grains than this.
-inline constexpr std::int64_t hibernation_threshold = 2'048;
 /// A grain keeps its cell if it has work within this time.
 inline constexpr Duration min_time_without_cell = seconds(1);
 

@@ -4,6 +4,8 @@
 
 #include <janus/values/panic.hpp>
 
+#include "store/grain_thresholds.hpp"
+
 namespace janus::detail {
 
 NameTable::~NameTable()
@@ -78,7 +80,7 @@ void NameTable::archive_inactive()
         limit_ *= 2;
         return;
     }
-    limit_ = max_inactive;
+    limit_ = GrainThresholds::max_inactive_names();
     for (NameRecord* const name : std::exchange(inactive_, {})) {
         by_generation_.erase(name);
         by_identity_.erase(name);

@@ -10,6 +10,7 @@
 #include "activation/cached_location.hpp"
 #include "activation/grain_activation.hpp"
 #include "activation/hibernation.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/name_archive.hpp"
 
 namespace janus::detail {
@@ -43,7 +44,6 @@ struct NameRecord : Pooled {
 class NameTable {
 public:
     static constexpr std::uint32_t shards = 64;
-    static constexpr std::size_t max_inactive = 256;
 
     static std::uint32_t shard_of(GrainType const& type, std::string_view key) noexcept;
     static std::uint32_t shard_of(std::uint32_t generation) noexcept
@@ -109,7 +109,8 @@ private:
     NameArchive& archive_;
     std::uint32_t next_generation_;
     std::vector<GrainType const*> archived_types_;
-    std::size_t limit_ = max_inactive; // doubles whenever the archive cannot be written
+    // The limit doubles whenever the archive cannot be written.
+    std::size_t limit_ = GrainThresholds::max_inactive_names();
     boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> by_generation_; // owning
     boost::unordered_flat_set<NameRecord*, ByIdentity, ByIdentity> by_identity_;
     boost::unordered_flat_set<NameRecord*, ByGeneration, ByGeneration> inactive_;

@@ -15,6 +15,7 @@
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -28,8 +29,6 @@ constexpr Duration last_round_time = seconds(1);
 // How long shutdown waits for messages from other nodes. They arrive within this time, unless a
 // node or the store has failed.
 constexpr int max_pauses = 1'000; // of one millisecond each
-// Resuming all hibernating grains at once would take five times their memory.
-constexpr std::int64_t max_resumed = 8'192;
 // Nothing notifies the stopping thread when an outage of the store begins or ends.
 constexpr Duration outage_check_interval = milliseconds(50);
 constexpr std::int64_t search_interval_ms = 5;
@@ -166,7 +165,7 @@ std::shared_ptr<RoundResult const> run_round(GrainHost& host, ShutdownTimes& tim
     host.for_each_cell([&](Cell& cell) { post_call(address_of(cell), round); });
     auto const count_out = make_call([result](Cell&) { --result->resumed; });
     for (std::uint32_t const generation : hibernating) {
-        while (result->resumed >= max_resumed) {
+        while (result->resumed >= GrainThresholds::max_resumed_at_shutdown.as_signed()) {
             if (time_since_start(runtime) >= times.deadline) {
                 return result;
             }

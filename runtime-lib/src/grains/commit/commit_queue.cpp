@@ -8,15 +8,12 @@
 #include "commit/store_gate.hpp"
 #include "commit/write_retry.hpp"
 #include "message/runtime.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/store_outage.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// These bound the work that one failed commit undoes, and the memory of the effects that wait.
-constexpr std::uint32_t max_queued_turns = 256;
-constexpr std::size_t max_queued_bytes = std::size_t{1} << 20;
 
 template <class Write> void merge_write(Write& earlier, Write&& later)
 {
@@ -104,9 +101,9 @@ void CommitQueue::add(EffectBuffer& effects)
 bool CommitQueue::is_full()
 {
     LockGuard const guard(lock_);
-    return is_retrying() || turns_ >= max_queued_turns ||
+    return is_retrying() || turns_ >= GrainThresholds::max_queued_turns() ||
            (next_ != nullptr && next_->commit.row &&
-            next_->commit.row->bytes.size() >= max_queued_bytes);
+            next_->commit.row->bytes.size() >= GrainThresholds::max_queued_bytes());
 }
 
 std::uint64_t CommitQueue::etag() const

@@ -8,6 +8,7 @@
 
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -22,11 +23,11 @@ std::size_t StoreGate::max_holders() const noexcept
 {
     constexpr Duration target_delay = milliseconds(250);
     constexpr std::int64_t min_permits = 32;
-    constexpr std::int64_t max_permits = 512;
+    std::int64_t const max_permits = GrainThresholds::max_store_permits.as_signed();
     Duration const each = load_.time_per_request();
     std::int64_t const permits =
         each == Duration() ? max_permits / 2 : target_delay.nanoseconds() / each.nanoseconds();
-    return static_cast<std::size_t>(std::clamp(permits, min_permits, max_permits));
+    return static_cast<std::size_t>(std::min(std::max(permits, min_permits), max_permits));
 }
 
 std::size_t StoreGate::max_waiting() const noexcept

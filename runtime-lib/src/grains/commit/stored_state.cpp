@@ -42,7 +42,7 @@ void StoredState::adopt(LiveState& state, std::string loaded)
 // The state must equal what is stored.
 void StoredState::advance_baseline(LiveState& state, Moment moment)
 {
-    if (moment != Moment::at_rest || snapshot_.size() < large_value) {
+    if (moment != Moment::at_rest || snapshot_.size() < GrainThresholds::large_state_bytes()) {
         return;
     }
     if (log_ == nullptr) {
@@ -75,7 +75,8 @@ bool StoredState::may_append(std::size_t size, std::size_t min_state_bytes) cons
     constexpr std::size_t row_overhead = 32; // about what an engine adds to each change
     return log_ != nullptr && checksum_ != 0 &&
            snapshot_.size() + log_->changes.size() + log_->count * row_overhead + size <
-               2 * std::max(snapshot_.size(), min_state_bytes);
+               std::max(snapshot_.size(), min_state_bytes) * GrainThresholds::max_log_percent() /
+                   100;
 }
 
 void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,

@@ -11,6 +11,7 @@
 #include <janus/store.hpp>
 
 #include "codec/baseline.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -29,11 +30,10 @@ public:
     /// is a snapshot.
     void restart(std::string initial);
 
-    // Call this instead of `begin` for a state of `huge` size, which would take too long to encode.
+    // Call this instead of `begin` for a huge state, which would take too long to encode.
     // The grain must not be in the middle of a message. The first write is then a snapshot, as it
     // is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
-    static constexpr std::size_t huge = std::size_t{4} << 20;
     bool has_changed(LiveState& state, Moment moment);
     // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
     // after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
@@ -43,7 +43,10 @@ public:
     /// Makes the next write a snapshot.
     void require_snapshot() { checksum_ = 0; }
     /// Returns true if `restart(rewind())` would lose nothing, because each write is a snapshot.
-    bool is_small() const { return log_ == nullptr && snapshot_.size() < large_value; }
+    bool is_small() const
+    {
+        return log_ == nullptr && snapshot_.size() < GrainThresholds::large_state_bytes();
+    }
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
 

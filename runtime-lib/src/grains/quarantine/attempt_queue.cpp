@@ -3,14 +3,13 @@
 #include <algorithm>
 
 #include "message/runtime.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// All recorded work becomes suspect if the process ends, so its amount is limited. Slow handlers
-// stop counting after a while, because they would otherwise set the pace of the whole recovery.
-constexpr std::size_t max_recent_attempts = 256;
+// Slow handlers stop counting as recent, because they would set the pace of the whole recovery.
 constexpr Duration recent_attempt_time = milliseconds(250);
 // The time of a node's loss is a little in the future. Recovered work waits for it, so that two
 // nodes do not end at once. Further losses do not extend the wait beyond this.
@@ -22,7 +21,6 @@ constexpr Duration suspect_backoff = seconds(2);
 constexpr Duration max_isolation_time = minutes(1);
 // Work that was committed just before its process ended never comes back to remove its entry.
 constexpr Duration stale_entry_time = minutes(60);
-constexpr std::size_t max_stale_entries = 4'096;
 
 // Removes the suspicion from the first work of `done`, and from the earlier posts of its sequence.
 void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done)
@@ -38,7 +36,7 @@ void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done)
 // The time for which no process ran does not count, because the work could not come back in it.
 void remove_stale_entries(AttemptLedger& ledger, AttemptQueue::Times const& now)
 {
-    bool const is_large = ledger.size() > max_stale_entries;
+    bool const is_large = ledger.size() > GrainThresholds::max_stale_attempts();
     std::erase_if(ledger, [&](LedgerEntry const& entry) {
         Duration const age = now.wall - milliseconds(entry.at);
         return entry.state != LedgerEntry::quarantined && age > stale_entry_time &&
@@ -110,7 +108,8 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
     Load load = load_at(now.elapsed);
     for (AttemptRequest& request : requests_) {
         if (request.verdict < AttemptVerdict::run) {
-            bool const must_wait = load.is_blocked || load.recent >= max_recent_attempts;
+            bool const must_wait =
+                load.is_blocked || load.recent >= GrainThresholds::max_recent_attempts();
             request.planned =
                 must_wait ? AttemptVerdict::queued : judge(request, ledger, load, now);
         }

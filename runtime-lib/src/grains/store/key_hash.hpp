@@ -6,6 +6,7 @@
 #include <janus/store.hpp>
 
 #include "store/checksum.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/runtime_rows.hpp"
 
 namespace janus::detail {
@@ -37,9 +38,8 @@ inline std::size_t shard_of_row(StoreKey const& row, std::size_t shard_count)
 /// shard, so it grows with their number.
 inline std::size_t scan_page_rows(std::size_t shard_count)
 {
-    constexpr std::size_t rows_for_one_shard = 128; // half of a batch
-    constexpr std::size_t max_factor = 8;           // bounds the memory for the states of a page
-    return rows_for_one_shard * std::min(shard_count, max_factor);
+    constexpr std::size_t max_factor = 8; // bounds the memory for the states of a page
+    return GrainThresholds::listing_page_size() * std::min(shard_count, max_factor);
 }
 
 /// Serves tables in memory. Do not store this hash, because it may differ between builds.

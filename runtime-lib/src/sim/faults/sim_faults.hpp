@@ -37,6 +37,7 @@ public:
     // the set, but at least two. If `always` is set, every kind in the set is armed.
     FaultKinds chosen_by(std::uint64_t seed) const;
 
+    bool is_empty() const noexcept { return bits_ == 0; }
     // Both require the name of a kind in the table.
     bool has(std::string_view name) const noexcept { return (bits_ & bit_of(name)) != 0; }
     void set(std::string_view name, bool is_included) noexcept;

@@ -91,13 +91,13 @@ TEST_CASE("names of inactive grains take bounded memory and survive a full disk"
         FileSizeLimit const limit(65'536);
         add(3'000);
     }
-    CHECK(table.records().size() > NameTable::max_inactive);
+    CHECK(table.records().size() > janus::detail::GrainThresholds::max_inactive_names());
     add(3'000);
     for (std::size_t i = 0; i < generations.size(); i += 2) {
         REQUIRE(table.find(generations[i]).key == std::to_string(i));
         REQUIRE(table.find(type, std::to_string(i + 1)).generation == generations[i + 1]);
     }
-    CHECK(table.records().size() <= NameTable::max_inactive);
+    CHECK(table.records().size() <= janus::detail::GrainThresholds::max_inactive_names());
 }
 
 } // namespace many_grains

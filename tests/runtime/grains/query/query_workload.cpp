@@ -73,6 +73,7 @@ private:
     World::Settings choose_settings(std::optional<janus::detail::PlantedBug> planted)
     {
         World::Settings made = Cluster::settings(2 + random_.below(3), "none", planted);
+        made.thresholds = janus::detail::DrawnThresholds::invisible;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
             made.faults.set(kind.name, random_.below(kind.severity == kind.mild ? 2 : 3) == 0);
         }

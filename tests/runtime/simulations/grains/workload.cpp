@@ -65,6 +65,7 @@ private:
         World::Settings made;
         made.nodes = plan_.nodes;
         made.faults = plan_.faults;
+        made.thresholds = janus::detail::DrawnThresholds::all;
         made.schedule.emplace(); // the faults begin with the load
         made.limits = {janus::days(1).millis(), 2'000'000};
         made.options.store = "memory";

@@ -3,14 +3,13 @@
 #include <utility>
 
 #include "message/mailbox/backpressure.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "peer/peers.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// Senders pause above this many unacknowledged bytes, which is enough to keep a fast link busy.
-constexpr std::size_t send_window = std::size_t{4} << 20;
 // Senders that cannot pause are refused above the default size of a mailbox.
 constexpr std::size_t max_queued_bytes = MailboxOptions{}.bytes;
 
@@ -18,7 +17,7 @@ constexpr std::size_t max_queued_bytes = MailboxOptions{}.bytes;
 
 bool Backpressure::has_capacity(Address receiver) const noexcept
 {
-    return queued_bytes() < send_window &&
+    return queued_bytes() < ClusterThresholds::send_window_bytes() &&
            !MailboxLimits().are_exceeded_by(context_.cell.backlog.load()) &&
            (overfilled_count_.load() == 0 || state_of(receiver) != MailboxFrame::overfilled);
 }
@@ -88,7 +87,8 @@ void Backpressure::publish(std::size_t unacked)
     // This is a single step, so that a sender never counts a frame twice or not at all.
     std::size_t const queued_before =
         queued_bytes_.fetch_add(unacked - before - std::exchange(arrived_bytes_, 0));
-    if (std::exchange(may_release_, false) || queued_before >= send_window) {
+    if (std::exchange(may_release_, false) ||
+        queued_before >= ClusterThresholds::send_window_bytes()) {
         release_waiting(context_.cell);
     }
     if (before != 0 && unacked == 0) {

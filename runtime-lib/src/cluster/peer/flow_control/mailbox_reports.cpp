@@ -6,6 +6,7 @@
 
 #include "message/mailbox/backpressure.hpp"
 #include "peer/cluster_bugs.hpp"
+#include "peer/cluster_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -41,11 +42,10 @@ std::size_t MailboxReports::add_excess(Address receiver, std::size_t bytes)
 // are therefore checked in every turn, but many only when the timer fires.
 bool MailboxReports::should_scan() const noexcept
 {
-    constexpr std::size_t max_checked_in_every_turn = 64;
-    return scan_.has_fired() || (reported_.size() <= max_checked_in_every_turn &&
-                                 std::ranges::any_of(reported_, [](auto const& entry) {
-                                     return has_capacity(entry.second.receiver);
-                                 }));
+    return scan_.has_fired() ||
+           (reported_.size() <= ClusterThresholds::max_mailboxes_checked_per_turn() &&
+            std::ranges::any_of(
+                reported_, [](auto const& entry) { return has_capacity(entry.second.receiver); }));
 }
 
 void MailboxReports::scan()

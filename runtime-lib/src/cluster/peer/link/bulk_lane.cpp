@@ -1,5 +1,7 @@
 #include "peer/link/bulk_lane.hpp"
 
+#include "peer/cluster_thresholds.hpp"
+
 namespace janus::detail {
 
 void BulkLane::add(Address to, std::string frame)
@@ -12,7 +14,8 @@ void BulkLane::add(Address to, std::string frame)
 void BulkLane::feed(ReliableLink& link)
 {
     auto const& [to, frame] = waiting_.front();
-    std::string_view const part = std::string_view(frame).substr(fed_, piece);
+    std::string_view const part =
+        std::string_view(frame).substr(fed_, ClusterThresholds::bulk_piece_bytes());
     link.send_framed(framed(FrameKind::piece, part));
     size_ -= part.size();
     fed_ += part.size();

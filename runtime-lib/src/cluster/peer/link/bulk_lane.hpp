@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 
+#include "peer/cluster_thresholds.hpp"
 #include "peer/link/reliable_link.hpp"
 #include "peer/peer_context.hpp"
 
@@ -19,7 +20,6 @@ struct SendPosition {
 
 class BulkLane {
 public:
-    static constexpr std::size_t piece = std::size_t{64} << 10;
     // The receiver under which replies are queued, because their real receiver is unknown.
     static constexpr Address caller{};
     // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
@@ -29,13 +29,16 @@ public:
     {
         return !waiting_.empty() && receivers_.contains(receiver_key(to));
     }
-    bool takes(Address to, std::size_t size) const { return size > piece || holds(to); }
+    bool takes(Address to, std::size_t size) const
+    {
+        return size > ClusterThresholds::bulk_piece_bytes() || holds(to);
+    }
     std::size_t size() const noexcept { return size_; }
     void add(Address to, std::string frame);
 
     bool can_feed(ReliableLink const& link) const noexcept
     {
-        return size_ != 0 && link.unacked_bytes() < 16 * piece;
+        return size_ != 0 && link.unacked_bytes() < max_unacked_bytes;
     }
     // Sends the next piece.
     void feed(ReliableLink& link);
@@ -50,6 +53,8 @@ public:
     bool is_acked(SendPosition position, ReliableLink const& link) const noexcept;
 
 private:
+    static constexpr std::size_t max_unacked_bytes = std::size_t{1} << 20; // 16 pieces
+
     std::deque<std::pair<std::uint64_t, std::string>> waiting_;
     std::map<std::uint64_t, std::size_t> receivers_; // number of queued frames for each receiver
     std::size_t fed_ = 0;                            // bytes of the first frame that have been sent

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
+#include "peer/cluster_thresholds.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "seams/backoff.hpp"
@@ -417,7 +418,8 @@ void Link::flush()
     if (working == nullptr) {
         return;
     }
-    if (reliable_.unwritten() != 0 || is_ack_due || reliable_.bytes_to_ack() >= large_write) {
+    if (reliable_.unwritten() != 0 || is_ack_due ||
+        reliable_.bytes_to_ack() >= ClusterThresholds::large_write_bytes()) {
         reliable_.flush(*working);
     } else if (reliable_.bytes_to_ack() != 0) {
         ack_timer_.start(ack_delay);

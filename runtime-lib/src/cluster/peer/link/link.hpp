@@ -11,6 +11,7 @@
 #include <string>
 #include <variant>
 
+#include "peer/cluster_thresholds.hpp"
 #include "peer/link/reliable_link.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
@@ -86,15 +87,16 @@ public:
     /// Returns the number of bytes that `flush` would write.
     std::size_t unwritten() const noexcept { return is_up() ? reliable_.unwritten() : 0; }
     /// Returns whether so much is queued that waiting for more frames would save nothing.
-    bool has_large_write() const noexcept { return unwritten() >= large_write; }
+    bool has_large_write() const noexcept
+    {
+        return unwritten() >= ClusterThresholds::large_write_bytes();
+    }
     /// Writes the queued frames. An acknowledgement goes with them, or else after a short delay.
     void flush();
     /// Returns the stream of the working connection, or null if there is none.
     Stream* stream() const noexcept;
 
 private:
-    static constexpr std::size_t large_write = std::size_t{256} << 10;
-
     struct Unopened {};
     // The link waits for the next attempt.
     struct Down {

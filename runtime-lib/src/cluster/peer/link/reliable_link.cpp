@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "peer/cluster_thresholds.hpp"
+
 namespace janus::detail {
 
 bool ReliableLink::resume(std::uint64_t count)
@@ -29,7 +31,6 @@ void ReliableLink::flush(Stream& stream)
 
 bool ReliableLink::on_ack(std::uint64_t count)
 {
-    constexpr std::size_t max_idle_capacity = std::size_t{16} << 20;
     if (count < dropped_ + acked_bytes_ || count - dropped_ > bytes_.size()) {
         return false;
     }
@@ -40,7 +41,7 @@ bool ReliableLink::on_ack(std::uint64_t count)
         written_ -= acked_bytes_;
         dropped_ += std::exchange(acked_bytes_, 0);
     }
-    if (bytes_.empty() && bytes_.capacity() > max_idle_capacity) {
+    if (bytes_.empty() && bytes_.capacity() > ClusterThresholds::max_idle_buffer_bytes()) {
         bytes_.shrink_to_fit();
     }
     return true;

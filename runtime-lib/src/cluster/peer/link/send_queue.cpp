@@ -1,5 +1,7 @@
 #include "peer/link/send_queue.hpp"
 
+#include "peer/cluster_thresholds.hpp"
+
 namespace janus::detail {
 
 void SendQueue::send_to(Address receiver, std::string frame)
@@ -13,7 +15,7 @@ void SendQueue::send_to(Address receiver, std::string frame)
 
 void SendQueue::send_reply(std::string frame)
 {
-    if (frame.size() > BulkLane::piece) {
+    if (frame.size() > ClusterThresholds::bulk_piece_bytes()) {
         bulk_.add(BulkLane::caller, std::move(frame));
     } else {
         reliable_.send_framed(frame);

@@ -13,6 +13,7 @@
 #include "message/node_directory.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
+#include "seams/core_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -120,9 +121,8 @@ std::optional<Duration> MailboxAdmission::find_excessive_delay(Address to, Reply
 // The table is swept whenever it has doubled, which costs constant time for each entry.
 MailboxAdmission::Mailboxes MailboxAdmission::take_unused(Shard& shard, Duration now)
 {
-    constexpr std::size_t min_swept_size = 16;
     Mailboxes unused;
-    if (shard.mailboxes.size() >= min_swept_size + shard.sweep_at_size) {
+    if (shard.mailboxes.size() >= CoreThresholds::min_mailboxes_to_sweep() + shard.sweep_at_size) {
         for (auto next = shard.mailboxes.begin(); next != shard.mailboxes.end();) {
             auto const entry = next++;
             if (!is_waiting(entry->second.probe) &&

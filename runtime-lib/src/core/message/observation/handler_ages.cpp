@@ -2,11 +2,12 @@
 
 #include <janus/reply.hpp>
 
+#include "seams/core_thresholds.hpp"
+
 namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t min_handlers_to_prune = 64;
 constexpr Duration handler_number_lifetime = minutes(10);
 constinit std::atomic<std::uint64_t> last_handler_number{0};
 
@@ -23,7 +24,7 @@ HandlerAges::Watched& HandlerAges::find_or_add(Cell& cell)
         found != handlers_.end() && is_handler_watched(cell)) {
         return found->second;
     }
-    if (handlers_.size() >= 2 * size_after_pruning_ + min_handlers_to_prune) {
+    if (handlers_.size() >= 2 * size_after_pruning_ + CoreThresholds::min_handlers_to_prune()) {
         std::erase_if(handlers_,
                       [](auto const& entry) { return !is_handler_watched(*entry.first); });
         size_after_pruning_ = handlers_.size();

@@ -1,6 +1,7 @@
 #include "activation/due/dormant_rows.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_kind.hpp"
+#include "store/grain_thresholds.hpp"
 #include "task/completion.hpp"
 #include <algorithm>
 #include <fmt/format.h>
@@ -9,9 +10,6 @@
 namespace janus::detail {
 
 namespace {
-
-// These reads take half of a batch of the store.
-constexpr std::size_t max_dormancy_reads = 128;
 
 // A damaged row is not dormant, because its activation reports the damage.
 bool is_dormant(GrainHost& host, GrainType const& type, StoreRow& row)
@@ -44,7 +42,8 @@ Task<std::vector<StoreKey>> without_dormant_rows(GrainHost& host, GrainType cons
 {
     std::vector<StoreKey> live;
     while (!rows.empty() && !host.is_stopping()) {
-        std::vector<Completion<LoadResult>> const reads(std::min(rows.size(), max_dormancy_reads));
+        std::vector<Completion<LoadResult>> const reads(
+            std::min(rows.size(), GrainThresholds::max_dormancy_reads()));
         for (std::size_t i = 0; i < reads.size(); ++i) {
             host.store().read(rows[i], reads[i].callback());
         }

@@ -4,6 +4,7 @@
 #include "activation/part_kind.hpp"
 #include "message/signal.hpp"
 #include "seams/backoff.hpp"
+#include "store/grain_thresholds.hpp"
 #include "task/completion.hpp"
 #include <algorithm>
 #include <array>
@@ -35,7 +36,7 @@ std::uint64_t requests_in_line(StoreGate& gate)
 Task<> wait_for_parts(GrainHost& host)
 {
     auto const is_full = [&host](PartKind const* kind) {
-        return kind->queued_work(host.runtime()) > 2 * due_batch_size;
+        return kind->queued_work(host.runtime()) > 2 * GrainThresholds::due_batch_size();
     };
     for (Duration waited; waited < max_time_without_progress && !host.is_stopping() &&
                           std::ranges::any_of(part_kinds(), is_full);
@@ -81,7 +82,8 @@ Task<> wait_for_due_batch(GrainHost& host, Address last)
     std::size_t const shard_count = host.store_gates().shard_count();
     std::size_t const shard =
         shard_count == 1 ? 0 : store_shard_of(host, host.name_of(last.generation).key);
-    std::size_t const batch = std::max(due_batch_size / shard_count, min_batch_for_shard);
+    std::size_t const batch =
+        std::max(GrainThresholds::due_batch_size() / shard_count, min_batch_for_shard);
     StoreGate& gate = host.store_gates()[shard];
     std::uint64_t completed = gate.load().last_completed();
     std::uint64_t const end = completed + requests_in_line(gate);
@@ -168,7 +170,7 @@ bool DueQueue::try_defer(std::uint32_t generation)
         interval_end_ = now + unpaced_interval;
         fired_in_interval_ = 0;
     }
-    if (++fired_in_interval_ <= due_batch_size) {
+    if (++fired_in_interval_ <= GrainThresholds::due_batch_size()) {
         return false;
     }
     waiting_.push_back(generation);
@@ -184,7 +186,8 @@ std::vector<std::uint32_t> DueQueue::take_batch()
 {
     std::vector<std::uint32_t> batch;
     LockGuard const guard(lock_);
-    for (; batch.size() < due_batch_size && !waiting_.empty(); waiting_.pop_front()) {
+    for (; batch.size() < GrainThresholds::due_batch_size() && !waiting_.empty();
+         waiting_.pop_front()) {
         batch.push_back(waiting_.front());
     }
     return batch;

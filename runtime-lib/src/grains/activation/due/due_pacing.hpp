@@ -14,9 +14,6 @@ namespace janus::detail {
 
 class GrainHost;
 
-/// This many grains begin their due work together. They fill one transaction of the store.
-inline constexpr std::size_t due_batch_size = 256;
-
 /// Waits until this node can take another batch, after one that has ended with the grain `last`.
 Task<> wait_for_due_batch(GrainHost& host, Address last);
 

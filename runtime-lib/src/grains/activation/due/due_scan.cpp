@@ -14,6 +14,7 @@
 #include "commit/grain_bugs.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
 #include "store/store_call.hpp"
 #include <fmt/format.h>
@@ -26,14 +27,6 @@ namespace {
 constexpr Duration scan_interval = seconds(1);
 // A process that has a reminder in memory has usually fired and stored it within this time.
 constexpr Duration scan_margin = milliseconds(200);
-// The next page is read when half of a page has been handled, which bounds the grains in progress.
-constexpr std::size_t scan_page_size = 4'096;
-// The shards divide that number among them, but the pacing needs two batches in a page.
-constexpr std::size_t min_page_size_of_shard = 2 * due_batch_size;
-// While the store is congested, the pages are small, so that reminders are slowed down like sends.
-constexpr std::size_t congested_page_size = 32;
-// Fewer dormant rows cost too little to be set aside.
-constexpr std::size_t min_dormant_rows = 32;
 constexpr Duration max_backlog_interval = minutes(1);
 // A row can stay overdue for this time only because the death of its owner is not yet known.
 constexpr Duration min_backlog_age = seconds(30);
@@ -128,7 +121,8 @@ private:
         if (!recent_.cursor.is_at_start()) {
             co_return;
         }
-        if (Pass const pass = std::exchange(recent_, {}); pass.dormant_rows >= min_dormant_rows) {
+        if (Pass const pass = std::exchange(recent_, {});
+            pass.dormant_rows >= GrainThresholds::min_dormant_rows()) {
             if (!backlog_) {
                 backlog_ = Backlog{};
                 pause_backlog_after(pass);
@@ -145,7 +139,7 @@ private:
         if (!backlog_->pass.cursor.is_at_start()) {
             co_return;
         }
-        if (backlog_->pass.dormant_rows < min_dormant_rows) {
+        if (backlog_->pass.dormant_rows < GrainThresholds::min_dormant_rows()) {
             backlog_.reset();
         } else {
             pause_backlog_after(std::exchange(backlog_->pass, {}));
@@ -186,10 +180,11 @@ private:
         for (auto const& [type, share] : shares) {
             scanners = std::min(scanners, share.count);
         }
+        // The shards divide a page among them, but the pacing needs two batches in a page.
         return host_.store_gates()[shard_].is_congested()
-                   ? congested_page_size
-                   : std::max(scanners * scan_page_size / store.shard_count(),
-                              min_page_size_of_shard);
+                   ? GrainThresholds::congested_page_size()
+                   : std::max(scanners * GrainThresholds::due_page_size() / store.shard_count(),
+                              2 * GrainThresholds::due_batch_size());
     }
 
     Task<> scan_page(Store& store, Pass& pass, std::int64_t from, std::int64_t until)
@@ -249,7 +244,8 @@ private:
         for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
             Address const grain = host_.find(type.name, row->key, {});
             host_.note_overdue_row(grain);
-            if (grain.cell != nullptr && ++pass.reported_rows % due_batch_size == 0) {
+            if (grain.cell != nullptr &&
+                ++pass.reported_rows % GrainThresholds::due_batch_size() == 0) {
                 pass.reported.add_sample(*row);
                 Task<> waiting = wait_for_due_batch(host_, grain);
                 co_await waiting;

@@ -12,6 +12,7 @@
 #include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
 #include "memory/prefault.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -108,8 +109,8 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
         return; // `restore_transferred_state` has begun before it applied the unsaved changes
     }
     StoreRow& row = loaded.result.row;
-    if (row.bytes.size() >= StoredState::huge && row.revision == grain.type().revision &&
-        state.unstored_values == UnstoredValues::none) {
+    if (row.bytes.size() >= GrainThresholds::huge_state_bytes() &&
+        row.revision == grain.type().revision && state.unstored_values == UnstoredValues::none) {
         state.row.contents.adopt(state, std::move(row.bytes));
     } else {
         state.begin(row.bytes);

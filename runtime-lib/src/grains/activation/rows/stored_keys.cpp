@@ -10,6 +10,7 @@
 #include "activation/rows/row_visibility.hpp"
 #include "message/node_directory.hpp"
 #include "message/runtime.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -79,7 +80,7 @@ Task<std::vector<bool>> find_existing(KeyQuery& query, ListResult const& page)
 // Adds keys to the result until it has `limit` of them, or the type has no more.
 Task<> add_keys(KeyQuery& query)
 {
-    constexpr std::size_t page = 128;
+    std::size_t const page = GrainThresholds::listing_page_size();
     StoreKey from{query.name, query.after + '\0'};
     for (bool has_more = query.limit > 0; has_more && !query.failure;) {
         auto listing =

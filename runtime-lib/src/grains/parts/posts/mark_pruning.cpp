@@ -9,18 +9,13 @@
 #include "parts/posts/post_messages.hpp"
 #include "parts/posts/runtime_ask.hpp"
 #include "seams/backoff.hpp"
+#include "store/grain_thresholds.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// A few marks cost less than the queries that would remove them.
-constexpr std::int64_t max_unpruned_marks = 8;
-// Looking through more marks at each write would take quadratic time for many senders.
-constexpr std::int64_t max_marks_pruned_with_write = 32;
-// This bounds the burst of queries.
-constexpr std::size_t max_queries_per_round = 4'096;
 // Every commit encodes all marks, so they must not accumulate. The interval doubles after each
 // round that removes nothing.
 constexpr Duration min_pruning_interval = milliseconds(100);
@@ -107,7 +102,7 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
     std::list<PendingQuery> queries;
     for (auto const& [origin, mark] : state.stored().marks) {
         if (mark.number <= idle_up_to && !mark.report.is_pending() &&
-            queries.size() < max_queries_per_round) {
+            queries.size() < GrainThresholds::max_outbox_queries()) {
             queries.emplace_back(grain, origin, mark.number);
         }
     }
@@ -159,14 +154,15 @@ void MarkPruning::poll()
 
 void MarkPruning::prune_with_write()
 {
-    if (state_.is_changed() && state_.stored().marks.len() <= max_marks_pruned_with_write) {
+    if (state_.is_changed() &&
+        state_.stored().marks.len() <= GrainThresholds::max_marks_pruned_with_write.as_signed()) {
         prune_reported(grain_, state_, INT64_MAX);
     }
 }
 
 bool needs_pruning(PostState const& state)
 {
-    return state.stored().marks.len() > max_unpruned_marks;
+    return state.stored().marks.len() > GrainThresholds::max_unpruned_marks.as_signed();
 }
 
 } // namespace janus::detail

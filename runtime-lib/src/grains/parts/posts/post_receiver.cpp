@@ -14,6 +14,7 @@
 #include "parts/posts/grain_ids.hpp"
 #include "quarantine/quarantine_part.hpp"
 #include "store/checksum.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/purge_period.hpp"
 
 namespace janus::detail {
@@ -23,8 +24,6 @@ namespace {
 // After this time the rest of a delivery is left for the next one, so that the slow posts of one
 // sender do not hold up other senders and callers.
 constexpr Duration max_time_per_delivery = milliseconds(100);
-// Recovered posts share a record, and all of them become suspects if the process ends.
-constexpr std::int64_t max_posts_per_attempt = 32;
 // A live sender comes back after one commit, whereas no sender follows a late copy of a delivery.
 constexpr Duration max_wait_for_stale_sender = minutes(1);
 
@@ -208,7 +207,8 @@ AttemptVerdict PostReceiver::request_attempt()
         auto const& posts = delivery.posts;
         auto const first =
             std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
-        auto const end = std::ranges::next(first, max_posts_per_attempt, posts.end());
+        auto const end = std::ranges::next(
+            first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
         GrainId const& sender = delivery.origin.sender;
         delivery.attempt = Attempt(
             grain_, {WorkKind::post, fmt::format("{} {}", sender.type.view(), sender.key.view()),

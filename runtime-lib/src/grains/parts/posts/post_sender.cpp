@@ -5,6 +5,7 @@
 #include "parts/posts/early_effects.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/post_timing.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -13,9 +14,6 @@ namespace {
 // A handled post may stay in the outbox, because delivering it again is harmless. It is removed by
 // the next write, or after this time by a write of its own.
 constexpr Duration outbox_cleaning_interval = seconds(1);
-// A post to each of many grains would otherwise queue all their activations ahead of any call.
-// Receivers that are slow for reasons of their own stop counting after the interval.
-constexpr std::size_t max_recent_sequences = 512;
 constexpr Duration sequence_pacing_interval = milliseconds(100);
 // So many sequences start in each interval even if the store is overloaded.
 constexpr std::size_t min_sequences_per_interval = 8;
@@ -61,10 +59,11 @@ void PostSender::start_sequences()
     if (pacing_ && pacing_->has_ended()) {
         pacing_.reset();
         bool const is_store_busy = grain_.store_gate().waiting_count() != 0;
-        recently_started_ -= std::min(recently_started_, is_store_busy ? min_sequences_per_interval
-                                                                       : max_recent_sequences);
+        recently_started_ -=
+            std::min(recently_started_, is_store_busy ? min_sequences_per_interval
+                                                      : GrainThresholds::max_recent_sequences());
     }
-    for (; !unstarted_.empty() && recently_started_ < max_recent_sequences;
+    for (; !unstarted_.empty() && recently_started_ < GrainThresholds::max_recent_sequences();
          unstarted_.pop_front()) {
         ++recently_started_;
         continue_sequence(unstarted_.front());

@@ -9,14 +9,12 @@
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/posts/runtime_ask.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// The receiver stores up to 256 turns with one write. The limit in bytes keeps a link responsive.
-constexpr std::int64_t max_delivery_posts = 256;
-constexpr std::size_t max_delivery_bytes = std::size_t{256} << 10;
 // The timeout doubles whenever it expires, so that the receipt of a slow handler is seen in the
 // end.
 constexpr Duration min_delivery_timeout = seconds(5);
@@ -137,8 +135,9 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
     for (PostNumber const number : pending()) {
         StoredPost const& post = stored.outbox.at(number);
         bytes += post.message.bytes.view().size();
-        bool const fits = !is_alone && delivery.posts.len() < max_delivery_posts &&
-                          bytes <= max_delivery_bytes && post.crashes == 0 &&
+        bool const fits = !is_alone &&
+                          delivery.posts.len() < GrainThresholds::max_delivery_posts.as_signed() &&
+                          bytes <= GrainThresholds::max_delivery_bytes() && post.crashes == 0 &&
                           post.receiver.type == delivery.origin.receiver_type;
         if (!fits && !delivery.posts.is_empty()) {
             break;

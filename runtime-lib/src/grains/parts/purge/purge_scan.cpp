@@ -8,6 +8,7 @@
 #include "activation/due/due_scan.hpp"
 #include "parts/purge/row_purge.hpp"
 #include "seams/backoff.hpp"
+#include "store/grain_thresholds.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -15,10 +16,8 @@ namespace janus::detail {
 namespace {
 
 constexpr Duration min_purge_interval = seconds(1);
-// The edits of a page fit into one batch of the store, which bounds the delay of commits.
-constexpr std::size_t purge_page_size = 256;
 // Pages grow during a backlog, so that the purge keeps up with the scan that expires grains.
-constexpr std::size_t max_purge_page_size = 4'096;
+constexpr std::size_t max_purge_page_growth = 16;
 // Each round lists the skipped rows again, so many of them make the rounds rarer.
 constexpr Duration pause_per_skipped_row = milliseconds(2);
 // A locked row must not hold up the other rows for long.
@@ -96,7 +95,7 @@ private:
         previous_start_ = round_.start;
         dead_owners_ = std::exchange(round_, Round()).dead_owners;
         std::int64_t const now = round_.start = context_.period.now().millis();
-        CandidateQuery query{{}, is_polled ? now : INT64_MAX, purge_page_size};
+        CandidateQuery query{{}, is_polled ? now : INT64_MAX, GrainThresholds::purge_page_size()};
         while (!context_.host.is_stopping()) {
             auto listing = call_store<CandidatePage>(
                 [&](auto done) { purging_.list_candidates(query, done); });
@@ -114,8 +113,10 @@ private:
             query.after = page.rows.back().position;
             bool const is_congested = context_.host.runtime().congested_store.load() != nullptr;
             bool const may_grow = !is_congested && round_.finished > round_.skipped;
-            query.limit =
-                may_grow ? std::min(query.limit * 2, max_purge_page_size) : purge_page_size;
+            query.limit = may_grow
+                              ? std::min(query.limit * 2,
+                                         max_purge_page_growth * GrainThresholds::purge_page_size())
+                              : GrainThresholds::purge_page_size();
             auto sleeping = sleep(is_congested ? min_purge_interval : milliseconds(1));
             co_await sleeping;
         }

@@ -12,6 +12,7 @@
 #include "message/runtime.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
+#include "store/grain_thresholds.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -137,7 +138,7 @@ private:
     try {
         Query<ColumnValue, ViewRow> query;
         query.equals = std::string("Running");
-        query.limit = due_batch_size;
+        query.limit = GrainThresholds::due_batch_size.as_signed();
         query.after = pass.last_row;
         auto querying = query_rows(type_, column_named("status"), std::move(query));
         Result<std::vector<ViewRow>, Error> const page = co_await querying;
@@ -155,7 +156,7 @@ private:
                 keys.push_back(row.key);
             }
         }
-        pass.is_complete = page->size() < due_batch_size;
+        pass.is_complete = page->size() < GrainThresholds::due_batch_size();
         if (pass.is_complete) {
             pass.tested_before = std::vector<std::size_t>();
             pass.repeat_at = now() + std::max(repetitions_.next_without_jitter(),
@@ -174,7 +175,8 @@ private:
             pass.keys_to_retry = pass.failed_keys.size();
             pass.retry_at = now() + pass.backoff.next(host_.runtime().random());
         }
-        for (; pass.keys_to_retry != 0 && keys.size() < due_batch_size; --pass.keys_to_retry) {
+        for (; pass.keys_to_retry != 0 && keys.size() < GrainThresholds::due_batch_size();
+             --pass.keys_to_retry) {
             keys.push_back(std::move(pass.failed_keys.front()));
             pass.failed_keys.pop_front();
         }

@@ -1,13 +1,14 @@
 #include "parts/workflows/effect_gate.hpp"
 
 #include "message/runtime.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
 EffectGate::Permit::Permit(EffectGate& gate, Cell& cell) : gate_(gate), cell_(cell)
 {
     LockGuard const guard(gate.lock_);
-    if (gate.running_ < max_running && !gate.is_closed_) {
+    if (gate.running_ < GrainThresholds::max_running_effects() && !gate.is_closed_) {
         ++gate.running_;
         is_granted_ = true;
     } else {

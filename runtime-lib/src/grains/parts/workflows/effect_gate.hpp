@@ -37,9 +37,6 @@ public:
     std::size_t waiting_count();
 
 private:
-    // An effect usually holds a connection, and a recovery must not open a million of them.
-    static constexpr std::size_t max_running = 4'096;
-
     Lock lock_;
     std::list<Permit*> waiting_;
     std::size_t running_ = 0;

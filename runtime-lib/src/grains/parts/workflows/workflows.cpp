@@ -11,14 +11,12 @@
 #include "message/runtime.hpp"
 #include "parts/workflows/condition_scan.hpp"
 #include "parts/workflows/workflow_part.hpp"
+#include "store/grain_thresholds.hpp"
 #include "values/error_text.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// Beyond so many workflows that wait for a permit, further due rows are better left in the store.
-constexpr std::size_t max_unpaced_effects = 16'384;
 
 class WorkflowsKind final : public PartKind {
 public:
@@ -56,8 +54,9 @@ public:
     }
     std::size_t queued_work(Runtime& runtime) const override
     {
-        return std::max(runtime.get<EffectGate>().waiting_count(), max_unpaced_effects) -
-               max_unpaced_effects;
+        return std::max(runtime.get<EffectGate>().waiting_count(),
+                        GrainThresholds::max_unpaced_effects()) -
+               GrainThresholds::max_unpaced_effects();
     }
 
     void attach(Runtime& runtime) const override
