@@ -16,6 +16,7 @@
 #include "message/node_directory.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
@@ -32,8 +33,16 @@ bool begin_reply(ReplySlot& slot) noexcept
 
 void prepare_failure(ReplySlot& slot, AskError& error)
 {
-    if (slot.maybe_executed.load(std::memory_order_relaxed)) {
+    Cell* const cell = this_thread().cell;
+    SimulationObserver* const sim_observer = this_thread().observer != nullptr && cell != nullptr
+                                                 ? cell->runtime->sim_observer()
+                                                 : nullptr;
+    if (slot.maybe_executed.load(std::memory_order_relaxed) &&
+        !(sim_observer != nullptr && cell->runtime->should_inject(bugs::denies_execution))) {
         error.set_maybe_executed();
+    }
+    if (sim_observer != nullptr && !error.maybe_executed()) {
+        sim_observer->denies_execution(*cell, slot);
     }
     trace_failure(slot, error);
 }

@@ -23,6 +23,7 @@ struct PlantedBug {
 
 namespace bugs {
 inline constexpr PlantedBug restarts_wrongly{"restarts_wrongly"};
+inline constexpr PlantedBug denies_execution{"denies_execution", PlantedBug::always};
 } // namespace bugs
 
 // The simulator's implementation of `Faults` also implements this interface.

@@ -40,6 +40,7 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
     if (listener != nullptr && cell.owner != Owner::peer) {
         listener->on_message(cell, envelope);
     }
+    executions_.takes(cell, envelope);
     if (cell.runtime->nodes != nullptr) {
         order.takes(cell, envelope);
     }

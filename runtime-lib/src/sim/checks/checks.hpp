@@ -9,6 +9,7 @@
 #include "sim/checks/activation_check.hpp"
 #include "sim/checks/backpressure_check.hpp"
 #include "sim/checks/commit_check.hpp"
+#include "sim/checks/execution_check.hpp"
 #include "sim/checks/group_check.hpp"
 #include "sim/checks/order_check.hpp"
 #include "sim/checks/progress_check.hpp"
@@ -32,6 +33,10 @@ public:
     void overtakes(Envelope const& envelope) override { order.overtakes(envelope); }
     void takes(Cell& cell, Envelope const& envelope) override;
     void drops(Envelope const& envelope) override;
+    void denies_execution(Cell& cell, ReplySlot const& request) override
+    {
+        executions_.denies(cell, request);
+    }
     void wakes(GrainActivation& grain) override;
     void writes(GrainActivation& grain, std::uint64_t write_id) override;
     void reminds(GrainActivation& grain, std::int64_t due) override
@@ -81,6 +86,7 @@ public:
 
 private:
     Verdict& verdict_;
+    ExecutionCheck executions_{verdict_};
     std::map<Cell const*, ReferenceModel> supervisors_;
 };
 

@@ -1,5 +1,6 @@
 #include <catch2.hpp>
 
+#include <janus/codec.hpp>
 #include <janus/values.hpp>
 
 #include "panic_code.hpp"
@@ -76,6 +77,18 @@ TEST_CASE("errors convert to the open set with name and text", "[values][error]"
     CHECK(failed.name() == "not_a_member");
     CHECK(janus::to_text(janus::AskError{janus::AskError::Failed{"x"}}) == "x");
     CHECK(janus::to_text(janus::AskError{janus::AskError::Timeout{}}) == "Timeout");
+}
+
+TEST_CASE("maybe_executed is stored inside an Error", "[values][error]")
+{
+    janus::AskError error{janus::AskError::Restarting{5}};
+    for (bool const expected : {false, true}) {
+        auto const loaded = janus::decode<janus::Error>(*janus::encode(janus::Error(error)));
+        REQUIRE(loaded->as<janus::AskError>() != nullptr);
+        CHECK(loaded->as<janus::AskError>()->maybe_executed() == expected);
+        CHECK(janus::to_text(*loaded->as<janus::AskError>()) == janus::to_text(error));
+        error.set_maybe_executed();
+    }
 }
 
 TEST_CASE("maybe_executed is false only for errors that rule out any effect", "[values][error]")

@@ -43,7 +43,7 @@ janus::Task<> repeat_with_key(Ledger& ledger, Job& job)
         co_await pause;
     }
     ledger.expect(busy_replies <= 1 || job.ending != Ending::is_busy_once, Rule::keys,
-                  "an outcome that means 'not executed' is stored", describe(job));
+                  "a refusal is stored", describe(job));
     if (has_succeeded && ledger.below(3) == 0) {
         TwinMsg::Call twin{call_for(job, false)};
         auto asking =
@@ -55,12 +55,22 @@ janus::Task<> repeat_with_key(Ledger& ledger, Job& job)
     }
 }
 
+Job& draw_call(Ledger& ledger, Way way, std::int64_t grain)
+{
+    Job& job = ledger.draw_job(way, grain);
+    if (job.ending == Ending::returns && ledger.chance(Feature::asks, 4)) {
+        job.ending = Ending::passes_error_on;
+    }
+    return job;
+}
+
 } // namespace
 
 janus::Task<janus::Result<std::int64_t>> request(Ledger& ledger, Job& job, Duration timeout)
 {
     JobMsg::Call call{call_for(job, ledger.plan.has_load && ledger.below(8) == 0)};
     janus::String const key = job.way == Way::key ? janus::to_text(job.id) : janus::String();
+    ++job.calls;
     auto asking = janus::ask_with_key(subject_at(job.grain), std::move(call), key, timeout);
     janus::Result<std::int64_t> const reply = co_await asking;
     ledger.trace(fmt::format("{} returns {}", describe(job), janus::to_text(reply).view()));
@@ -70,9 +80,8 @@ janus::Task<janus::Result<std::int64_t>> request(Ledger& ledger, Job& job, Durat
         ledger.expect(ledger.turn(*reply).job == &job, Rule::keys,
                       "a call gets the reply of another", describe(job));
         ledger.confirm(ledger.turn(*reply), "a reply");
-    } else if (job.way == Way::ask && !reply.error().maybe_executed()) {
-        ledger.expect(job.attempts == 0 || has_failed_with(reply, "StorageFailed"), Rule::admission,
-                      "a call was refused after its handler had run", describe(job));
+    } else if (!reply.error().maybe_executed()) {
+        ++job.denied_calls;
     }
     co_return reply;
 }
@@ -86,12 +95,12 @@ janus::Behaviour use_at_random(Ledger& ledger)
     } else if (ledger.below(10) == 0) {
         janus::deactivate(subject_at(grain));
     } else if (grain < first_lazy_grain && ledger.chance(Feature::keys, 2)) {
-        janus::Task<> asking = repeat_with_key(ledger, ledger.draw_job(Way::key, grain));
+        janus::Task<> asking = repeat_with_key(ledger, draw_call(ledger, Way::key, grain));
         co_await asking;
     } else if (ledger.chance(Feature::sends, 3)) {
         subject_at(grain).send(JobMsg::Tell{ledger.draw_job(Way::send, grain).id});
     } else {
-        auto asking = request(ledger, ledger.draw_job(Way::ask, grain), long_timeout);
+        auto asking = request(ledger, draw_call(ledger, Way::ask, grain), long_timeout);
         (void)co_await asking;
     }
 }

@@ -18,6 +18,12 @@ char const* name_of(Way way)
     return names[static_cast<std::size_t>(way)];
 }
 
+bool has_left_turn(Job const& job)
+{
+    return !std::ranges::all_of(job.turns, &Turn::is_abandoned) ||
+           std::ranges::any_of(job.asked, [](Job const* asked) { return has_left_turn(*asked); });
+}
+
 } // namespace
 
 std::string describe(Job const& job)
@@ -87,7 +93,8 @@ Job& Ledger::draw_job(Way way, std::int64_t grain, Turn* cause)
     } else if (chance(Feature::panics, 10)) {
         made.ending = way != Way::reminder && below(3) == 0 ? Ending::panics : Ending::panics_once;
     } else if (chance(Feature::refusals, 4)) {
-        made.ending = way == Way::key && below(2) == 0 ? Ending::is_busy_once : Ending::refuses;
+        made.ending = (way == Way::key || way == Way::ask) && below(2) == 0 ? Ending::is_busy_once
+                                                                            : Ending::refuses;
     }
     if (chance(Feature::erasure, 8)) {
         made.reset = below(2) == 0 ? Reset::erases : Reset::only_erases;
@@ -125,6 +132,7 @@ void Ledger::expect(bool holds, Rule rule, std::string_view problem, std::string
     constexpr std::array rules{"a turn is all or nothing",
                                "there is one way into a grain",
                                "a key identifies a request by its meaning",
+                               "only the runtime says 'not executed'",
                                "a message that kills its process is quarantined",
                                "bookkeeping is not use",
                                "what is erased goes away",
@@ -157,6 +165,10 @@ void Ledger::check_safety()
                "a turn has had an effect, but has lost its replicated fields", detail);
     }
     for (Job const& one : jobs_) {
+        if (one.calls != 0 && one.denied_calls == one.calls) {
+            expect(!has_left_turn(one), Rule::execution, "such a call has had an effect",
+                   describe(one));
+        }
         Turn const* previous = nullptr;
         for (Turn const* const next : one.turns) {
             bool const counts = next->stored == Fate::kept || !next->evidence.empty();

@@ -20,6 +20,7 @@ enum class Rule : std::uint8_t {
     atomicity,
     admission,
     keys,
+    execution,
     quarantine,
     bookkeeping,
     erasure,
@@ -37,6 +38,7 @@ enum class Ending : std::uint8_t {
     returns,
     refuses,
     is_busy_once,
+    passes_error_on, ///< It asks another grain, and replies with the error if that fails.
     panics_once,
     panics,
     ends_process
@@ -61,8 +63,11 @@ struct Job {
     std::int64_t id = 0;
     std::string_view caller{}; ///< is set for an exposed call
     int attempts = 0;
+    int calls = 0;        ///< counts the calls of `request`
+    int denied_calls = 0; ///< counts the calls that were reported as not executed
     Duration last_attempt{};
-    std::vector<Turn*> turns{}; ///< includes the turns of `on_returned`
+    std::vector<Turn*> turns{};      ///< includes the turns of `on_returned`
+    std::vector<Job const*> asked{}; ///< what its handlers have asked other grains for
 };
 
 struct Turn {

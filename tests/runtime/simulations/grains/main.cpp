@@ -16,7 +16,7 @@ namespace {
 constexpr char const* usage =
     R"(usage: sim_grains [--pairs] [--bugs] [--browsers] [--first SEED] [--seeds N] [--seed SEED]
   --pairs   only take each pair of parts through each event, without other features or faults
-  --bugs    plant each bug of workflows, and fail unless one of the seeds finds it
+  --bugs    plant each bug of turns and workflows, and fail unless one of the seeds finds it
   --browsers  give every seed browsers; with --bugs, plant the bugs of calls and views
   --first   the first seed (default: 1)
   --seeds   the number of seeds (default: one for each pair and event)
@@ -69,6 +69,16 @@ std::string report_of(grain_workload::Plan const& plan, bool is_verbose)
     return result.value.value_or(fmt::format("seed {}: {}\n", plan.seed, result.abnormal_end));
 }
 
+bool reveals(grain_workload::Plan plan, janus::detail::PlantedBug bug)
+{
+    plan.faults.planted = bug;
+    std::string const report = report_of(plan, false);
+    if (!report.empty()) {
+        fmt::print("{} is found by {}", bug.name, report);
+    }
+    return !report.empty();
+}
+
 // Only a lost attempt needs a cluster, and other features would merely make the search slower.
 bool finds(janus::detail::PlantedBug bug, Arguments const& arguments)
 {
@@ -82,11 +92,22 @@ bool finds(janus::detail::PlantedBug bug, Arguments const& arguments)
         plan.set(grain_workload::Feature::expiry, plan.event == grain_workload::Event::expiry);
         plan.set(arguments.has_browsers ? grain_workload::Feature::browsers
                                         : grain_workload::Feature::workflows);
-        grain_workload::Plan const correct = plan;
-        plan.faults.planted = bug;
-        if (std::string const report = report_of(plan, false); !report.empty()) {
-            fmt::print("{} is found by {}", bug.name, report);
-            return report_of(correct, false).empty();
+        if (reveals(plan, bug)) {
+            return report_of(plan, false).empty();
+        }
+    }
+    fmt::print("{} is not found\n", bug.name);
+    return false;
+}
+
+// The plans stay as they are drawn. Skipping those without an upgrade and refusals only saves time.
+bool finds_in_turns(janus::detail::PlantedBug bug, Arguments const& arguments)
+{
+    for (std::uint64_t i = 0; i < arguments.seeds; ++i) {
+        grain_workload::Plan const plan(arguments.first + i, false);
+        if (plan.has(grain_workload::Feature::upgrade) &&
+            plan.has(grain_workload::Feature::refusals) && reveals(plan, bug)) {
+            return report_of(plan, false).empty();
         }
     }
     fmt::print("{} is not found\n", bug.name);
@@ -105,6 +126,11 @@ int search_for_bugs(Arguments const& arguments)
                                   resumes_wrong_base,     forgets_slow_viewer, keeps_unused_feed};
     for (auto const bug : arguments.has_browsers ? of_browsers : of_workflows) {
         missed += finds(bug, arguments) ? 0 : 1;
+    }
+    if (!arguments.has_browsers) {
+        for (auto const bug : {denies_execution}) {
+            missed += finds_in_turns(bug, arguments) ? 0 : 1;
+        }
     }
     return missed == 0 ? 0 : 1;
 }

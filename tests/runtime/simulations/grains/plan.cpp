@@ -24,6 +24,7 @@ Plan::Plan(std::uint64_t seed_number, bool is_pair_only)
         faults.set("deactivate", false); // a run with this fault has no quarantine
     } else if (nodes == 1) {
         set(Feature::poison, false); // a simulated node restarts only in a cluster
+        set(Feature::upgrade, false);
         for (FaultKind const& kind : fault_table()) {
             faults.set(kind.name, faults.has(kind.name) && kind.inject == nullptr);
         }
@@ -59,6 +60,7 @@ void Plan::draw_features()
         std::array{janus::milliseconds(300), usual_idle_timeout, janus::minutes(15)}[below(3)];
     set(Feature::workflows, below(2) == 0);
     set(Feature::browsers, below(3) == 0);
+    set(Feature::upgrade, below(3) == 0);
 }
 
 void Plan::add_crossing()
@@ -105,9 +107,11 @@ bool Plan::is_lossy() const
 
 bool Plan::may_lose_nodes() const
 {
-    return std::ranges::any_of(fault_table(), [this](FaultKind const& kind) {
-        return kind.severity == FaultKind::harsh && kind.inject != nullptr && faults.has(kind.name);
-    });
+    return has(Feature::upgrade) ||
+           std::ranges::any_of(fault_table(), [this](FaultKind const& kind) {
+               return kind.severity == FaultKind::harsh && kind.inject != nullptr &&
+                      faults.has(kind.name);
+           });
 }
 
 bool Plan::is_calm() const
@@ -123,7 +127,7 @@ std::string Plan::to_text() const
         "reminders",    "expiry",   "posts",   "keys",      "sessions",        "queries",
         "refusals",     "panics",   "kills",   "schedules", "timers",          "tasks",
         "sends",        "asks",     "erasure", "hooks",     "small_mailboxes", "small_outboxes",
-        "large_states", "overload", "poison",  "workflows", "browsers"};
+        "large_states", "overload", "poison",  "workflows", "browsers",        "upgrade"};
     constexpr std::array events{"a crash", "erase", "expiry", "hibernation", "migration"};
     constexpr std::array modes{"turn", "interval", "none"};
     constexpr std::array policies{"suspend", "reject", "drop_new", "drop_oldest"};

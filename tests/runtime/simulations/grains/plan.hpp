@@ -37,9 +37,10 @@ enum class Feature : std::uint8_t {
     poison,
     workflows,
     browsers,
+    upgrade,
 };
 inline constexpr std::size_t part_count = 6;
-inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::browsers) + 1;
+inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::upgrade) + 1;
 
 /// What happens to a grain at the start of a run, while it uses the two parts of the plan.
 enum class Event : std::uint8_t { crash, erase, expiry, hibernation, migration };

@@ -56,6 +56,8 @@ void Subject::check_state() const
            "the stored fields are not those of the last completed turn");
     expect(session_turn_ == record().replicated.value(), Rule::atomicity,
            "the replicated fields are not those of the last completed turn");
+    expect(added_turn_ == 0 || !ledger->turn(added_turn_).is_abandoned, Rule::atomicity,
+           "a new field has the value of a turn that was rolled back");
 }
 
 // -- hooks
@@ -193,14 +195,8 @@ janus::Behaviour Subject::run(janus::Mailbox<SubjectMsg>& inbox)
         }
         JobMsg message = std::move(janus::as<JobMsg>(any));
         if (janus::which(message) == JobMsg::Case::Call) {
-            JobCall& call = janus::as<JobMsg::Call>(message);
-            auto handling = handle(ledger->job(call.job));
-            janus::Result<std::int64_t> const outcome = co_await handling;
-            if (outcome.is_ok()) {
-                call.reply.send(*outcome);
-            } else {
-                call.reply.fail(outcome.error());
-            }
+            janus::Task<> handling = handle_call(janus::as<JobMsg::Call>(message));
+            co_await handling;
         } else if (std::int64_t const id = janus::as<JobMsg::Tell>(message).job; id != 0) {
             auto handling = handle(ledger->job(id));
             janus::Result<std::int64_t> const outcome = co_await handling;
@@ -213,6 +209,39 @@ janus::Behaviour Subject::run(janus::Mailbox<SubjectMsg>& inbox)
                    Rule::delivery, "a reminder has never fired");
         }
     }
+}
+
+janus::Task<> Subject::handle_call(JobCall& call)
+{
+    Job& job = ledger->job(call.job);
+    if (job.ending == Ending::passes_error_on) {
+        auto asking = ask_for(job, ledger->below(3) == 0 ? Ending::is_busy_once : Ending::returns);
+        janus::Result<std::int64_t> const reply = co_await asking;
+        if (reply.is_error()) {
+            call.reply.refuse(reply.error()); // as janusc generates it
+            co_return;
+        }
+    }
+    auto handling = handle(job);
+    janus::Result<std::int64_t> const outcome = co_await handling;
+    if (outcome.is_ok()) {
+        call.reply.send(*outcome);
+    } else {
+        call.reply.fail(outcome.error());
+    }
+}
+
+janus::Task<janus::Result<std::int64_t>> Subject::ask_for(Job& job, Ending ending)
+{
+    Job const& asked =
+        ledger->add({ledger->below(collector_grain), Way::ask, Action::none, ending});
+    job.asked.push_back(&asked);
+    auto asking = subject_at(asked.grain).ask(JobMsg::Call{{asked.id}}, janus::milliseconds(200));
+    janus::Result<std::int64_t> const reply = co_await asking;
+    if (reply.is_ok()) {
+        ledger->confirm(ledger->turn(*reply), "a reply");
+    }
+    co_return reply;
 }
 
 janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
@@ -233,8 +262,8 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
         job.ending == Ending::panics || (job.ending == Ending::panics_once && is_first);
     Turn& turn = ledger->add_turn(job, key_);
     bool const is_busy = job.ending == Ending::is_busy_once && is_first;
-    turn.is_abandoned =
-        panics || is_busy || (job.ending == Ending::refuses && job.way == Way::post);
+    turn.is_abandoned = panics || (is_busy && job.way == Way::key) ||
+                        (job.ending == Ending::refuses && job.way == Way::post);
     if (job.reset == Reset::erases || job.reset == Reset::only_erases) {
         note("erases itself");
         janus::erase();
@@ -280,13 +309,8 @@ janus::Task<> Subject::wait_before_changes(Job& job)
     } else if (job.action == Action::reports_back) {
         delay = janus::milliseconds(30); // a delivery then ends before all of its posts are handled
     } else if (job.action == Action::random && ledger->chance(Feature::asks, 4)) {
-        Job const& asked = ledger->add({ledger->below(collector_grain), Way::ask});
-        auto asking =
-            subject_at(asked.grain).ask(JobMsg::Call{{asked.id}}, janus::milliseconds(200));
-        janus::Result<std::int64_t> const reply = co_await asking;
-        if (reply.is_ok()) {
-            ledger->confirm(ledger->turn(*reply), "a reply");
-        }
+        auto asking = ask_for(job, Ending::returns);
+        (void)co_await asking;
     } else if (job.action == Action::random && ledger->below(4) == 0) {
         delay = janus::milliseconds(1 << ledger->below(8));
     }
@@ -299,6 +323,7 @@ janus::Task<> Subject::wait_before_changes(Job& job)
 void Subject::change(Turn& turn)
 {
     last_turn_ = turn.id;
+    added_turn_ = has_added_field_ ? turn.id : 0;
     session_turn_ = plan().has(Feature::sessions) ? turn.id : 0;
     reminders_.remove(turn.job->id);
     if (plan().has(Feature::large_states) && key_ % 2 == 0 && padding_.is_empty()) {

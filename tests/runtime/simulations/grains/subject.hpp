@@ -15,6 +15,9 @@ namespace grain_workload {
 
 inline constexpr int max_ended_processes = 3;
 
+/// Returns whether the calling node runs the second version of the program, which has a new field.
+bool is_upgraded_node();
+
 class Subject {
 public:
     explicit Subject(std::int64_t key) : key_(key) {}
@@ -42,6 +45,9 @@ public:
         archive& boost::serialization::make_nvp("poll_due_ms", poll_due_ms_);
         archive& boost::serialization::make_nvp("hook_runs", hook_runs_);
         archive& boost::serialization::make_nvp("padding", padding_);
+        if (has_added_field_) {
+            archive& boost::serialization::make_nvp("added_turn", added_turn_);
+        }
     }
     template <class Archive> void janus_session(Archive& archive)
     {
@@ -66,6 +72,8 @@ private:
     void check_state() const;
 
     janus::Task<janus::Result<std::int64_t>> handle(Job& job);
+    janus::Task<> handle_call(JobCall& call);
+    janus::Task<janus::Result<std::int64_t>> ask_for(Job& job, Ending ending);
     janus::Task<> wait_before_changes(Job& job);
     void change(Turn& turn);
     void record_state(Turn& turn, std::int64_t value) const;
@@ -78,6 +86,8 @@ private:
     std::int64_t key_;
     std::int64_t last_turn_ = 0;
     std::int64_t session_turn_ = 0;
+    bool has_added_field_ = is_upgraded_node();
+    std::int64_t added_turn_ = 0;        // the last turn in the second version
     janus::Set<std::int64_t> reminders_; // the jobs whose reminders are set
     std::int64_t poll_due_ms_ = 0;       // when the periodic reminder is due, or 0 if it is not set
     std::int64_t hook_runs_ = 0;
@@ -107,6 +117,8 @@ namespace grain_workload {
 /// Makes the grain types for the plan of `ledger`, to which all grains then report. A handler calls
 /// `end_process` to have its node crashed. Call this function once in a process.
 janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void()> end_process);
+/// Returns the types of the second version. Call it after `make_types`.
+janus::detail::ProgramTypes const& upgraded_types();
 
 /// Returns the stored name of the type of a grain.
 std::string_view type_name_of(std::int64_t grain);

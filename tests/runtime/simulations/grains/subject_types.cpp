@@ -2,6 +2,7 @@
 
 #include <janus/query.hpp>
 
+#include "message/runtime.hpp"
 #include "saga.hpp"
 #include "subject.hpp"
 
@@ -19,6 +20,8 @@ using janus::Persist;
 constexpr std::uint32_t small_capacity = 2;
 
 std::map<std::string_view, janus::detail::GrainType> subject_types;
+std::map<std::string_view, janus::detail::GrainType> upgraded_subject_types;
+janus::detail::ProgramTypes second_version;
 
 } // namespace
 
@@ -26,7 +29,7 @@ std::map<std::string_view, janus::detail::GrainType> subject_types;
 
 template <> janus::detail::GrainType const& janus::grain_table<grain_workload::Subject>::type()
 {
-    return grain_workload::subject_types.at(grain_workload::type_name_of(0));
+    return grain_workload::type_of(0);
 }
 
 namespace grain_workload {
@@ -73,12 +76,30 @@ janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void
     if (plan.has(Feature::workflows)) {
         add_saga_types(plan, types);
     }
+    upgraded_subject_types = subject_types;
+    second_version = types;
+    for (janus::detail::GrainType const*& type : second_version.grains) {
+        if (upgraded_subject_types.contains(type->name)) {
+            type = &upgraded_subject_types.at(type->name);
+        }
+    }
     return types;
+}
+
+janus::detail::ProgramTypes const& upgraded_types()
+{
+    return second_version;
+}
+
+bool is_upgraded_node()
+{
+    janus::detail::Cell const* const cell = janus::detail::current().cell;
+    return cell != nullptr && cell->runtime->types == &second_version;
 }
 
 janus::detail::GrainType const& type_of(std::int64_t grain)
 {
-    return subject_types.at(type_name_of(grain));
+    return (is_upgraded_node() ? upgraded_subject_types : subject_types).at(type_name_of(grain));
 }
 
 janus::ActorRef<SubjectMsg> subject_at(std::int64_t grain)

@@ -37,6 +37,9 @@ public:
     {
         cross_parts();
         if (plan_.has_load) {
+            if (plan_.has(Feature::upgrade)) {
+                upgrade();
+            }
             apply_load();
             browsers_.finish([this] { return heal(); });
         }
@@ -215,6 +218,22 @@ private:
     }
 
     // -- the load
+
+    // Every grain gets a row of the first version. Some nodes may keep that version, and a fault
+    // replaces a node with one that has it, so the load also meets rollbacks.
+    void upgrade()
+    {
+        for (std::int64_t grain = 2; grain < collector_grain; ++grain) {
+            call(ledger_.add({grain, Way::ask}));
+        }
+        for (std::size_t const node : world_.living()) {
+            if (ledger_.below(4) != 0) {
+                world_.drain(node);
+                world_.start_another({}, &upgraded_types());
+                world_.run_for(seconds(1));
+            }
+        }
+    }
 
     void apply_load()
     {

@@ -20,6 +20,7 @@ namespace janus::detail {
 class GrainActivation;
 class Runtime;
 struct ChildRules;
+struct ReplySlot;
 struct SupervisorRules;
 
 // A message between two nodes, as the sending or the receiving node sees it.
@@ -45,6 +46,8 @@ public:
     virtual void overtakes(Envelope const& envelope) = 0;
     virtual void takes(Cell& cell, Envelope const& envelope) = 0;
     virtual void drops(Envelope const& envelope) = 0;
+    // Called when a request gets an error that says "not executed", in any turn of `cell`.
+    virtual void denies_execution(Cell& cell, ReplySlot const& request) = 0;
 
     // -- grains
     virtual void wakes(GrainActivation& grain) = 0;
