@@ -1,6 +1,8 @@
 #include "codec/baseline.hpp"
 
-#include "codec/change_log.hpp"
+#include <algorithm>
+
+#include "codec/encoded_fields.hpp"
 #include "codec/unknown_field_keeper.hpp"
 #include "values/assertion.hpp"
 
@@ -68,7 +70,90 @@ bool try_take_path(FieldPath& paths, Path const& path)
     return true;
 }
 
+// Each element of a collection with its position.
+using PlacedElements = std::vector<std::pair<std::string_view, std::size_t>>;
+
+PlacedElements placed_elements(EncodedPart const& field, bool ignores_order)
+{
+    PlacedElements placed;
+    for (EncodedPart const& element : encoded_elements(field.content.value_or(""))) {
+        placed.emplace_back(element.bytes, placed.size());
+    }
+    if (ignores_order) {
+        std::ranges::sort(placed);
+    }
+    return placed;
+}
+
+// Returns the position in `stored` of each element of `live`, or nothing if the two differ. Changes
+// append their elements, so a sorted collection is stored in another order.
+std::optional<std::vector<std::int64_t>> stored_positions(EncodedPart const& live,
+                                                          EncodedPart const& stored, bool is_sorted)
+{
+    PlacedElements const in_memory = placed_elements(live, is_sorted);
+    PlacedElements const in_row = placed_elements(stored, is_sorted);
+    constexpr auto bytes = &PlacedElements::value_type::first;
+    if (!std::ranges::equal(in_memory, in_row, {}, bytes, bytes)) {
+        return std::nullopt;
+    }
+    std::vector<std::int64_t> positions(in_row.size());
+    for (std::size_t at = 0; at < in_row.size(); ++at) {
+        positions[in_memory[at].second] = static_cast<std::int64_t>(in_row[at].second);
+    }
+    return positions;
+}
+
 } // namespace
+
+Baseline::StoredNumbers::StoredNumbers(std::vector<std::int64_t> by_position)
+{
+    if (by_position.empty()) {
+        return;
+    }
+    begin_ = std::ranges::min(by_position);
+    end_ = std::ranges::max(by_position) + 1;
+    if (end_ - begin_ == std::ssize(by_position) && std::ranges::is_sorted(by_position)) {
+        end_ = begin_; // consecutive numbers need no table
+    } else {
+        by_position_ = std::move(by_position);
+    }
+}
+
+std::int64_t Baseline::StoredNumbers::of(Journal::Number number) const
+{
+    if (number >= std::ssize(by_position_)) {
+        return end_ + number - std::ssize(by_position_);
+    }
+    return number < 0 ? begin_ + number : by_position_[static_cast<std::size_t>(number)];
+}
+
+// A collection that gets no journal here is replaced as a whole by the next change.
+void Baseline::restart_journals(LiveState& state, std::string_view folded,
+                                ElementNumbers const& numbers)
+{
+    FieldPath paths = paths_;
+    std::size_t seen = 0;
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        Known* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
+        if (known == nullptr || known->baseline == 0 || journal_since(known->baseline, part)) {
+            return;
+        }
+        std::string const field = written_field({}, path, part);
+        auto stored = stored_positions(find_encoded_field(field, path.back()),
+                                       field_at_path(folded, path), part.is_sorted);
+        if (!stored) {
+            return;
+        }
+        if (auto const former = numbers.find(path); former != numbers.end()) {
+            for (std::int64_t& position : *stored) {
+                position = former->second.at(static_cast<std::size_t>(position));
+            }
+        }
+        known->baseline = part.begin_journal(part.value, true);
+        known->field = stored->empty() ? field : std::string();
+        known->numbers = StoredNumbers(*std::move(stored));
+    });
+}
 
 void Baseline::advance(LiveState& state)
 {
@@ -84,6 +169,9 @@ void Baseline::advance(LiveState& state)
         Journal const* const journal = journal_since(known.baseline, part);
         if (journal != nullptr && journal->noted().empty()) {
             return;
+        }
+        if (journal == nullptr) {
+            known.numbers = {};
         }
         // Unknown fields inside elements are matched to their elements only when the whole
         // collection is written, so such a collection gets no journal.
@@ -112,9 +200,9 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
                 StateWriter writer(static_cast<int>(path.size()));
                 if (part.write_element(writer, part.value, number - journal->front())) {
                     JANUS_ASSERT(writer.failed() || !writer.bytes().empty()); // empty means removed
-                    append_put(operations, path, number, writer.bytes());
+                    append_put(operations, path, known.numbers.of(number), writer.bytes());
                 } else {
-                    append_remove(operations, path, number);
+                    append_remove(operations, path, known.numbers.of(number));
                 }
                 failed = failed || writer.failed();
             }

@@ -10,6 +10,8 @@
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/codec/unknown_fields.hpp>
 
+#include "codec/change_log.hpp"
+
 namespace janus::detail {
 
 // The decoded state that the program works on.
@@ -36,10 +38,28 @@ public:
     // nothing if only a new snapshot can express the difference.
     std::optional<std::string> changes(LiveState& state) const;
 
+    // Starts new journals in the collections that have just been decoded again from `folded`, which
+    // must be the state of the baseline. `numbers` comes from folding it.
+    void restart_journals(LiveState& state, std::string_view folded, ElementNumbers const& numbers);
+
 private:
+    // A new journal numbers the elements from 0, whereas the row keeps their former numbers.
+    class StoredNumbers {
+    public:
+        StoredNumbers() = default;
+        explicit StoredNumbers(std::vector<std::int64_t> by_position);
+        std::int64_t of(Journal::Number number) const;
+
+    private:
+        std::vector<std::int64_t> by_position_;
+        std::int64_t begin_ = 0; // the lowest number
+        std::int64_t end_ = 0;   // follows the highest number
+    };
+
     struct Known {
         std::uint64_t baseline = 0; // the baseline of the part's journal, or 0 if it has none
         std::string field;          // the encoded field, if the part has no journal
+        StoredNumbers numbers;
     };
 
     // Both are in the order of the visit, because looking each path up would miss the CPU's cache.

@@ -43,8 +43,10 @@ struct FieldChanges {
     std::string_view replaced;                         // empty if the snapshot's field is kept
     std::map<std::int64_t, std::string_view> elements; // an empty view marks a removal
     std::map<u128, FieldChanges> fields;
+    std::vector<std::int64_t>* numbers = nullptr; // receives those of the elements that are written
 
     bool add(std::string_view operations);
+    void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path);
     bool write_record(std::string& out, std::string_view record);
     bool write_field(std::string& out, std::string_view field);
     bool write_collection(std::string& out, std::string_view collection) const;
@@ -73,6 +75,18 @@ bool FieldChanges::add(std::string_view operations)
         }
     }
     return !from.failed();
+}
+
+void FieldChanges::report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
+{
+    if (!elements.empty()) {
+        numbers = &all[path];
+    }
+    path.emplace_back();
+    for (auto& [tag, field] : fields) {
+        path.back() = static_cast<std::uint32_t>(tag);
+        field.report_numbers_to(all, path);
+    }
 }
 
 bool FieldChanges::write_record(std::string& out, std::string_view record)
@@ -121,23 +135,26 @@ bool FieldChanges::write_collection(std::string& out, std::string_view collectio
     }
     std::string all;
     u128 count = 0;
-    auto const take = [&](std::string_view element) {
+    auto const take = [&](std::int64_t number, std::string_view element) {
         all += element;
         count += element.empty() ? 0U : 1U;
+        if (numbers != nullptr && !element.empty()) {
+            numbers->push_back(number);
+        }
     };
     auto changed = elements.begin();
     for (std::int64_t number = 0; number < static_cast<std::int64_t>(header >> 3); ++number) {
         std::string_view const before = from.rest();
         from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
         for (; changed != elements.end() && changed->first < number; ++changed) {
-            take(changed->second);
+            take(changed->first, changed->second);
         }
         if (changed == elements.end() || changed->first != number) {
-            take(passed(before, from));
+            take(number, passed(before, from));
         }
     }
     for (; changed != elements.end(); ++changed) {
-        take(changed->second);
+        take(changed->first, changed->second);
     }
     append_varint(out, count << 3 | (header & 7));
     out += all;
@@ -192,7 +209,7 @@ bool has_layout_trailer(std::string_view stored)
     return find_encoded_field(stored, layout_tag).content.has_value();
 }
 
-Folded fold_changes(std::string& stored, std::string* layout)
+Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* numbers)
 {
     bool has_trailer = false;
     ByteCursor from(stored);
@@ -229,11 +246,13 @@ Folded fold_changes(std::string& stored, std::string* layout)
         return Folded::nothing;
     }
     FieldChanges sum;
+    bool const is_readable = !from.failed() && std::all_of(changes.begin(), changes.end(),
+                                                           [&](auto one) { return sum.add(one); });
+    if (numbers != nullptr) {
+        sum.report_numbers_to(*numbers, {});
+    }
     std::string folded;
-    bool const is_whole =
-        !from.failed() &&
-        std::all_of(changes.begin(), changes.end(), [&](auto one) { return sum.add(one); }) &&
-        sum.write_record(folded, snapshot);
+    bool const is_whole = is_readable && sum.write_record(folded, snapshot);
     stored = std::move(folded);
     return is_whole ? Folded::changes : Folded::damaged;
 }

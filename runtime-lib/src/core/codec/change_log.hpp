@@ -15,9 +15,11 @@
 // a length prefix.
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace janus::detail {
 
@@ -35,11 +37,16 @@ std::string change_of(std::string_view operations, bool supersedes);
 std::string layout_trailer(std::string_view layout);
 bool has_layout_trailer(std::string_view stored);
 
+/// Holds the numbers that the elements of collections had before folding, by the path of the
+/// collection. The elements of a collection without an entry were numbered from 0.
+using ElementNumbers = std::map<std::vector<std::uint32_t>, std::vector<std::int64_t>>;
+
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
 // Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a
 // change, and is moved to `layout`.
-Folded fold_changes(std::string& stored, std::string* layout = nullptr);
+Folded fold_changes(std::string& stored, std::string* layout = nullptr,
+                    ElementNumbers* numbers = nullptr);
 
 /// Replaces or adds the field `tag` of a stored state, and folds the state. `field` includes its
 /// key. Returns false if the state is damaged.

@@ -50,6 +50,19 @@ EncodedPart find_encoded_field(std::string_view record, std::uint32_t tag)
     return {};
 }
 
+EncodedPart field_at_path(std::string_view record, std::span<std::uint32_t const> path)
+{
+    EncodedPart const field = find_encoded_field(record, path.front());
+    return path.size() == 1 ? field : field_at_path(field.content.value_or(""), path.subspan(1));
+}
+
+bool may_hold_archive(std::string_view field)
+{
+    std::string key;
+    append_varint(key, counted_field_key(field_tag("archive")));
+    return field.find(key) != std::string_view::npos;
+}
+
 std::vector<EncodedPart> encoded_elements(std::string_view collection)
 {
     ByteCursor from(collection);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,13 @@ private:
 
 /// Returns the first field with this tag, or a part without bytes.
 EncodedPart find_encoded_field(std::string_view record, std::uint32_t tag);
+
+/// Does the same for the tags that lead through nested records.
+EncodedPart field_at_path(std::string_view record, std::span<std::uint32_t const> path);
+
+/// Returns whether the field may contain a `Serialized<T>`. Equal C++ objects, such as two
+/// `std::unordered_map`s, need not have equal encodings.
+bool may_hold_archive(std::string_view field);
 
 /// Returns the key of a field whose value has a length prefix, as a string or a record has.
 constexpr std::uint64_t counted_field_key(std::uint32_t tag)

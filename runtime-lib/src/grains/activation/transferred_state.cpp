@@ -85,7 +85,7 @@ void restore_transferred_state(GrainContext const& grain, TransferredState trans
         loaded.is_transferred = true;
     }
     Option<Timestamp> const stored_at = state.row.stored_at;
-    auto const restore_from = [&](LoadedRow const& source) {
+    auto const restore_from = [&](LoadedRow& source) {
         state.unknown = {};
         restore_state(grain, source, state);
         state.row.stored_at = stored_at;

@@ -28,6 +28,14 @@ namespace {
                   "because a retry would repeat that change; do the waiting first");
 }
 
+// A state that cannot be encoded differs from every write.
+template <class Test> bool differs_from_last_write(Test has_changed)
+try {
+    return has_changed();
+} catch (EscapedError const&) {
+    return true;
+}
+
 } // namespace
 
 Committer::~Committer()
@@ -84,11 +92,16 @@ void Committer::undo_turn(AskError const& reason)
     atomic_effects_->at_end.drop(reason); // ends the turn's tasks
     atomic_effects_->at_wait.drop(reason);
     atomic_effects_->at_commit.drop(reason);
-    if (!state_.is_untouched) {
+    if (differs_from_last_write([this] { return is_commit_forbidden(Moment::mid_turn); })) {
         state_.roll_back();
-        for (auto const& part : parts_) {
+    }
+    for (auto const& part : parts_) {
+        if (differs_from_last_write([&] { return part->has_unwritten_changes(); })) {
             part->roll_back();
         }
+    }
+    if (undo_check_) {
+        undo_check_->after_undo();
     }
     effects_.drop(reason);
     if (tasks_) {
@@ -117,6 +130,10 @@ void Committer::begin_atomic_turn()
     JANUS_ASSERT(!is_atomic());
     if (!atomic_effects_) {
         atomic_effects_ = std::make_unique<AtomicEffects>();
+        undo_check_ = UndoCheck::make_if_wanted(grain_, state_);
+    }
+    if (undo_check_) {
+        undo_check_->before_turn();
     }
     effects_.atomic = atomic_effects_.get();
     if (tasks_) {

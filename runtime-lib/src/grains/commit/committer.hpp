@@ -10,6 +10,7 @@
 #include "commit/grain_context.hpp"
 #include "commit/grain_part.hpp"
 #include "commit/grain_state.hpp"
+#include "commit/undo_check.hpp"
 #include "message/effect_buffer.hpp"
 
 namespace janus::detail {
@@ -90,6 +91,7 @@ private:
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
+    std::unique_ptr<UndoCheck> undo_check_;
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;

@@ -171,15 +171,22 @@ void GrainState::add_layout(StoreWrite& write)
 
 void GrainState::roll_back()
 {
-    StateReader reader{std::string_view(row.contents.rewind())};
     if (auto const erased = std::move(erased_)) {
         unstored_values = erased->unstored_before;
     }
-    for (auto const& field : hidden) {
-        field->roll_back(reader);
-    }
-    object->decode(reader);
-    keep_unknown_fields(reader);
+    row.contents.roll_back(*this, [this](std::string_view written) {
+        StateReader reader(written);
+        for (auto const& field : hidden) {
+            field->roll_back(reader);
+        }
+        object->decode(reader);
+        if (reader.failed()) {
+            throw EscapedError(
+                Error("StorageFailed", String("a turn cannot be undone: " + reader.reason())));
+        }
+        keep_unknown_fields(reader);
+    });
+    must_write = false;
     note_unstored_fields();
 }
 

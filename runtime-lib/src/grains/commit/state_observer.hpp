@@ -29,6 +29,8 @@ public:
     /// Called whenever the grain has looked for changes. The commit is empty if it has found none.
     virtual void on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
                            Occasion occasion) = 0;
+    /// Called when an undone state differs from the state before the turn; see UndoCheck.
+    virtual void on_inexact_undo(GrainContext const& /*grain*/) {}
     /// Called when the activation ends. Hibernation does not end it.
     virtual void on_end(GrainContext const& grain) = 0;
 

@@ -83,7 +83,8 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
                         std::size_t min_state_bytes)
 {
     std::string next = std::exchange(next_, {});
-    write.appends = !next.empty() && may_append(next.size(), min_state_bytes);
+    // A change without operations must not supersede one that has some.
+    write.appends = may_append(next.size(), min_state_bytes) && !(next.empty() && log_->is_open);
     if (write.appends) {
         write.bytes = change_of(next, std::exchange(log_->is_open, true));
         log_->changes += write.bytes;
@@ -104,6 +105,20 @@ void StoredState::add_trailer(StoreWrite& write, std::string_view trailer)
 {
     write.bytes += trailer;
     write.checksum = checksum_ = checksum_of(trailer, checksum_);
+}
+
+void StoredState::roll_back(LiveState& state, std::function<void(std::string_view)> const& decode)
+{
+    next_.clear();
+    if (log_ == nullptr || log_->is_open) {
+        decode(rewind());
+        return;
+    }
+    std::string folded = snapshot_ + log_->changes;
+    ElementNumbers numbers;
+    fold_changes(folded, nullptr, &numbers);
+    decode(folded);
+    log_->baseline.restart_journals(state, folded, numbers);
 }
 
 std::string const& StoredState::rewind()

@@ -5,6 +5,7 @@
 // does, and a permanent failure ends the incarnation. Only the grain's turns use it.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -30,9 +31,9 @@ public:
     /// is a snapshot.
     void restart(std::string initial);
 
-    // Call this instead of `begin` for a huge state, which would take too long to encode.
-    // The grain must not be in the middle of a message. The first write is then a snapshot, as it
-    // is for every state that was stored with changes.
+    // Call this instead of `begin` for a huge state, which would take too long to encode. `loaded`
+    // must have the program's own layout and lack no field, because `roll_back` relies on it. The
+    // first write is then a snapshot, as it is for every state that was stored with changes.
     void adopt(LiveState& state, std::string loaded);
     bool has_changed(LiveState& state, Moment moment);
     // Fills in the bytes to store. Call it right after `has_changed` has returned true, or
@@ -49,6 +50,9 @@ public:
     }
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
+    /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.
+    /// The next write may still be a change. No references into the state may exist.
+    void roll_back(LiveState& state, std::function<void(std::string_view)> const& decode);
 
 private:
     // Only a large state has a change log.

@@ -31,13 +31,6 @@ std::string encode_own_fields(GrainState const& state)
     return is_refused ? writer.take() : with_unknown_fields(writer.bytes(), unknown.fields());
 }
 
-// Returns a part without bytes if the record lacks the field.
-EncodedPart field_at_path(std::string_view record, FieldPath path)
-{
-    EncodedPart const field = find_encoded_field(record, path.front());
-    return path.size() == 1 ? field : field_at_path(field.content.value_or(""), path.subspan(1));
-}
-
 std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
 {
     std::vector<std::string_view> elements;
@@ -46,14 +39,6 @@ std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
     }
     std::ranges::sort(elements);
     return elements;
-}
-
-// Returns whether the field may contain a `Serialized<T>`.
-bool may_hold_archive(std::string_view field)
-{
-    std::string key;
-    append_varint(key, counted_field_key(field_tag("archive")));
-    return field.find(key) != std::string_view::npos;
 }
 
 // Finds the first of the fields that it is shown in which two encoded states differ.
@@ -110,7 +95,6 @@ void StateCheck::on_restore(GrainContext const& grain, GrainState& state, StoreR
     auto const former = acknowledged_.extract({&grain.type(), grain.key()});
     lock_.unlock();
     if (former && former.mapped().write_id == row.write_id && former.mapped().fields != fields) {
-        // Equal C++ objects, such as two `std::unordered_map`s, need not have equal encodings.
         StateDifference difference(former.mapped().fields, fields,
                                    StateDifference::Archives::ignored);
         state.object->show(difference);
@@ -192,6 +176,11 @@ void StateCheck::compare_session(GrainContext const& grain, GrainState& state)
     }
 }
 
+void StateCheck::on_inexact_undo(GrainContext const& grain)
+{
+    report(fmt::format("{} has kept a change of a turn that was undone", grain.text()));
+}
+
 void StateCheck::on_end(GrainContext const& grain)
 {
     LockGuard const guard(lock_);
@@ -203,8 +192,12 @@ void StateCheck::report(GrainContext const& grain, std::string_view field, std::
     if (field.empty()) {
         return;
     }
-    std::string text =
-        fmt::format("{} has acknowledged a value of `{}` that {}", grain.text(), field, problem);
+    report(
+        fmt::format("{} has acknowledged a value of `{}` that {}", grain.text(), field, problem));
+}
+
+void StateCheck::report(std::string text)
+{
     LockGuard const guard(lock_);
     if (report_) {
         std::exchange(report_, nullptr)(std::move(text));

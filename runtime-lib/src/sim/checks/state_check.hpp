@@ -28,6 +28,7 @@ public:
     void on_erase(GrainContext const& grain, std::string_view initial) override;
     void on_commit(GrainContext const& grain, GrainState& state, Commit const& commit,
                    Occasion occasion) override;
+    void on_inexact_undo(GrainContext const& grain) override;
     void on_end(GrainContext const& grain) override;
 
 private:
@@ -50,6 +51,7 @@ private:
     void compare_session(GrainContext const& grain, GrainState& state);
     /// Reports a violation, unless `field` is empty.
     void report(GrainContext const& grain, std::string_view field, std::string_view problem);
+    void report(std::string text);
 
     Lock lock_; // guards the members below; only its own grain uses a RowCopy
     std::function<void(std::string)> report_;

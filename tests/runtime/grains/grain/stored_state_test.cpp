@@ -62,7 +62,10 @@ public:
         read(loaded.bytes);
         stored_.begin(*this, loaded.bytes);
     }
-    void reload() { read(stored_.rewind()); }
+    void roll_back()
+    {
+        stored_.roll_back(*this, [this](std::string_view bytes) { read(bytes); });
+    }
     // Commits the state if it has changed, and returns the number of bytes written.
     std::size_t commit(Moment moment = Moment::at_rest)
     {
@@ -170,7 +173,7 @@ TEST_CASE("after any changes the store has the state", "[grain][changes]")
             for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
                 change(grain.values, copy, random);
             }
-            choice == 1 ? grain.wake() : choice == 2 ? grain.reload() : void();
+            choice == 1 ? grain.wake() : choice % 8 == 2 ? grain.roll_back() : void();
             grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
             CAPTURE(seed, turn);
             REQUIRE(grain.is_stored());
@@ -310,7 +313,7 @@ TEST_CASE("after any changes the store has the sorted map and the queue", "[grai
         for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
             change(grain.values, copy, random);
         }
-        choice == 1 ? grain.wake() : choice == 2 ? grain.reload() : void();
+        choice == 1 ? grain.wake() : choice % 8 == 2 ? grain.roll_back() : void();
         grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
         restarted.row = grain.row;
         restarted.wake();
@@ -339,6 +342,51 @@ TEST_CASE("a commit to a sorted map or a queue costs what has changed", "[grain]
     grain.values.map.get_or_insert(1, {});
     grain.values.queue.retain([](std::int64_t) { return true; });
     CHECK(grain.commit() == 0);
+}
+
+TEST_CASE("a rollback is exact, and the next commit costs what has changed", "[grain][changes]")
+{
+    auto const check = [](auto grain, auto add, auto remove) {
+        for (std::int64_t n = 0; n < 200; ++n) {
+            add(grain.values, 2 * n);
+        }
+        grain.commit();
+        for (std::int64_t n = 0; n < 20; ++n) {
+            std::string const before = grain.encoded();
+            n % 5 == 0 ? void(grain.values = {}) : remove(grain.values, 300);
+            grain.roll_back();
+            REQUIRE(grain.encoded() == before);
+            REQUIRE(grain.commit() == 0);
+            remove(grain.values, 6 * n);
+            add(grain.values, 99 - 2 * n);
+            REQUIRE(grain.commit() < 120);
+        }
+        std::string const last = grain.encoded();
+        grain.wake();
+        CHECK(grain.encoded() == last);
+    };
+    check(
+        Kept<Values>(),
+        [](Values& v, std::int64_t n) {
+            v.map.set(n, {});
+            v.deque.push_front(n);
+            v.inner.list.push(n);
+        },
+        [](Values& v, std::int64_t n) {
+            v.map.remove(n);
+            v.deque.pop_back();
+            v.inner.list.remove(0);
+        });
+    check(
+        Kept<Ordered<Inner>>(),
+        [](Ordered<Inner>& v, std::int64_t n) {
+            v.map.set(n, {});
+            v.queue.push(n / 4);
+        },
+        [](Ordered<Inner>& v, std::int64_t n) {
+            v.map.remove(n);
+            v.queue.pop();
+        });
 }
 
 TEST_CASE("unknown fields stay with entries that are stored out of order", "[grain][changes]")

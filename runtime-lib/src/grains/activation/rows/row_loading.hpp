@@ -12,6 +12,7 @@ namespace janus::detail {
 
 struct LoadedRow {
     LoadResult result;
+    bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
     bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
     bool is_transferred = false; ///< Unsaved changes have come with a migration.
 };

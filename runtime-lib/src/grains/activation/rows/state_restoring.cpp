@@ -11,7 +11,9 @@
 #include "activation/rows/row_decoder.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
+#include "commit/grain_bugs.hpp"
 #include "memory/prefault.hpp"
+#include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
@@ -68,7 +70,7 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
     throw ReportedError(error);
 }
 
-bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state)
+bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& state)
 {
     GrainType const& type = grain.type();
     StoreRow const& row = loaded.result.row;
@@ -99,6 +101,8 @@ bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainStat
         report_unknown_fields(grain, reader);
     }
     state.keep_unknown_fields(reader);
+    loaded.has_own_layout = (!decoder.changes_layout() && reader.absent_field().empty()) ||
+                            grain.runtime().should_inject(bugs::adopts_other_layout);
     return type.upgraded_state_varies && !reader.absent_field().empty();
 }
 
@@ -109,7 +113,7 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
         return; // `restore_transferred_state` has begun before it applied the unsaved changes
     }
     StoreRow& row = loaded.result.row;
-    if (row.bytes.size() >= GrainThresholds::huge_state_bytes() &&
+    if (row.bytes.size() >= GrainThresholds::huge_state_bytes() && loaded.has_own_layout &&
         row.revision == grain.type().revision && state.unstored_values == UnstoredValues::none) {
         state.row.contents.adopt(state, std::move(row.bytes));
     } else {

@@ -13,7 +13,7 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
 /// Decodes an accepted row into the newly constructed object. Throws `StorageFailed` if the
 /// program cannot read it. Returns whether another activation might get different values from the
 /// same row.
-bool restore_state(GrainContext const& grain, LoadedRow const& loaded, GrainState& state);
+bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& state);
 
 /// Makes the restored state count as unchanged. Call it before the hooks, so that their changes are
 /// committed like those of a handler.
