@@ -147,6 +147,17 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "end\n"
      "func main() -> !void do Counter(2).ask(.Add, key: \"a\")? end\n"},
+    {Code::S3004,
+     "The stored and session fields of a grain change only in a turn, which is committed or\n"
+     "undone as a whole. A task that may outlive its handler therefore cannot use them. Give it\n"
+     "copies, and have it send the grain a message with its result. A task in a `nursery`, or one\n"
+     "that is awaited on every path, belongs to the turn and may use all fields.",
+     "message ShopMsg { Refresh }\n"
+     "grain Shop(name: String) implements ShopMsg do\n"
+     "    var price := 0\n"
+     "    func refresh() do price += 1 end\n"
+     "    receive do | Refresh => do let _ = async refresh() end end\n"
+     "end\n"},
     {Code::S3010,
      "A method that changes a collection was given a function that changes the same collection.\n"
      "One of the two changes would be lost. Make one change after the other.",

@@ -14,6 +14,7 @@
 #include "semantics/analyse/grains/backfilled_fields.hpp"
 #include "semantics/analyse/grains/early_replies.hpp"
 #include "semantics/analyse/grains/missing_hooks.hpp"
+#include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/posted_messages.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
 #include "semantics/analyse/grains/shared_names.hpp"
@@ -298,6 +299,7 @@ void FinalChecks::check_program()
     warn_of_unused_values(environment_);
     order_globals(program, diagnostics);
     check_atomic_turns(program, atomic_calls, diagnostics);
+    check_outliving_tasks(program, diagnostics);
     check_backfilled_fields(program, diagnostics);
     check_read_only_code(program, diagnostics);
     check_workflows(environment_);

@@ -36,6 +36,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"encodes_json", LibraryRole::encodes_json},
     {"converts_sql_value", LibraryRole::converts_sql_value},
     {"converts_sql_rows", LibraryRole::converts_sql_rows},
+    {"calls_in_background", LibraryRole::calls_in_background},
     {"iterates", LibraryRole::iterates},
     {"step", LibraryRole::step},
 };

@@ -20,8 +20,9 @@ enum class LibraryRole : std::uint8_t {
     iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
     step,              ///< Only a workflow can call it; see semantics/workflow.
 
-    converts_sql_value, ///< Its first type argument must be a parameter of SQL.
-    converts_sql_rows,  ///< Its first type argument must be a row of SQL.
+    calls_in_background, ///< Calls its second argument later, but not as a handler of its actor.
+    converts_sql_value,  ///< Its first type argument must be a parameter of SQL.
+    converts_sql_rows,   ///< Its first type argument must be a row of SQL.
 };
 
 } // namespace janus::semantics
