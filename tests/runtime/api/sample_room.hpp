@@ -96,6 +96,7 @@ private:
     String owner_;
     Board board_;
     janus::Set<String> guests_;
+    std::int64_t bonus_ = 0; // is not stored, so that a task may change it
 };
 
 /// A room that stores nothing.
@@ -228,7 +229,7 @@ inline janus::Task<> Room::add_later()
 {
     auto pause = janus::sleep(janus::seconds(3));
     co_await pause;
-    board_.total += 100;
+    bonus_ += 100;
 }
 
 inline bool Room::on_authorize(Caller const& caller, RoomMsg const&) const
@@ -244,7 +245,9 @@ inline void Room::janus_view(RoomMsg& message)
     janus::state_unchanged();
     ++room_counts.views;
     if (janus::holds<RoomMsg::All>(message)) {
-        return janus::as<RoomMsg::All>(message).reply.send(board_);
+        Board shown = board_;
+        shown.total += bonus_;
+        return janus::as<RoomMsg::All>(message).reply.send(shown);
     }
     auto& mine = janus::as<RoomMsg::Mine>(message);
     String const note = board_.notes.get_or(mine.by.id, "");

@@ -21,10 +21,10 @@ def expect_objection(text, source):
 
 def check_sender_without_posts():
     """The sender has also lost its hook and `@persist(.turn)`."""
-    manual = ("grain Account", r"@persist(.manual) \g<0>")
-    source = write_version("manual", NO_POSTS, NO_KEYS, NO_HOOK, manual)
+    lazy = ("grain Account", r"@persist(.interval(1.hours)) \g<0>")
+    source = write_version("lazy", NO_POSTS, NO_KEYS, NO_HOOK, lazy)
     expect_objection("has lost `on_reminder`", source)
-    store = Store("sqlite", "manual")
+    store = Store("sqlite", "lazy")
     run(old, "closed", "remind", "first")
     node = start(build(source))
     wait_until(lambda: not posts_in("outbox"), "the posts are delivered")
@@ -57,5 +57,6 @@ def check_missing_receiver():
 old = build()
 check_sender_without_posts()
 check_missing_receiver()
-unfit = write_version("unfit", NO_POSTS, ("grain Ledger", r"@persist(.manual) \g<0>"))
+unfit = write_version("unfit", NO_POSTS,
+                      ("grain Ledger", r"@persist(.interval(1.hours)) \g<0>"))
 expect_objection("could not receive the posts", unfit)

@@ -60,8 +60,8 @@ expect_count 1 output '^FAIL  paused'
 
 run test --filter progress busy_tasks.jan -- --store busy.db
 expect_code 0
-run test --sim --seed 1 --faults none --filter 'holds back' busy_tasks.jan
-expect_code 1 "has changed the state and then waited for a minute"
+run test --sim --seed 1 --faults none --filter 'older task' busy_tasks.jan
+expect_code 0
 run test --sim --seed 1 --faults none --filter sleeps busy_tasks.jan
 expect_code 0
 

@@ -16,7 +16,7 @@ actor Audit implements AuditMsg do
     receive do | Note => do end end
 end
 
-@persist(.deactivate)
+@persist(.interval(1.hours))
 grain Counter implements CounterMsg do
     var count := 0
     receive do

@@ -46,7 +46,7 @@ grain Cart(change: String) implements Msg do
         reply.send($"{shelf.fixed} {shelf.renewed} {shelf.items} {chosen} {by_key} {set.len}")
     end end
 end
-@persist(.deactivate)
+@persist(.interval(1.hours))
 grain Lazy implements Msg do
     var chosen: ?Item
     receive do | Do { what, reply } => do

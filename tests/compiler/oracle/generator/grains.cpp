@@ -102,9 +102,8 @@ std::string step_arm(Writer& writer, GrainPlan& plan, std::size_t step)
                                               : grain_function(writer, plan, "", {change}));
     }
     if (plan.has_storage && writer.dice.chance(70)) {
-        body.push_back(plan.persist == "turn"
-                           ? writer.dice.one_of({"save()", "reload()", "erase()"})
-                           : "save()");
+        body.push_back(plan.persist == "turn" ? writer.dice.one_of({"save()", "erase()"})
+                                              : "save()");
         body.push_back(writer.dice.chance(40) ? state_change(writer) : "");
     }
     body.push_back(writer.features.waiting ? "pause()" : "");
@@ -129,8 +128,8 @@ std::string driver_steps(Dice& dice)
 std::string drive_new_grain(Writer& writer)
 {
     Nested const nested(writer);
-    GrainPlan plan{writer.dice.chance(85) ? "turn" : writer.dice.one_of({"manual", "deactivate"})};
-    plan.has_storage = plan.persist == "manual" || writer.dice.chance(25);
+    GrainPlan plan{writer.dice.chance(85) ? "turn" : "interval(3600000)"};
+    plan.has_storage = writer.dice.chance(25);
     declare_state(writer, plan);
     writer.functions_left = 1;
     declare_token_and_hooks(writer, plan);

@@ -15,11 +15,10 @@ ast::Var const& variable_of(ast::ActorMember const& member)
     return as<ast::Var>(*member.state->statement);
 }
 
-/// The generator writes `@persist(.mode)` as the only annotation of every grain.
-std::string_view persist_mode(GrainModel const& grain)
+/// The only annotation of a generated grain is `@persist(.turn)`, or an interval that never ends.
+bool commits_every_turn(GrainModel const& grain)
 {
-    ast::Expr const& mode = *grain.declaration->annotations[0].arguments[0].value;
-    return static_cast<ast::Literal const&>(mode).path.back().text;
+    return grain.declaration->annotations[0].arguments[0].value->kind != ast::ExprKind::call;
 }
 
 void initialise_fields(Machine& machine)
@@ -56,7 +55,7 @@ void load_fields(Machine& machine)
 void end_turn(Machine& machine)
 {
     GrainModel& grain = *machine.grain;
-    if (persist_mode(grain) == "turn" || grain.has_saved) {
+    if (commits_every_turn(grain) || grain.has_saved) {
         commit_fields(machine);
     }
 }
@@ -98,10 +97,9 @@ Value handle_step(Machine& machine, Value const& step)
 void deactivate_grain(Machine& machine)
 {
     if (GrainModel& grain = *machine.grain; std::exchange(grain.is_active, false)) {
+        commit_fields(machine); // a panic in the hook loses only the hook's own changes
         run_hook(machine, ast::HookKind::on_deactivate);
-        if (persist_mode(grain) != "manual") {
-            commit_fields(machine);
-        }
+        commit_fields(machine);
     }
 }
 
@@ -172,8 +170,6 @@ std::optional<Value> evaluate_grain_call(Machine& machine, ast::Call const& node
     } else if (name == "save") {
         commit_fields(machine);
         machine.grain->has_saved = true;
-    } else if (name == "reload") {
-        load_fields(machine);
     } else if (name == "erase") {
         initialise_fields(machine);
     } else if (name != "idle") {
