@@ -1,21 +1,23 @@
 // The commands of `janusc state` that work on a whole store. A dump has one line of JSON for each
-// row, and a last line with the number of rows. Bytes are written in hexadecimal.
+// row, and a last line with the store's format and the number of rows. Bytes are hexadecimal.
 
 #include "commands.hpp"
 
 #include <fstream>
 #include <iostream>
 #include <map>
-#include <set>
+#include <optional>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
+#include "development_dump.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/checksum.hpp"
+#include "store/store_format.hpp"
 #include "workflow_diff.hpp"
 #include "workflow_repair.hpp"
 
@@ -58,23 +60,6 @@ struct DumpPage {
     std::vector<StoreKey> keys;
     std::vector<StoreRow> rows;
 
-    // Returns false if the line's checksum is wrong.
-    bool add(json::value const& line)
-    {
-        StoreKey const& key = keys.emplace_back(
-            StoreKey{string_of(line.at("type")), from_hexadecimal(string_of(line.at("key")))});
-        StoreRow& row = rows.emplace_back();
-        row.has_state = true;
-        row.bytes = from_hexadecimal(string_of(line.at("state")));
-        row.revision = line.at("revision").to_number<std::uint32_t>();
-        row.stored_at = line.at("stored_at").as_int64();
-        row.next_reminder = line.at("next_reminder").as_int64();
-        json::value const* const times = line.as_object().if_contains("times_checksum");
-        return line.at("checksum") == checksum(key, row) &&
-               (times == nullptr || *times == times_checksum(row)) &&
-               (detail::is_runtime_row_type(key.type) ||
-                detail::fold_changes(row.bytes, &row.layout) != detail::Folded::damaged);
-    }
     DumpPage only(std::function<bool(StoreKey const&)> const& is_wanted) const
     {
         DumpPage part;
@@ -86,46 +71,110 @@ struct DumpPage {
         }
         return part;
     }
-    // Older dumps lack it, and older tools would refuse another `checksum`.
-    static std::uint64_t times_checksum(StoreRow const& row)
-    {
-        return detail::checksum_of(fmt::format("{} {}", row.stored_at, row.next_reminder));
-    }
-    static std::uint64_t checksum(StoreKey const& key, StoreRow const& row)
-    {
-        return detail::checksum_of(
-            row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
-    }
 };
 
-void read_dump(OpenStore const& store, std::string const& path,
-               std::function<void(DumpPage const&)> const& visit)
+std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
 {
-    std::ifstream file(path);
-    if (!file) {
-        throw Problem(fmt::format("cannot read '{}'", path));
+    return detail::checksum_of(
+        row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
+}
+
+std::uint64_t times_checksum_in_dump(StoreRow const& row)
+{
+    return detail::checksum_of(fmt::format("{} {}", row.stored_at, row.next_reminder));
+}
+
+// Returns false if a checksum is wrong.
+bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
+{
+    key = {string_of(line.at("type")), from_hexadecimal(string_of(line.at("key")))};
+    row.has_state = true;
+    row.bytes = from_hexadecimal(string_of(line.at("state")));
+    row.revision = line.at("revision").to_number<std::uint32_t>();
+    row.stored_at = line.at("stored_at").as_int64();
+    row.next_reminder = line.at("next_reminder").as_int64();
+    return line.at("checksum") == checksum_in_dump(key, row) &&
+           line.at("times_checksum") == times_checksum_in_dump(row);
+}
+
+class DumpFile {
+public:
+    // Validates the whole dump, so that a bad one causes no write.
+    explicit DumpFile(std::string path) : path_(std::move(path))
+    {
+        std::int64_t const format = read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
+        if (format == development_dump_format) {
+            std::map<StoreKey, StoreRow> rows;
+            read_rows([&](StoreKey const& key, StoreRow row) { rows[key] = std::move(row); });
+            converted_ = convert_development_dump(rows);
+            size_ = converted_->size();
+        } else if (format != detail::store_format) {
+            throw Problem(
+                fmt::format("'{}' has format {}, but this janusc knows {}; use the janusc "
+                            "that has written it",
+                            path_, format, detail::store_format));
+        }
     }
-    DumpPage page;
-    std::size_t count = 0;
-    bool is_complete = false;
-    for (std::string text; std::getline(file, text); ++count) {
-        try {
-            json::value const line = parse(text);
-            is_complete = line == json::value{{"janus_dump", 1}, {"rows", count}};
-            if (!is_complete && !page.add(line)) {
+
+    std::size_t size() const { return size_; }
+
+    void for_each_page(std::size_t rows, std::function<void(DumpPage const&)> const& visit) const
+    {
+        DumpPage page;
+        auto const add = [&](StoreKey const& key, StoreRow row) {
+            if (!detail::is_runtime_row_type(key.type) &&
+                detail::fold_changes(row.bytes, &row.layout) == detail::Folded::damaged) {
+                throw Problem(fmt::format("{}: a state of {} is damaged", path_, key.type));
+            }
+            page.keys.push_back(key);
+            page.rows.push_back(std::move(row));
+            if (page.keys.size() == rows) {
+                visit(std::exchange(page, {}));
+            }
+        };
+        if (converted_) {
+            for (auto const& [key, row] : *converted_) {
+                add(key, row);
+            }
+        } else {
+            read_rows(add);
+        }
+        visit(page);
+    }
+
+private:
+    // Returns the format of the dump.
+    std::int64_t read_rows(std::function<void(StoreKey const&, StoreRow)> const& visit) const
+    {
+        std::ifstream file(path_);
+        if (!file) {
+            throw Problem(fmt::format("cannot read '{}'", path_));
+        }
+        std::size_t count = 0;
+        for (std::string text; std::getline(file, text); ++count) {
+            StoreKey key;
+            StoreRow row;
+            try {
+                json::value const line = parse(text);
+                if (line.as_object().contains("janus_dump") && line.at("rows") == count &&
+                    (file >> std::ws).eof()) {
+                    return line.at("janus_dump").as_int64();
+                }
+                if (!try_read_row(line, key, row)) {
+                    break;
+                }
+            } catch (std::exception const&) {
                 break;
             }
-        } catch (std::exception const&) {
-            break;
+            visit(key, std::move(row));
         }
-        if (is_complete || page.keys.size() == store.page_rows()) {
-            visit(std::exchange(page, {}));
-        }
+        throw Problem(fmt::format("{}:{}: the dump is damaged or cut off", path_, count + 1));
     }
-    if (!is_complete) {
-        throw Problem(fmt::format("{}:{}: the dump is damaged or cut off", path, count + 1));
-    }
-}
+
+    std::string const path_;
+    std::size_t size_ = 0;
+    std::optional<std::map<StoreKey, StoreRow>> converted_; // replaces the rows in the file
+};
 
 void print_counts(Command const& command, json::object const& counts)
 {
@@ -196,7 +245,7 @@ int restore_grain(Command const& command)
     auto const grain = command.words.subspan(1);
     StoreKey const wanted = key_of(command.store.schema_of(grain[0]), grain);
     DumpPage found;
-    read_dump(command.store, command.words[0], [&](DumpPage const& page) {
+    DumpFile(command.words[0]).for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
         for (std::size_t i = 0; i < page.keys.size(); ++i) {
             if (page.keys[i] == wanted) {
                 found = {{page.keys[i]}, {page.rows[i]}};
@@ -227,7 +276,7 @@ void show_progress(std::size_t before, std::size_t added, std::size_t total)
 int verify(Command const& command)
 {
     std::size_t intact = 0;
-    std::size_t unverified = 0; // stored before there were checksums
+    std::size_t unverified = 0; // written without a checksum
     std::size_t stale = 0;
     std::map<std::string, SchemaView> views;
     auto const check = [&](StoreKey const& key, StoreRow const& row) {
@@ -268,12 +317,12 @@ int dump(Command const& command)
                                      {"revision", row.revision},
                                      {"stored_at", row.stored_at},
                                      {"next_reminder", row.next_reminder},
-                                     {"checksum", DumpPage::checksum(key, row)},
-                                     {"times_checksum", DumpPage::times_checksum(row)},
+                                     {"checksum", checksum_in_dump(key, row)},
+                                     {"times_checksum", times_checksum_in_dump(row)},
                                      {"state", hexadecimal(row.bytes)}}
                       << '\n';
         });
-    std::cout << json::value{{"janus_dump", 1}, {"rows", count}} << '\n';
+    std::cout << json::value{{"janus_dump", detail::store_format}, {"rows", count}} << '\n';
     return damaged == 0 ? 0 : 1;
 }
 
@@ -284,19 +333,16 @@ int restore(Command const& command)
     if (command.words.size() > 1) {
         return restore_grain(command);
     }
-    std::string const& path = command.words[0];
-    std::size_t total = 0;
-    // The first pass validates the whole dump before any write.
-    read_dump(command.store, path, [&](DumpPage const& page) { total += page.keys.size(); });
+    DumpFile const file(command.words[0]);
     std::size_t grains = 0;
     std::size_t restored = 0;
     std::size_t done = 0;
-    read_dump(command.store, path, [&](DumpPage const& page) {
+    file.for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
         write_page(command.store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
         DumpPage const of_grains = page.only(is_of_grain);
         grains += of_grains.keys.size();
         restored += write_page(command.store, of_grains, IntactState::keep);
-        show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), total);
+        show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), file.size());
     });
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     command.store.load_schemas();
