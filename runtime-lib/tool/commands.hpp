@@ -25,7 +25,7 @@ int manage_dead_letters(Command const& command);
 // Gives a restored row the posts and marks of the row that it replaces.
 void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 // Reduces an intact row to its posts and marks, which `rm` must keep. Returns false if it has none.
-bool keep_only_posts(StoreRow& row, std::string_view type);
+bool keep_only_posts(StoreRow& row);
 /// Returns whether a folded row has replies to calls with a key, which `keep_only_posts` removes.
 bool has_stored_replies(StoreRow const& row);
 

@@ -246,7 +246,7 @@ int remove(Command const& command)
     if (!is_damaged && !has_stored_replies(row)) {
         row = with_state(std::move(row));
     }
-    row.has_state = !is_damaged && keep_only_posts(row, key.type);
+    row.has_state = !is_damaged && keep_only_posts(row);
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }

@@ -166,7 +166,7 @@ int manage_dead_letters(Command const& command)
     return change_post(command, &StoredPosts::dead_letters,
                        [&](StoredPosts& posts, PostNumber, StoredPost const& post) {
                            detail::PostState state(posts);
-                           state.add_again(post, command.words[1],
+                           state.add_again(post,
                                            nanoseconds(detail::RealClock().wall_nanoseconds()));
                            posts = state.stored();
                        });
@@ -185,10 +185,10 @@ bool has_stored_replies(StoreRow const& row)
     return posts.is_some() && !posts->replies.is_empty();
 }
 
-bool keep_only_posts(StoreRow& row, std::string_view type)
+bool keep_only_posts(StoreRow& row)
 {
     Option<StoredPosts> posts = posts_in(row);
-    dismiss_joiners(row, type, posts);
+    dismiss_joiners(row, posts);
     if (posts.is_some()) {
         posts->replies = {};
         row.bytes = detail::encode_posts(*posts);

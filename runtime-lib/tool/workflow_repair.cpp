@@ -65,12 +65,11 @@ void carry_over_joiners(StoreRow const& replaced, StoreRow& restored)
     }
 }
 
-void dismiss_joiners(StoreRow const& removed, std::string_view type,
-                     Option<detail::StoredPosts>& posts)
+void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts)
 {
     for (auto const joiners = workflow_in(removed).joiners; auto const& [parent, step] : joiners) {
         detail::PostState state(posts.unwrap_or(detail::StoredPosts()));
-        state.add(detail::JoinNotice::of_removed_child(parent, step), type,
+        state.add(detail::JoinNotice::of_removed_child(parent, step),
                   nanoseconds(detail::RealClock().wall_nanoseconds()));
         posts = state.stored();
     }

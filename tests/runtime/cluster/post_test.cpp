@@ -134,11 +134,15 @@ TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]"
     janus::detail::StoredPosts posts;
     posts.clock = INT64_MAX;
     posts.floor = -1;
-    posts.marks.set({grain, type}, {7});
+    posts.marks.set(grain, {7});
     posts.replies.set(type, {UINT64_MAX, janus::Timestamp::from_milliseconds(1'000), {}});
     for (std::size_t size = 0; size <= janus::large_value; ++size) {
         janus::Bytes const bytes{std::string_view(std::string(size, 'x'))};
-        posts.outbox.set(300, {grain, {type, 1, {}, bytes}, 200});
+        posts.outbox.set(300, {grain,
+                               {type, 1, {}, bytes},
+                               janus::detail::PostKind::call,
+                               janus::Timestamp::from_milliseconds(5),
+                               200});
         janus::Option<janus::Bytes> const body = janus::detail::try_encode_small(posts);
         CAPTURE(size);
         if (body.is_some()) {
@@ -148,7 +152,7 @@ TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]"
         }
     }
     posts.outbox = {};
-    posts.marks.set({grain, type}, {7, janus::AskError{janus::AskError::Unhandled{}}});
+    posts.marks.set(grain, {7, janus::detail::TurnOutcome::replied({})});
     CHECK(janus::detail::try_encode_small(posts).is_none());
 }
 

@@ -75,10 +75,10 @@ struct WalletRow {
     StoredPosts posts = {};
 };
 
-janus::detail::PostOrigin origin_of(WalletRow const& sender)
+janus::detail::GrainId origin_of(WalletRow const& sender)
 {
     janus::String const type(janus::actor_traits<Wallet>::name);
-    return {{type, janus::Bytes(std::string_view(sender.key))}, type};
+    return {type, janus::Bytes(std::string_view(sender.key))};
 }
 
 bool is_credited(std::vector<WalletRow> const& wallets, WalletRow const& sender,

@@ -103,8 +103,8 @@ struct Depots : world_test::Cluster {
         auto const posts = janus::detail::load_posts(copy).unwrap();
         auto const [number, post] = posts.outbox.last().unwrap();
         janus::Bytes const key{std::string_view(row_key(source).key)};
-        PostDelivery delivery{{{posts.sender_type, key}, post.receiver.type}, posts.clock};
-        delivery.posts.push({number, 0, post.message});
+        PostDelivery delivery{{janus::String(row_key(source).type), key}, posts.clock};
+        delivery.posts.push(janus::detail::DeliveredPost::of(number, post));
         return delivery;
     }
 

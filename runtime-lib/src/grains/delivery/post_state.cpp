@@ -45,10 +45,9 @@ struct OnlyReplies {
 bool has_only_replies(StoredPosts const& stored)
 {
     // This fails to compile if a field is added, whose changes would otherwise be lost.
-    auto const& [sender_type, clock, recover_at, outbox, dead_letters, marks, floor, replies,
-                 newer] = stored;
-    return clock == 0 && floor == 0 && recover_at == 0 && sender_type.is_empty() &&
-           outbox.is_empty() && dead_letters.is_empty() && marks.is_empty();
+    auto const& [clock, recover_at, outbox, dead_letters, marks, floor, replies, newer] = stored;
+    return clock == 0 && floor == 0 && recover_at == 0 && outbox.is_empty() &&
+           dead_letters.is_empty() && marks.is_empty();
 }
 
 } // namespace
@@ -100,11 +99,8 @@ void PostState::note_written()
     is_changed_ = false;
 }
 
-void PostState::add(StoredPost post, std::string_view sender_type, Duration wall_time)
+void PostState::add(StoredPost post, Duration wall_time)
 {
-    if (stored_.outbox.is_empty() && stored_.sender_type.view() != sender_type) {
-        stored_.sender_type = String(sender_type);
-    }
     // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
     std::int64_t const now = wall_time.nanoseconds() / 1'000;
     stored_.clock = std::max(stored_.clock + 1, now);
@@ -116,12 +112,12 @@ void PostState::add(StoredPost post, std::string_view sender_type, Duration wall
     is_changed_ = true;
 }
 
-void PostState::add_again(StoredPost post, std::string_view sender_type, Duration wall_time)
+void PostState::add_again(StoredPost post, Duration wall_time)
 {
     post.crashes = 0;
     post.retry_at = {};
     post.outcome.reset();
-    add(std::move(post), sender_type, wall_time);
+    add(std::move(post), wall_time);
 }
 
 void PostState::update(PostNumber number, StoredPost post)
@@ -194,16 +190,16 @@ bool PostState::is_full(GrainType const& type, std::int64_t factor) const
 }
 
 // Raising the clock makes every post newer than the post that caused it; see `PostReceiver`.
-void PostState::set_mark(PostOrigin const& origin, PostMark mark)
+void PostState::set_mark(GrainId const& sender, PostMark mark)
 {
     raise_clock(mark.number);
-    stored_.marks.set(origin, std::move(mark));
+    stored_.marks.set(sender, std::move(mark));
     is_changed_ = true;
 }
 
-void PostState::prune_mark(PostOrigin const& origin, PostNumber clock)
+void PostState::prune_mark(GrainId const& sender, PostNumber clock)
 {
-    stored_.marks.remove(origin);
+    stored_.marks.remove(sender);
     stored_.floor = std::max(stored_.floor, clock);
     is_changed_ = true;
 }

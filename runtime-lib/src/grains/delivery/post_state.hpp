@@ -39,9 +39,9 @@ public:
     // -- As a sender
 
     /// Gives the post the next number, and adds it to the outbox.
-    void add(StoredPost post, std::string_view sender_type, Duration wall_time);
+    void add(StoredPost post, Duration wall_time);
     /// Adds a dead letter under a new number, because its receiver ignores the old one.
-    void add_again(StoredPost post, std::string_view sender_type, Duration wall_time);
+    void add_again(StoredPost post, Duration wall_time);
     /// Replaces a post in the outbox by one with the same message.
     void update(PostNumber number, StoredPost post);
     void remove(PostNumber number);
@@ -61,9 +61,9 @@ public:
 
     // -- As a receiver
 
-    void set_mark(PostOrigin const& origin, PostMark mark);
+    void set_mark(GrainId const& sender, PostMark mark);
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
-    void prune_mark(PostOrigin const& origin, PostNumber clock);
+    void prune_mark(GrainId const& sender, PostNumber clock);
 
     // -- As the receiver of calls with a key
 

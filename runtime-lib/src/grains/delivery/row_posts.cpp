@@ -20,9 +20,8 @@ bool has_settled(StoredPosts const& sender, MarkToCheck const& mark, PurgePeriod
         return sender.outbox.is_empty() &&
                mark.number / 1'000 <= period.now().millis() - period.length().millis() / 2;
     }
-    GrainId const receiver{mark.origin.receiver_type, mark.receiver_key};
     for (auto const& [number, post] : sender.outbox) {
-        if (number <= mark.number && post.receiver == receiver) {
+        if (number <= mark.number && post.receiver == mark.receiver) {
             return false;
         }
     }
@@ -90,7 +89,7 @@ PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
 PolledTask<Option<PostNumber>> check_sender_row(GrainHost& host, MarkToCheck mark,
                                                 std::function<void()> notify)
 {
-    auto reading = read_posts_of(host, mark.origin.sender, std::move(notify));
+    auto reading = read_posts_of(host, mark.sender, std::move(notify));
     Option<StoredPosts> const posts = co_await reading;
     PurgePeriod const& period = host.runtime().get<PurgePeriod>();
     if (posts.is_none() || !has_settled(*posts, mark, period)) {

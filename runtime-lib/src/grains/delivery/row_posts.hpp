@@ -36,8 +36,8 @@ PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock);
 
 /// Identifies a mark and its value at some moment.
 struct MarkToCheck {
-    PostOrigin origin;
-    Bytes receiver_key;
+    GrainId sender;
+    GrainId receiver;
     PostNumber number = 0;
 };
 

@@ -81,21 +81,6 @@ struct StoredPost {
     }
 };
 
-/// Identifies one ordered sequence of posts at its receiver.
-struct PostOrigin {
-    GrainId sender;
-    /// The name by which the sender knows the receiver's type. Each name has its own sequence,
-    /// because a sender of another version may not know that two names mean the same type.
-    String receiver_type;
-
-    friend bool operator==(PostOrigin const&, PostOrigin const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("sender", sender, "#1");
-        archive& stored_field("receiver_type", receiver_type, "#2");
-    }
-};
-
 /// The high-water mark of one sequence: the last post that the receiver has committed.
 struct PostMark {
     PostNumber number = 0;
@@ -151,9 +136,6 @@ struct StoredPosts {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@posts");
 
-    /// The name of this grain's type when the outbox last was empty. The posts in the outbox keep
-    /// this name after the type has been renamed, because the receivers' marks have it.
-    String sender_type;
     /// The logical clock, which is at least the number of every post that was made or handled.
     PostNumber clock = 0;
     /// When the reminder scan should activate the grain, in milliseconds since 1970. It is 0 only
@@ -161,7 +143,7 @@ struct StoredPosts {
     std::int64_t recover_at = 0;
     SortedMap<PostNumber, StoredPost> outbox;
     SortedMap<PostNumber, StoredPost> dead_letters;
-    HashMap<PostOrigin, PostMark> marks;
+    HashMap<GrainId, PostMark> marks; ///< By sender.
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
     PostNumber floor = 0;
     HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
@@ -181,7 +163,6 @@ struct StoredPosts {
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& stored_field("sender_type", sender_type, "#1");
         archive& stored_field("clock", clock, "#2");
         archive& stored_field("recover_at", recover_at, "#3");
         archive& stored_field("outbox", outbox, "#4");

@@ -9,16 +9,16 @@ namespace janus::detail {
 
 class CrashedPosts {
 public:
-    void add(PostOrigin const& origin, DeliveredPost const& post)
+    void add(GrainId const& sender, DeliveredPost const& post)
     {
-        attempts_.set(origin, {post.number, post.crashes});
+        attempts_.set(sender, {post.number, post.crashes});
     }
     bool is_empty() const { return attempts_.is_empty(); }
-    void remove(PostOrigin const& origin) { attempts_.remove(origin); }
+    void remove(GrainId const& sender) { attempts_.remove(sender); }
     /// Returns true if the post's count of crashes lacks the latest one.
-    bool is_uncounted(PostOrigin const& origin, DeliveredPost const& post) const
+    bool is_uncounted(GrainId const& sender, DeliveredPost const& post) const
     {
-        Option<Attempt> const failed = attempts_.get(origin);
+        Option<Attempt> const failed = attempts_.get(sender);
         return failed.is_some() && failed->number == post.number && failed->crashes >= post.crashes;
     }
 
@@ -28,7 +28,7 @@ private:
         std::uint32_t crashes = 0; // before this attempt
     };
 
-    HashMap<PostOrigin, Attempt> attempts_;
+    HashMap<GrainId, Attempt> attempts_;
 };
 
 } // namespace janus::detail

@@ -22,18 +22,13 @@ constexpr Duration min_pruning_interval = milliseconds(100);
 constexpr Duration max_pruning_interval = minutes(1);
 constexpr Duration outbox_query_timeout = seconds(5);
 
-OutboxQuery query_about(GrainContext const& grain, PostOrigin const& origin)
-{
-    return {origin.sender.type, {origin.receiver_type, id_of(grain).key}};
-}
-
 struct PendingQuery {
-    PendingQuery(GrainContext const& grain, PostOrigin const& asked, PostNumber its_mark)
-        : origin(asked), mark(its_mark),
-          ask(grain, asked.sender, query_about(grain, asked), outbox_query_timeout)
+    PendingQuery(GrainContext const& grain, GrainId const& asked, PostNumber its_mark)
+        : sender(asked), mark(its_mark),
+          ask(grain, asked, OutboxQuery{id_of(grain)}, outbox_query_timeout)
     {}
 
-    PostOrigin origin;
+    GrainId sender;
     PostNumber mark; // the value before the query
     RuntimeAsk<OutboxReport> ask;
 };
@@ -49,7 +44,7 @@ PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, Pending
     if (!reply.is_ok() && which(reply.error()) != AskError::Case::ActorDead) {
         co_return none;
     }
-    auto checking = check_sender_row(grain.host(), {query.origin, id_of(grain).key, query.mark},
+    auto checking = check_sender_row(grain.host(), {query.sender, id_of(grain), query.mark},
                                      [&cell = grain.cell()] { wake(cell); });
     Option<PostNumber> const floor = co_await checking;
     if (floor.is_none()) {
@@ -60,15 +55,15 @@ PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, Pending
 
 // Returns whether the mark was removed. A post that was handled after the report was made has
 // raised the mark to at least `oldest`, so a late report removes nothing that is still needed.
-bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const& origin,
+bool try_to_prune(GrainContext const& grain, PostState& state, GrainId const& sender,
                   OutboxReport const& report)
 {
-    Option<PostMark> const mark = state.stored().marks.get(origin);
+    Option<PostMark> const mark = state.stored().marks.get(sender);
     if (mark.is_none() || (mark->number >= report.oldest &&
                            !grain.runtime().should_inject(bugs::prunes_needed_mark))) {
         return false;
     }
-    state.prune_mark(origin, report.clock);
+    state.prune_mark(sender, report.clock);
     return true;
 }
 
@@ -76,20 +71,20 @@ bool try_to_prune(GrainContext const& grain, PostState& state, PostOrigin const&
 // report cannot be outdated, because raising a mark discards its AwaitedReport.
 bool prune_reported(GrainContext const& grain, PostState& state, PostNumber max_mark)
 {
-    std::vector<PostOrigin> settled;
+    std::vector<GrainId> settled;
     PostNumber floor = 0;
-    for (auto const& [origin, mark] : state.stored().marks) {
+    for (auto const& [sender, mark] : state.stored().marks) {
         Option<PostNumber> clock = mark.report.clock();
         if (clock.is_none() && grain.runtime().should_inject(bugs::prunes_needed_mark)) {
             clock = mark.number;
         }
         if (clock.is_some() && mark.number <= max_mark) {
-            settled.push_back(origin);
+            settled.push_back(sender);
             floor = std::max(floor, *clock);
         }
     }
-    for (PostOrigin const& origin : settled) {
-        state.prune_mark(origin, floor_after_report(grain.runtime().get<PurgePeriod>(), floor));
+    for (GrainId const& sender : settled) {
+        state.prune_mark(sender, floor_after_report(grain.runtime().get<PurgePeriod>(), floor));
     }
     return !settled.empty();
 }
@@ -100,10 +95,10 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
 {
     bool has_pruned = prune_reported(grain, state, idle_up_to);
     std::list<PendingQuery> queries;
-    for (auto const& [origin, mark] : state.stored().marks) {
+    for (auto const& [sender, mark] : state.stored().marks) {
         if (mark.number <= idle_up_to && !mark.report.is_pending() &&
             queries.size() < GrainThresholds::max_outbox_queries()) {
-            queries.emplace_back(grain, origin, mark.number);
+            queries.emplace_back(grain, sender, mark.number);
         }
     }
     Countdown const timeout(grain.cell(), outbox_query_timeout);
@@ -112,7 +107,7 @@ PolledTask<bool> prune_once(GrainContext const& grain, PostState& state, PostNum
         PolledTask<Option<OutboxReport>> waiting = await_report(grain, queries.front());
         Option<OutboxReport> const report = co_await waiting;
         has_pruned |=
-            report.is_some() && try_to_prune(grain, state, queries.front().origin, *report);
+            report.is_some() && try_to_prune(grain, state, queries.front().sender, *report);
     }
     co_return has_pruned;
 }

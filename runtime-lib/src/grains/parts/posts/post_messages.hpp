@@ -68,7 +68,7 @@ struct DeliveredPost {
 
 /// Carries the oldest posts of one sequence that have not been acknowledged, without gaps.
 struct PostDelivery {
-    PostOrigin origin;
+    GrainId origin;
     PostNumber clock = 0; ///< The sender's clock.
     List<DeliveredPost> posts = {};
     Reply<PostReceipt> reply = {};
@@ -98,15 +98,13 @@ struct OutboxReport {
 /// Asks a sender what it may still deliver, so that the receiver can forget its mark. It fails with
 /// `ActorDead` instead of activating the sender.
 struct OutboxQuery {
-    String sender_type; ///< The name that the mark has for the sender's type.
     GrainId receiver;
     Reply<OutboxReport> reply = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& stored_field("sender_type", sender_type, "#1");
-        archive& stored_field("receiver", receiver, "#2");
-        archive& stored_field("reply", reply, "#3");
+        archive& stored_field("receiver", receiver, "#1");
+        archive& stored_field("reply", reply, "#2");
     }
 };
 

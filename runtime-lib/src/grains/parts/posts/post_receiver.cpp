@@ -209,7 +209,7 @@ AttemptVerdict PostReceiver::request_attempt()
             std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
         auto const end = std::ranges::next(
             first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
-        GrainId const& sender = delivery.origin.sender;
+        GrainId const& sender = delivery.origin;
         delivery.attempt = Attempt(
             grain_, {WorkKind::post, fmt::format("{} {}", sender.type.view(), sender.key.view()),
                      fmt::format("the post {} from {} to", text_of_message(chosen_->message),
@@ -251,7 +251,7 @@ void PostReceiver::forget_first_delivery()
 
 String PostReceiver::id_of_turn() const
 {
-    GrainId const& sender = deliveries_.front().origin.sender;
+    GrainId const& sender = deliveries_.front().origin;
     std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
     auto const time = static_cast<std::uint64_t>(chosen_->made_at.millis());
     return String(fmt::format("{:x}-{}", hash ^ time, chosen_->number));

@@ -156,9 +156,6 @@ OutboxReport PostSender::report_for(OutboxQuery const& query)
     distribute_new_posts();
     StoredPosts const& stored = state_.stored();
     OutboxReport report{stored.clock + 1, stored.clock};
-    if (stored.sender_type != query.sender_type) {
-        return report;
-    }
     if (auto const sequence = sequences_.find(query.receiver); sequence != sequences_.end()) {
         JANUS_ASSERT(!sequence->second.pending().empty());
         report.oldest = std::min(report.oldest, sequence->second.pending().front());

@@ -8,6 +8,7 @@
 #include "commit/grain_metrics.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
+#include "parts/posts/grain_ids.hpp"
 #include "parts/posts/runtime_ask.hpp"
 #include "store/grain_thresholds.hpp"
 
@@ -92,9 +93,7 @@ PolledTask<> PostSequence::return_recalled_posts()
         if (receiver.is_none()) {
             co_return;
         }
-        GrainId const sender{state_.stored().sender_type, Bytes(std::string_view(grain_.key()))};
-        PostMark const mark =
-            receiver->marks.get(PostOrigin{sender, post.receiver.type}).unwrap_or(PostMark());
+        PostMark const mark = receiver->marks.get(id_of(grain_)).unwrap_or(PostMark());
         TurnOutcome outcome = number == mark.number ? mark.outcome : TurnOutcome();
         if (number > mark.number) {
             outcome = TurnOutcome::refused(AskError{AskError::ActorCrashed{}});
@@ -124,8 +123,7 @@ void PostSequence::acknowledge(PostNumber number, TurnOutcome const& outcome)
 PostDelivery PostSequence::next_delivery(bool follows_failure) const
 {
     StoredPosts const& stored = state_.stored();
-    GrainId const sender{stored.sender_type, Bytes(std::string_view(grain_.key()))};
-    PostDelivery delivery{{sender, oldest().receiver.type}, stored.clock};
+    PostDelivery delivery{id_of(grain_), stored.clock};
     delivery.is_sender_stalled = progress_.is_stalled;
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
@@ -137,8 +135,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
         bytes += post.message.bytes.view().size();
         bool const fits = !is_alone &&
                           delivery.posts.len() < GrainThresholds::max_delivery_posts.as_signed() &&
-                          bytes <= GrainThresholds::max_delivery_bytes() && post.crashes == 0 &&
-                          post.receiver.type == delivery.origin.receiver_type;
+                          bytes <= GrainThresholds::max_delivery_bytes() && post.crashes == 0;
         if (!fits && !delivery.posts.is_empty()) {
             break;
         }

@@ -149,7 +149,7 @@ PostNumber PostsPart::add(StoredPost post)
     if (post.receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
-    protocol().state.add(std::move(post), type.name, wall_time(grain_));
+    protocol().state.add(std::move(post), wall_time(grain_));
     active_->sender.on_post();
     active_->backpressure.on_post();
     // The post may have its cause in the fields, so the row must have them from now on.
@@ -243,7 +243,7 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
 {
     Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
     if (post.is_some() && command.retries) {
-        active_->state.add_again(*post, grain_.type().name, wall_time(grain_));
+        active_->state.add_again(*post, wall_time(grain_));
         if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
             active_->sender.poll();
         }

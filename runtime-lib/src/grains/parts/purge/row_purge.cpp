@@ -214,8 +214,10 @@ void RowPurge::remove_expired_replies(StoredPosts& posts)
 PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
 {
     std::vector<MarkToCheck> marks;
-    for (auto const& [origin, mark] : posts.marks) {
-        marks.push_back({origin, Bytes(std::string_view(grain_.key)), mark.number});
+    for (auto const& [sender, mark] : posts.marks) {
+        marks.push_back({sender,
+                         {String(grain_.type->name), Bytes(std::string_view(grain_.key))},
+                         mark.number});
     }
     for (MarkToCheck const& mark : marks) {
         auto checking = check_sender_row(context_.host, mark, context_.notify);
@@ -224,7 +226,7 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
             posts.floor = std::max(posts.floor, *floor);
         }
         if (floor.is_some() || context_.host.runtime().should_inject(bugs::purges_needed_mark)) {
-            posts.marks.remove(mark.origin);
+            posts.marks.remove(mark.sender);
             plan_.kind = RowEdit::Kind::rewrite;
         }
     }
