@@ -251,15 +251,11 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
 
 json::value decode_reply(CallMessage const& message, std::string_view content, Secrets secrets)
 {
-    namespace field = detail::wire_field;
-    if (detail::ByteCursor first(content); first.varint() >> 3 == detail::field_tag(field::error)) {
-        AskError error = decode<AskError>(counted_field(field::content, first.counted()))
-                             .unwrap_or(AskError{AskError::NoReply{}});
-        if (auto* const failed = get_if<AskError::Failed>(&error.value)) {
-            StateReader rest(first.rest());
-            failed->error.serialize_with(rest, failed->name, [] {});
-        }
-        throw problem_of(error);
+    Option<AskError> refusal;
+    StateReader reader(content, Unknown::skip);
+    reader.read_field(detail::field_tag(detail::wire_field::error), refusal);
+    if (refusal.is_some()) {
+        throw problem_of(reader.failed() ? AskError{AskError::NoReply{}} : *refusal);
     }
     if (!message.reply) {
         return nullptr;

@@ -14,9 +14,6 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
     Option<AskError> error;
     reader.read(wire_field::error, error);
     if (!reader.failed() && error.is_some()) {
-        if (auto* const failed = get_if<AskError::Failed>(&error->value)) {
-            failed->error.serialize_with(reader, failed->name, [] {});
-        }
         fail(*std::move(error));
         return true;
     }

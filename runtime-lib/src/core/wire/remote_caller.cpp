@@ -16,14 +16,7 @@ namespace {
 EncodedReply encode_error(AskError const& error, ReferenceTable& table)
 {
     ValueWriter writer(table);
-    // The handler's error follows in a field of its own, because `janusc call` of an earlier Janus
-    // refuses an `AskError` with an unknown field.
-    if (auto const* const failed = get_if<AskError::Failed>(&error.value)) {
-        writer.write(wire_field::error, AskError{AskError::Failed{failed->name}});
-        writer.save_error(failed->error, failed->name);
-    } else {
-        writer.write(wire_field::error, error);
-    }
+    writer.write(wire_field::error, error);
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
         return encode_error(AskError{AskError::NoReply{}}, table);
