@@ -235,6 +235,21 @@ TEST_CASE("nodes connect if they share a wire version, whichever side dials", "[
     }
 }
 
+TEST_CASE("a node of an unreleased wire version is refused, and disturbs no member", "[world]")
+{
+    Impostor other;
+    Hello former = Impostor::hello();
+    former.version = former.oldest_version = 2;
+    former.probes = GENERATE(false, true);
+    std::uint64_t const view = other.sim.world.store().membership().view;
+    other.say(to_frame(former) + to_frame(ProbeFrame{view + 1, {}}));
+    CHECK(other.is_closed);
+    CHECK(other.heard == std::vector{FrameKind::hello});
+    CHECK(other.logged("wire versions 2 to 2, this node 3 to 3") == 1);
+    CHECK(other.sim.world.store().membership().view == view);
+    CHECK(other.sim.world.is_stable());
+}
+
 TEST_CASE("a node of another program is detected before the first message", "[world]")
 {
     Impostor other;

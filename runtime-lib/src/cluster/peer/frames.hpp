@@ -310,9 +310,21 @@ struct ProbeFrame {
 void append_message(std::string& frames, std::string_view head, std::string_view content);
 std::string framed(FrameKind kind, std::string_view content);
 
+// Lets a test in a simulation change each record that is sent, as a newer Janus would.
+inline std::string (*rewrite_sent_record)(FrameKind kind, std::string_view encoded) = nullptr;
+
+template <class T> std::string encode_for_frame(FrameKind kind, T const& record)
+{
+    std::string bytes = encode(record).unwrap();
+    if (rewrite_sent_record != nullptr) [[unlikely]] {
+        bytes = rewrite_sent_record(kind, bytes);
+    }
+    return bytes;
+}
+
 template <class F> std::string to_frame(F const& frame)
 {
-    return framed(F::kind, encode(frame).unwrap());
+    return framed(F::kind, encode_for_frame(F::kind, frame));
 }
 
 struct Frame {

@@ -116,7 +116,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
                   message.type->revision, std::move(callers), options.is_transferred,
                   options.is_admitted}};
         std::string frame;
-        append_message(frame, encode(last_.head).unwrap(), message.bytes);
+        append_message(frame, encode_for_frame(FrameKind::message, last_.head), message.bytes);
         if (queue_.needs_bulk_lane(to, frame.size())) {
             forget_head();
         }

@@ -1,0 +1,245 @@
+// Tests that the runtime's frames and records can gain fields; see docs/internals/formats.md.
+
+#include <set>
+
+#include <catch2.hpp>
+
+#include "delivery/row_posts.hpp"
+#include "group_workload.hpp"
+#include "message/program_types.hpp"
+#include "newer_fields.hpp"
+#include "parts/reminders/reminder_list.hpp"
+#include "parts/workflows/stored_workflow.hpp"
+#include "quarantine/attempt_ledger.hpp"
+#include "remote_workers.hpp"
+#include "sample_grains.hpp"
+#include "session/session_row.hpp"
+#include "session_workload.hpp"
+
+namespace newer_fields_test {
+
+// Counts its messages. For each except 0, it posts 0 to the grain with that key.
+struct Strict {
+    explicit Strict(std::int64_t) {}
+    janus::Behaviour run(janus::Mailbox<std::int64_t>& inbox);
+    void on_reminder() { ++firings; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("count", count);
+        archive& boost::serialization::make_nvp("firings", firings);
+        archive& boost::serialization::make_nvp("padding", padding);
+    }
+
+    std::int64_t count = 0;
+    std::int64_t firings = 0;
+    janus::String padding;
+};
+
+} // namespace newer_fields_test
+
+template <> struct janus::actor_traits<newer_fields_test::Strict> {
+    using message = std::int64_t;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name = "newer.Strict";
+    static constexpr bool posts = true;
+    static constexpr Unknown evolve = Unknown::refuse;
+};
+
+namespace newer_fields_test {
+
+namespace {
+
+using janus::AskError;
+using janus::List;
+
+janus::StoreKey row_key(std::int64_t key)
+{
+    return {"newer.Strict", *encode_key(std::tuple{key})};
+}
+
+GrainId strict_id(std::int64_t key)
+{
+    return {janus::String(row_key(key).type), janus::Bytes(row_key(key).key)};
+}
+
+janus::ActorRef<std::int64_t> strict_at(std::int64_t key)
+{
+    return janus::ActorRef<std::int64_t>(
+        find_grain(current_runtime(), grain_type_of<Strict>, row_key(key).key));
+}
+
+janus::Task<bool> ask_to_post()
+{
+    auto asking = strict_at(1).ask(std::int64_t{2});
+    janus::Result<void> const result = co_await asking;
+    co_return result.is_ok();
+}
+
+// While it exists, every frame has unknown fields before and after its own, and beside its record.
+struct NewerFrames {
+    NewerFrames() { rewrite_sent_record = &rewrite; }
+    ~NewerFrames() { rewrite_sent_record = nullptr; }
+
+    static std::string rewrite(FrameKind kind, std::string_view encoded)
+    {
+        kinds.insert(kind);
+        if (kind == FrameKind::message) {
+            return FieldAdder().field(1, *decode_record<MessageHead>(encoded));
+        }
+        std::string const fields(*find_encoded_field(encoded, 1).content);
+        return counted_field(1, counted_field(999, "first") + fields + newer_field()) +
+               newer_field();
+    }
+
+    static inline std::set<FrameKind> kinds;
+};
+
+// The post in the outbox has been returned, and becomes a dead letter when its sender runs.
+StoredPosts sample_posts()
+{
+    auto const refused = TurnOutcome::refused(AskError{AskError::Unhandled{}});
+    StoredPosts posts;
+    posts.clock = posts.recover_at = 9;
+    posts.outbox.set(9, {.receiver = strict_id(3), .message = {}, .outcome = refused});
+    posts.marks.set(strict_id(3), {1});
+    posts.marks.set(strict_id(4), {2, TurnOutcome::replied({})});
+    posts.marks.set(strict_id(5), {3, refused});
+    return posts;
+}
+
+StoredWorkflow sample_workflow()
+{
+    StoredWorkflow workflow;
+    workflow.started_at = workflow.ended_at = 1;
+    workflow.step.request = StoredPost{strict_id(3), {}};
+    workflow.stuck = StoredFailure{};
+    workflow.error = janus::Error("Declined");
+    return workflow;
+}
+
+janus::StoreRow sample_row(std::size_t padding, std::int64_t now)
+{
+    FieldAdder const newer;
+    janus::StoreRow row{.has_state = true, .bytes = {}, .etag = 1, .stored_at = now, .revision = 1};
+    row.bytes = counted_field(field_tag("padding"), std::string(padding, 'x'));
+    row.bytes += newer.field(StoredPosts::tag, sample_posts());
+    row.bytes += newer.field(StoredWorkflow::tag, sample_workflow());
+    row.bytes +=
+        newer.field(field_tag("@reminders"), List<Reminder>{Reminder{"tick", now, 600'000}});
+    Reminder const yearly{"year", now, 0, CronRule{"@yearly", "UTC"}, now / 1'000};
+    row.bytes += newer.field(field_tag("@schedules"), List<Reminder>{yearly});
+    return row;
+}
+
+template <class T> T read_from_newer_janus(T const& value)
+{
+    return decode_record<T>(FieldAdder().field(1, value)).unwrap();
+}
+
+template <class T> bool keeps_newer_fields(T const& value)
+{
+    return *janus::encode(read_from_newer_janus(value)) ==
+           FieldAdder{.includes_language_values = false}.field(1, value);
+}
+
+void add_newer_fields(MembershipView& view)
+{
+    view.newer.encoded = janus::Bytes(newer_field());
+    view.settings = read_from_newer_janus(view.settings);
+    for (Member& member : view.members) {
+        MemberProgram const program = member.program;
+        member = read_from_newer_janus(member);
+        member.program = read_from_newer_janus(program);
+    }
+}
+
+} // namespace
+
+janus::Behaviour Strict::run(janus::Mailbox<std::int64_t>& inbox)
+{
+    for (;;) {
+        std::int64_t const receiver = co_await inbox.next();
+        ++count;
+        if (receiver != 0) {
+            janus::GrainRef<std::int64_t>(strict_at(receiver)).post(std::int64_t{0});
+        }
+    }
+}
+
+TEST_CASE("newer fields survive at every depth of a stored record", "[formats]")
+{
+    CHECK(keeps_newer_fields(sample_posts()));
+    CHECK(keeps_newer_fields(sample_workflow()));
+    CHECK(keeps_newer_fields(LedgerEntry{}));
+    CHECK(keeps_newer_fields(CopyLocation{}));
+    CHECK(keeps_newer_fields(OperatorRequest{1, MigrationRequest{}, {HandoverRequest{}}}));
+
+    NodeReport report;
+    report.requested.ballot = Ballot{1, 2, {3}};
+    CHECK(NodeReport::read(FieldAdder().field(1, report)).bytes() == report.bytes());
+}
+
+TEST_CASE("newer fields in frames, rows and the view disturb no node, and are kept", "[formats]")
+{
+    static ProgramTypes const types{{&grain_type_of<Strict>}, {&number_message}};
+    NewerFrames const frames;
+    World::Settings settings = world_test::Cluster::settings(3, "none");
+    settings.types = &types;
+    world_test::Cluster sim(1, settings);
+    World& world = sim.world;
+    REQUIRE(world.run_until_stable());
+
+    MembershipView view = world.store().membership();
+    add_newer_fields(view);
+    world.store().set_membership(view);
+    // A large state is stored as changes.
+    janus::StoreRow const original =
+        sample_row(GENERATE(0U, 20'000U), sim.clock.wall_nanoseconds() / 1'000'000);
+    world.store().rows()[row_key(1)] = original;
+
+    for (char const* const host : {"node-2", "node-3"}) {
+        CHECK(
+            world.node(0).run([&] { return janus::cluster::migrate(strict_at(1), host); }).is_ok());
+        CHECK(world.node(0).run([] { return ask_to_post(); }));
+        world.run_for(janus::seconds(3));
+    }
+    world.drain(2);
+    world.start_another();
+    REQUIRE(world.run_until_stable());
+    CHECK(world.node(0).run([] { return ask_to_post(); }));
+    world.run_for(janus::seconds(3));
+
+    for (std::int64_t const key : {1, 2}) {
+        janus::StoreRow row = world.store().rows().at(row_key(key));
+        CHECK(load_posts(row).unwrap().dead_letters.len() == (key == 1 ? 1 : 0));
+        Strict state(key);
+        janus::StateReader(std::string_view(row.bytes)).read_record(state);
+        CHECK(state.count == 3);
+        CHECK(state.firings == (key == 1 ? 2 : 0));
+        CHECK(count_kept_fields(row.bytes) == (key == 1 ? count_kept_fields(original.bytes) : 0));
+    }
+    // The document, its settings, their request, one program and three members have a field.
+    CHECK(world.store().membership().view > view.view);
+    CHECK(count_kept_fields(world.store().membership().document()) == 7);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("newer fields in frames disturb no protocol under faults", "[formats]")
+{
+    NewerFrames const frames;
+    CHECK(world_test::run_groups(1) == "");
+    CHECK(world_test::run_sessions(1) == "");
+    CHECK(remote_test::run_remote_children(1) == "");
+    world_test::Grains sim(1);
+    std::size_t const client = sim.world.start_client({0});
+    CHECK(sim.ask(1, 1, client) == "1");
+    sim.world.crash(client);
+    using enum FrameKind;
+    for (FrameKind const kind : {hello, received, probe, message, reply, control, group_message,
+                                 start_actor, session, client_status}) {
+        CAPTURE(static_cast<int>(kind));
+        CHECK(NewerFrames::kinds.contains(kind));
+    }
+}
+
+} // namespace newer_fields_test
