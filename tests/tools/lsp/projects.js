@@ -122,7 +122,7 @@ editorTest("a package is completed, and renamed with its own name", withPackage,
     editor.close("app/main.jan");
     editor.open("geo/tools.jan");
     editor.apply(await editor.request("rename", "geo/tools.jan", "‸Map", { newName: "Chart" }));
-    assert.match(editor.text("geo/tools.jan"), /@was\("geo.tools.Map"\)/);
+    assert.match(editor.text("geo/tools.jan"), /@name\("geo.tools.Map"\)/);
 });
 
 const commit = "a".repeat(40);

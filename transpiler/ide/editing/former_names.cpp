@@ -239,8 +239,7 @@ std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& tar
     }
     auto const* const actor = target_as<Actor>(target);
     auto const* const type = target_as<Variants>(target);
-    if ((actor && actor->grain && actor->options.persist != Persist::never) ||
-        (type && type->kind == VariantsKind::message)) {
+    if ((actor && actor->grain) || (type && type->kind == VariantsKind::message)) {
         return keep_type_name(*entry, file, new_name, actor != nullptr);
     }
     return StoredMembers{program}.contains(name) ? keep_member_name(*entry, file, new_name)
