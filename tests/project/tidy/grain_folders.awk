@@ -6,7 +6,7 @@ function folder_of(path) {
 }
 function rank(folder) {
     sub(/\/.*/, "", folder)
-    return index(" commit activation delivery quarantine parts ", " " folder " ")
+    return index(" commit activation delivery quarantine turn parts ", " " folder " ")
 }
 FNR == 1 { own = folder_of(substr(FILENAME, length("runtime-lib/src/grains/") + 1)) }
 rank(own) && /^#include "/ {

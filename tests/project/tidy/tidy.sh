@@ -305,7 +305,8 @@ check_runtime_layers() {
         xargs -r awk -v layers="$runtime_layers" -v headers="$public_headers" \
             -v reexports=" $reexports " '
         function merged(folder) {
-            return folder ~ /^(commit|activation|delivery|quarantine|parts)$/ ? "grain" : folder
+            if (folder ~ /^(commit|activation|delivery|quarantine|turn|parts)$/) return "grain"
+            return folder
         }
         function layer_of(path, parts) { # below janus/
             split(path, parts, "/")

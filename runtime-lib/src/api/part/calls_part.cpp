@@ -263,7 +263,7 @@ Behaviour CallsPart::begin_turn()
     if (is_atomic()) {
         committer().begin_atomic_turn();
     }
-    turn_.emplace(grain_.cell(), call.loaded->release(), call.reply.reply_slot());
+    turn_.emplace(grain_.cell(), TurnMessage{call.loaded->release(), call.reply.reply_slot()});
     return {};
 }
 

@@ -307,7 +307,8 @@ Behaviour GrainActivation::begin_turn()
 
 bool GrainActivation::repeats_turn() const
 {
-    return parts.any(&GrainPart::repeats_turn) &&
+    return incarnation_ &&
+           (incarnation_->scheduler().is_crash_uncounted || parts.any(&GrainPart::repeats_turn)) &&
            which(error_for_callers()) == AskError::Case::ActorCrashed;
 }
 

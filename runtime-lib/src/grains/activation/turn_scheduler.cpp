@@ -11,6 +11,23 @@
 
 namespace janus::detail {
 
+void run_to_end(Behaviour coroutine)
+{
+    Behaviour::Handle const handle = coroutine.release();
+    Behaviour const owner(handle);
+    handle.resume();
+    JANUS_ASSERT(handle.done());
+    if (handle.promise().failure) {
+        std::rethrow_exception(handle.promise().failure);
+    }
+}
+
+void TurnScheduler::finish_after_handler(Behaviour turn)
+{
+    JANUS_ASSERT(!unfinished_turn_ && is_between_handlers());
+    unfinished_turn_ = std::move(turn);
+}
+
 // The tasks of a nursery may use the state. Those that outlive their handler do not.
 bool TurnScheduler::is_in_nursery() const
 {
@@ -37,7 +54,9 @@ bool TurnScheduler::may_leave() const
 
 void TurnScheduler::poll_parts(Moment moment)
 {
-    if (committer_.is_atomic()) {
+    if (unfinished_turn_ && is_between_handlers()) {
+        run_to_end(std::move(unfinished_turn_));
+    } else if (committer_.is_atomic()) {
         if (!is_between_handlers()) {
             return;
         }

@@ -9,6 +9,9 @@
 
 namespace janus::detail {
 
+/// Resumes a coroutine that will not wait again, and rethrows its exception.
+void run_to_end(Behaviour coroutine);
+
 class TurnScheduler {
 public:
     using Step = Activation::Step;
@@ -26,6 +29,8 @@ public:
     Step step_for_maintenance(bool is_wanted);
     /// Implements `Activation::begin_turn`.
     Behaviour begin_turn() { return turn_owner_->begin_turn(); }
+    /// Runs the rest of a turn once the handler of the next message has returned.
+    void finish_after_handler(Behaviour turn);
 
     /// Counts the messages and requests that have been taken from the mailbox. It wraps around.
     std::uint32_t taken_messages() const { return taken_messages_; }
@@ -34,6 +39,8 @@ public:
     bool is_in_nursery() const;
     bool is_between_handlers() const;
     bool may_leave() const;
+
+    bool is_crash_uncounted = false; ///< In the present turn; see OnTurnPanic.
 
 private:
     void poll_parts(Moment moment);
@@ -50,6 +57,7 @@ private:
     Committer& committer_;
     IdleTracker& idle_;
     GrainPart* turn_owner_ = nullptr; // the part for which the step `begin_turn` was last returned
+    Behaviour unfinished_turn_;
     std::uint32_t messages_ = 0;
     std::uint32_t taken_messages_ = 0;
     bool has_had_turn_ = false;

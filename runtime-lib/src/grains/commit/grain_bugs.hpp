@@ -11,6 +11,7 @@ inline constexpr PlantedBug drops_failed_write{"drops_failed_write"};
 inline constexpr PlantedBug adopts_other_layout{"adopts_other_layout", PlantedBug::always};
 inline constexpr PlantedBug reminds_early{"reminds_early"};
 inline constexpr PlantedBug forgets_reminder{"forgets_reminder", PlantedBug::always};
+inline constexpr PlantedBug keeps_panicked_segment{"keeps_panicked_segment", PlantedBug::always};
 
 // -- posts
 inline constexpr PlantedBug ignores_post_mark{"ignores_post_mark"};

@@ -1,5 +1,7 @@
 #include "delivery/injected_ask.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/timer.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
@@ -33,11 +35,12 @@ struct ReplyFieldFinder final : PartVisitor {
 
 // The grain itself is the waiter, so that the reply is not held back for the commit. The deadline
 // of a post is never reached, so that the handler's own asks get their whole timeout.
-InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, bool is_call)
+InjectedAsk::InjectedAsk(Cell& cell, TurnMessage message) : wants_reply_(message.wants_reply)
 {
-    Envelope* const envelope = message.release();
+    Envelope* const envelope = message.envelope.release();
+    ReplySlot* const caller = message.caller;
     OwnedTrace trace = caller != nullptr ? continue_trace(*caller) : remove_trace_mark(*envelope);
-    open_slot_for(*envelope, is_call);
+    open_slot_for(*envelope);
     slot_->trace = std::move(trace);
     wait_with(*slot_, cell);
     if (caller != nullptr) {
@@ -47,6 +50,7 @@ InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, b
         slot_->deadline = caller->deadline;
     } else {
         slot_->is_post = true;
+        slot_->is_sender_stalled = message.is_sender_stalled;
         slot_->deadline = now_milliseconds(cell) + max_timer_delay.millis();
     }
 
@@ -62,10 +66,10 @@ InjectedAsk::InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, b
 }
 
 // Does what `ActorRef::ask` does, for a message whose type is known only at run time.
-void InjectedAsk::open_slot_for(Envelope& message, bool fills_reply_field)
+void InjectedAsk::open_slot_for(Envelope& message)
 {
     ReplyFieldFinder found;
-    if (WireType const& type = message.operations->wire->type; fills_reply_field && type.show) {
+    if (WireType const& type = message.operations->wire->type; wants_reply_ && type.show) {
         type.show(message.payload(), found);
     }
     bool const is_acknowledged = found.reply == nullptr;
@@ -79,29 +83,25 @@ void InjectedAsk::open_slot_for(Envelope& message, bool fills_reply_field)
     }
 }
 
-Option<AskError> InjectedAsk::refusal() const
+TurnOutcome InjectedAsk::outcome() const
 {
     AskError const* error = nullptr;
-    if (slot_->has_reply() && type_->inspect(*slot_, error) == nullptr) {
-        return *error;
-    }
-    return none;
-}
-
-TurnOutcome InjectedAsk::outcome(bool is_call) const
-{
-    if (Option<AskError> const error = refusal()) {
+    void const* const value = slot_->has_reply() ? type_->inspect(*slot_, error) : nullptr;
+    if (value == nullptr && error != nullptr) {
         return TurnOutcome::refused(*error);
     }
-    if (!is_call) {
+    if (!wants_reply_) {
         return {};
     }
-    if (!slot_->has_reply()) {
-        panic("P004", "the handler of a `step.ask` must reply before it returns, because the reply "
-                      "is stored with its changes; do not keep or forward the `Reply`");
+    if (value == nullptr) {
+        panic("P004", fmt::format("the handler of {} must reply before it returns, because the "
+                                  "reply is stored with its changes; do not keep or forward the "
+                                  "`Reply`",
+                                  slot_->is_post ? "a `step.ask`" : "a call with a key"));
     }
-    AskError const* error = nullptr;
-    void const* const value = type_->inspect(*slot_, error);
+    if (!slot_->is_post) {
+        return TurnOutcome::replied(store_reply(value, *type_->content));
+    }
     Option<Bytes> const reply = try_store_reply(value, *type_->content);
     return reply.is_some() ? TurnOutcome::replied(*reply)
                            : TurnOutcome::refused(message_too_large());

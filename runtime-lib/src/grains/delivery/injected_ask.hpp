@@ -11,30 +11,35 @@
 
 namespace janus::detail {
 
+struct TurnMessage {
+    OwnedEnvelope envelope;
+    /// The request of a call, whose deadline and call chain the handler gets, or null for a post.
+    ReplySlot* caller = nullptr;
+    bool wants_reply = true;
+    bool is_sender_stalled = false; ///< See `PostDelivery`.
+};
+
 class InjectedAsk {
 public:
-    /// `caller` is the request of a keyed call, whose deadline and call chain the handler gets, or
-    /// null for a post. The grain must take the message before anything else looks at its mailbox.
-    /// A post gets a `Reply` only if it `is_call`.
-    InjectedAsk(Cell& cell, OwnedEnvelope message, ReplySlot* caller, bool is_call = true);
+    /// The grain must take the message before anything else looks at its mailbox.
+    InjectedAsk(Cell& cell, TurnMessage message);
     InjectedAsk(InjectedAsk const&) = delete;
     InjectedAsk& operator=(InjectedAsk const&) = delete;
     ~InjectedAsk() { drop_owner(*slot_); }
 
-    ReplySlot& slot() const { return *slot_; }
-    /// Returns the error with which the handler has replied, or `Unhandled` if no arm has matched.
-    Option<AskError> refusal() const;
     /// Returns the reply of a handler that has returned. Panics if it has not replied, or if the
     /// reply cannot be stored.
     KeyedReply stored_reply() const;
-    /// Returns the outcome of a post. Panics if the post is a call, and has not got its reply.
-    TurnOutcome outcome(bool is_call) const;
+    /// Returns the outcome of a handler that has returned, which is the error `Unhandled` if no arm
+    /// has matched. Panics if a wanted reply is missing, or if that of a call cannot be stored.
+    TurnOutcome outcome() const;
 
 private:
-    void open_slot_for(Envelope& message, bool fills_reply_field);
+    void open_slot_for(Envelope& message);
 
     ReplyWireType const* type_ = &reply_wire_type<void>;
     ReplySlot* slot_ = nullptr;
+    bool const wants_reply_;
 };
 
 } // namespace janus::detail

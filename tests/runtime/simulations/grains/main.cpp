@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "api/api_bugs.hpp"
+#include "commit/grain_bugs.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/forked.hpp"
 #include "workload.hpp"

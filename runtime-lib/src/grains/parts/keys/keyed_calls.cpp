@@ -242,7 +242,7 @@ Behaviour KeyedCalls::begin_turn()
 {
     calls_.front().attempt.begin();
     committer().begin_atomic_turn();
-    turn_.emplace(grain_.cell(), std::move(message_), &request());
+    turn_.emplace(grain_.cell(), TurnMessage{std::move(message_), &request()});
     return {};
 }
 

@@ -203,20 +203,21 @@ AttemptVerdict PostReceiver::request_attempt()
         return delivery.attempt.verdict();
     }
     end_with_turn(grain_, delivery.attempt);
-    if (is_recovered(grain_, wall_time_of(chosen_->number))) {
-        auto const& posts = delivery.posts;
-        auto const first =
-            std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
-        auto const end = std::ranges::next(
-            first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
-        GrainId const& sender = delivery.origin;
-        delivery.attempt = Attempt(
-            grain_, {WorkKind::post, fmt::format("{} {}", sender.type.view(), sender.key.view()),
-                     fmt::format("the post {} from {} to", text_of_message(chosen_->message),
-                                 text_of_id(grain_.host(), sender)),
-                     chosen_->number, std::prev(end)->number});
+    Duration const due = wall_time_of(chosen_->number);
+    if (!is_recovered(grain_, due)) {
+        return AttemptVerdict::run; // even if the ledger lists earlier posts of the sequence
     }
-    return delivery.attempt.verdict();
+    auto const& posts = delivery.posts;
+    auto const first = std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
+    auto const end = std::ranges::next(first,
+                                       GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
+    GrainId const& sender = delivery.origin;
+    std::string const name = fmt::format("{} {}", sender.type.view(), sender.key.view());
+    TurnWork const work{TurnCause::post, name, due, chosen_->number, std::prev(end)->number};
+    return ask_quarantine(grain_, delivery.attempt, work, [&] {
+        return fmt::format("the post {} from {} to", text_of_message(chosen_->message),
+                           text_of_id(grain_.host(), sender));
+    });
 }
 
 PostReceipt PostReceiver::give_up()
@@ -226,10 +227,18 @@ PostReceipt PostReceiver::give_up()
     return PostReceipt{PostReceipt::committed, chosen_->number, outcome};
 }
 
-OwnedEnvelope PostReceiver::begin_turn()
+GrainTurn PostReceiver::take_turn()
 {
-    deliveries_.front().attempt.begin(chosen_->number);
-    return std::move(message_);
+    JANUS_ASSERT(has_turn() && !is_in_turn_);
+    Accepted& delivery = deliveries_.front();
+    is_in_turn_ = true;
+    return {.cause = TurnCause::post,
+            .code = TurnMessage{.envelope = std::move(message_),
+                                .wants_reply = chosen_->kind == PostKind::call,
+                                .is_sender_stalled = delivery.is_sender_stalled},
+            .record = [this](TurnResult result) { finish_turn(std::move(result.outcome)); },
+            .attempt = &delivery.attempt,
+            .number = chosen_->number};
 }
 
 void PostReceiver::send_receipt(PostReceipt receipt)
@@ -266,6 +275,7 @@ void PostReceiver::finish_turn(TurnOutcome outcome)
     state_.set_mark(delivery.origin, {chosen_->number, std::move(outcome)});
     delivery.has_added_mark |= state_.stored().marks.len() > marks_before;
     crashed_.remove(delivery.origin);
+    is_in_turn_ = false;
 }
 
 PostReceipt PostReceiver::crash_receipt() const

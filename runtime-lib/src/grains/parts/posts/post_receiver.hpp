@@ -11,7 +11,7 @@
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
 #include "parts/posts/post_messages.hpp"
-#include "quarantine/attempt.hpp"
+#include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
@@ -37,16 +37,12 @@ public:
         return !is_idle() || has_parked() || expects_stale_sender();
     }
     bool has_turn() const { return message_ != nullptr; }
-    /// Returns the message of the post that was found.
-    OwnedEnvelope begin_turn();
+    /// Returns the turn of the post that was found.
+    GrainTurn take_turn();
+    /// Returns true from then until the post has its outcome.
+    bool is_in_turn() const { return is_in_turn_; }
     /// Returns a string that identifies that post among all posts.
     String id_of_turn() const;
-    /// Returns `PostDelivery::is_sender_stalled` for that post.
-    bool is_sender_stalled() const { return deliveries_.front().is_sender_stalled; }
-    /// Returns whether the sender of that post wants the reply.
-    bool is_call() const { return chosen_->kind == PostKind::call; }
-    /// Records the outcome of that post in its sender's mark.
-    void finish_turn(TurnOutcome outcome);
     /// Notifies the sender that the handler of the post has crashed.
     void report_crash();
 
@@ -65,6 +61,7 @@ private:
     std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
     std::optional<PostReceipt> pass_notice_on(PostNumber mark);
     AttemptVerdict request_attempt();
+    void finish_turn(TurnOutcome outcome);
     PostReceipt give_up();
     void examine_deliveries();
     void unpark();
@@ -88,6 +85,7 @@ private:
     // stale.
     std::optional<PostNumber> horizon_;
     std::unique_ptr<StaleSender> stale_sender_;
+    bool is_in_turn_ = false;
 };
 
 } // namespace janus::detail

@@ -10,7 +10,6 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "commit/grain_bugs.hpp"
-#include "delivery/injected_ask.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
 #include "parts/posts/crashed_posts.hpp"
@@ -47,7 +46,7 @@ struct PostProtocol : Pooled {
     std::vector<OutboxQuery> queries;
     std::vector<DeadLetterCommand> repairs;
     MarkPruning pruning;
-    std::variant<std::monostate, InjectedAsk, ReturnHook> turn;
+    std::variant<std::monostate, ReturnHook> turn;
 };
 
 class PostsPart final : public GrainPart, public Pooled {
@@ -115,10 +114,7 @@ private:
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
     bool has_parked_delivery() const { return active_ && active_->receiver.has_parked(); }
-    bool is_in_post() const
-    {
-        return active_ && std::holds_alternative<InjectedAsk>(active_->turn);
-    }
+    bool is_in_post() const { return active_ && active_->receiver.is_in_turn(); }
     bool may_send() const;
     bool counts_as_crash(IncarnationEnd const& end) const;
     bool try_end_call(PostNumber number);
@@ -254,31 +250,17 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
 Behaviour PostsPart::begin_turn()
 {
     JANUS_ASSERT(has_turn());
-    committer().begin_atomic_turn();
     if (active_->returned.has_turn()) {
+        committer().begin_atomic_turn();
         active_->turn.emplace<PostProtocol::ReturnHook>();
         return active_->returned.begin_turn(*grain_.incarnation().state().object);
     }
-    auto& ask = active_->turn.emplace<InjectedAsk>(grain_.cell(), active_->receiver.begin_turn(),
-                                                   nullptr, active_->receiver.is_call());
-    ask.slot().is_sender_stalled = active_->receiver.is_sender_stalled();
-    return {};
+    return start_turn(grain_, active_->receiver.take_turn());
 }
 
-// A returned post must change nothing else. A deposit could otherwise be credited and refunded.
 void PostsPart::end_turn()
 {
-    if (is_in_post()) {
-        auto const& ask = std::get<InjectedAsk>(active_->turn);
-        TurnOutcome outcome = ask.outcome(active_->receiver.is_call());
-        if (outcome.refusal() != nullptr &&
-            !grain_.runtime().should_inject(bugs::keeps_refused_turn)) {
-            committer().undo_turn(*outcome.refusal());
-        }
-        active_->receiver.finish_turn(std::move(outcome));
-    } else {
-        active_->returned.finish_turn();
-    }
+    active_->returned.finish_turn();
     active_->turn.emplace<std::monostate>();
 }
 

@@ -5,6 +5,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "actor/stop_grace.hpp"
+#include "commit/grain_bugs.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"

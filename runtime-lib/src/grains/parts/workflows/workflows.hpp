@@ -38,7 +38,6 @@ inline constexpr PlantedBug forgets_cancellation{"forgets_cancellation", Planted
 inline constexpr PlantedBug skips_failed_compensation{"skips_failed_compensation",
                                                       PlantedBug::always};
 inline constexpr PlantedBug repeats_lost_attempt{"repeats_lost_attempt", PlantedBug::always};
-inline constexpr PlantedBug keeps_panicked_segment{"keeps_panicked_segment", PlantedBug::always};
 } // namespace bugs
 
 } // namespace janus::detail

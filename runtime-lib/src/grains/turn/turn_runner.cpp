@@ -1,0 +1,180 @@
+#include "turn/turn_runner.hpp"
+
+#include "activation/incarnation.hpp"
+#include "actor/stop_grace.hpp"
+#include "commit/grain_bugs.hpp"
+#include "message/runtime.hpp"
+#include "quarantine/quarantine_part.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+void enter_turn(GrainActivation& grain, GrainTurn const& turn)
+{
+    TurnRules const& rules = rules_of(turn.cause);
+    Incarnation& incarnation = grain.incarnation();
+    JANUS_ASSERT(grain.is_in_use() || !rules.needs_hooks);
+    JANUS_ASSERT(!incarnation.committer().is_atomic());
+    if (turn.attempt != nullptr) {
+        JANUS_ASSERT(turn.attempt->verdict() != AttemptVerdict::quarantined);
+        turn.attempt->begin(turn.number);
+    }
+    if (rules.commit != TurnCommit::read_only) {
+        incarnation.state().is_untouched = false;
+        incarnation.committer().begin_message(false);
+    }
+    if (rules.commit == TurnCommit::atomic) {
+        // Undoing the turn must not drop what another handler has done.
+        JANUS_ASSERT(incarnation.scheduler().is_between_handlers());
+        incarnation.committer().begin_atomic_turn();
+    }
+}
+
+// Returns the error for the replies that the turn holds, if the turn must be undone.
+Option<AskError> reason_to_undo(Runtime& runtime, TurnRules const& rules, TurnResult const& result)
+{
+    if (rules.commit != TurnCommit::atomic) {
+        return none;
+    }
+    if (result.panic && !runtime.should_inject(bugs::keeps_panicked_segment)) {
+        return AskError{AskError::ActorCrashed{}};
+    }
+    AskError const* const error = result.outcome.refusal();
+    if (error == nullptr || rules.on_error == OnTurnError::keep) {
+        return none;
+    }
+    bool const undoes = rules.on_error == OnTurnError::undo
+                            ? !runtime.should_inject(bugs::keeps_refused_turn)
+                            : error->is_refusal();
+    return undoes ? Option<AskError>(*error) : none;
+}
+
+// An attempt includes the commit of its turn, and continues if it also covers the next post.
+void end_attempt_of(GrainActivation& grain, GrainTurn const& turn)
+{
+    if (turn.attempt == nullptr || turn.attempt->covers(turn.number + 1)) {
+        return;
+    }
+    if (rules_of(turn.cause).commit == TurnCommit::read_only) {
+        *turn.attempt = {};
+    } else {
+        end_with_turn(grain, *turn.attempt);
+    }
+}
+
+// The scheduler commits after this coroutine has returned, and then releases the turn's effects.
+Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
+{
+    TurnRules const& rules = rules_of(turn.cause);
+    Committer& committer = grain.incarnation().committer();
+    // A reminder can fire inside another handler, while that waits in a `receive` of its own.
+    bool& is_crash_uncounted = grain.incarnation().scheduler().is_crash_uncounted;
+    bool const was_crash_uncounted = is_crash_uncounted;
+    is_crash_uncounted |= rules.on_panic == OnTurnPanic::crash_uncounted || turn.is_from_client;
+    enter_turn(grain, turn);
+
+    TurnResult result;
+    if (TurnMessage* const message = std::get_if<TurnMessage>(&turn.code)) {
+        JANUS_ASSERT(rules.on_panic != OnTurnPanic::contain); // a panic would end the `receive`
+        InjectedAsk const ask(grain.cell(), std::move(*message));
+        co_await std::suspend_always{}; // until the handler has returned
+        result.outcome = ask.outcome();
+    } else {
+        co_await std::suspend_always{}; // until the grain runs this coroutine
+        try {
+            Task<> hook = std::get<Task<>>(std::move(turn.code));
+            co_await hook;
+        } catch (...) {
+            result.panic = std::current_exception();
+        }
+    }
+    if (result.panic && (rules.on_panic != OnTurnPanic::contain ||
+                         was_cancelled_by_stop(grain.cell(), result.panic))) {
+        std::rethrow_exception(result.panic);
+    }
+
+    JANUS_ASSERT(committer.is_atomic() == (rules.commit == TurnCommit::atomic));
+    if (Option<AskError> const reason = reason_to_undo(grain.runtime(), rules, result)) {
+        committer.undo_turn(*reason);
+    }
+    end_attempt_of(grain, turn);
+    turn.record(std::move(result));
+    if (rules.commit == TurnCommit::atomic) {
+        committer.end_atomic_turn();
+    } else if (rules.commit == TurnCommit::read_only && rules.is_use) {
+        for (auto const& part : grain.parts) {
+            part->on_read();
+        }
+    }
+    is_crash_uncounted = was_crash_uncounted;
+}
+
+// `begin_turn` must not throw, so a turn that cannot begin fails in place of its hook.
+Behaviour crash_in_turn(std::exception_ptr failure)
+{
+    std::rethrow_exception(failure);
+    co_return;
+}
+
+WorkKind work_kind_of(TurnCause cause)
+{
+    switch (cause) {
+    case TurnCause::post:
+        return WorkKind::post;
+    case TurnCause::returned:
+        return WorkKind::returned_post;
+    case TurnCause::reminder:
+        return WorkKind::reminder;
+    case TurnCause::segment:
+        return WorkKind::segment;
+    default:
+        JANUS_ASSERT(cause == TurnCause::call || cause == TurnCause::view);
+        return WorkKind::keyed_call;
+    }
+}
+
+} // namespace
+
+Behaviour start_turn(GrainActivation& grain, GrainTurn turn)
+{
+    bool const is_message = std::holds_alternative<TurnMessage>(turn.code);
+    Behaviour::Handle const running = follow_turn(grain, std::move(turn)).release();
+    Behaviour owner(running);
+    running.resume();
+    if (running.done()) {
+        return crash_in_turn(running.promise().failure);
+    }
+    if (!is_message) {
+        return owner;
+    }
+    grain.incarnation().scheduler().finish_after_handler(std::move(owner));
+    return {};
+}
+
+void run_read_only_turn(GrainActivation& grain, GrainTurn turn)
+{
+    JANUS_ASSERT(rules_of(turn.cause).commit == TurnCommit::read_only);
+    run_to_end(start_turn(grain, std::move(turn)));
+}
+
+AttemptVerdict ask_quarantine(GrainContext const& grain, Attempt& attempt, TurnWork const& work,
+                              std::function<std::string()> const& describe)
+{
+    if (!attempt.is_empty()) {
+        return attempt.verdict();
+    }
+    WorkKind const kind = work_kind_of(work.cause);
+    std::optional<LedgerEntry::State> const listed = listed_state(grain, kind, work.name);
+    // Callers may repeat a request at any rate, which must not cost a round of the ledger each
+    // time.
+    if (kind == WorkKind::keyed_call && listed == LedgerEntry::quarantined) {
+        return AttemptVerdict::quarantined;
+    }
+    if ((work.due && is_recovered(grain, *work.due)) || (listed && !work.is_covered)) {
+        attempt = Attempt(grain, {kind, std::string(work.name), describe(), work.first, work.last});
+    }
+    return attempt.verdict();
+}
+
+} // namespace janus::detail
