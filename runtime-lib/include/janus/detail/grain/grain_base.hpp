@@ -14,6 +14,7 @@
 #include <janus/detail/store/column_value.hpp>
 #include <janus/grain_view.hpp>
 #include <janus/option.hpp>
+#include <janus/task.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/time_values.hpp>
 
@@ -175,7 +176,7 @@ public:
     /// Runs the hook and then `complete_reminder`. The type must have the hook.
     virtual Behaviour on_reminder(String name, Timestamp at) = 0;
     /// Runs the hook, which the type must have, and frees the envelope.
-    virtual Behaviour on_returned(GrainId receiver, Envelope* message, AskError error) = 0;
+    virtual Task<> on_returned(GrainId receiver, Envelope* message, AskError error) = 0;
     // Copies the fields of an older revision whose name and type are still compatible.
     virtual void adopt(OldState const& old) = 0;
     // Runs the schema migration step that starts at `revision`. Returns the resulting revision, or

@@ -123,8 +123,8 @@ public:
             return {};
         }
     }
-    Behaviour on_returned([[maybe_unused]] GrainId receiver, [[maybe_unused]] Envelope* message,
-                          [[maybe_unused]] AskError error) override
+    Task<> on_returned([[maybe_unused]] GrainId receiver, [[maybe_unused]] Envelope* message,
+                       [[maybe_unused]] AskError error) override
     {
         if constexpr (HasReturnHook<T>) {
             using Returned = typename actor_traits<T>::returned;
@@ -211,8 +211,8 @@ private:
     }
 
     template <class M>
-    Behaviour take_back([[maybe_unused]] GrainRef<M> to, [[maybe_unused]] M message,
-                        [[maybe_unused]] AskError error)
+    Task<> take_back([[maybe_unused]] GrainRef<M> to, [[maybe_unused]] M message,
+                     [[maybe_unused]] AskError error)
     {
         Task<> hook = ended([&] {
             if constexpr (requires { actor_->on_returned(to, std::move(message), error); }) {

@@ -1,6 +1,5 @@
 #include "parts/posts/posts_part.hpp"
 
-#include <variant>
 #include <vector>
 
 #include <fmt/format.h>
@@ -30,8 +29,6 @@ constexpr Duration recovery_delay_after_crash = milliseconds(50);
 
 // The state of the protocol, which ends with the incarnation.
 struct PostProtocol : Pooled {
-    struct ReturnHook {};
-
     PostProtocol(GrainContext const& grain, PostState& field, CrashedPosts& crashed)
         : state(field), sender(grain, field), returned(grain, field),
           receiver(grain, field, crashed), backpressure(grain, field, sender.progress()),
@@ -46,7 +43,6 @@ struct PostProtocol : Pooled {
     std::vector<OutboxQuery> queries;
     std::vector<DeadLetterCommand> repairs;
     MarkPruning pruning;
-    std::variant<std::monostate, ReturnHook> turn;
 };
 
 class PostsPart final : public GrainPart, public Pooled {
@@ -78,16 +74,10 @@ public:
     void before_commit(Moment) override;
     bool has_turn() const override
     {
-        return active_ && !repeats_turn() &&
-               (active_->returned.has_turn() || active_->receiver.has_turn());
+        return active_ && (active_->returned.has_turn() || active_->receiver.has_turn());
     }
     bool hold_messages() override { return active_ && active_->backpressure.hold_messages(); }
     Behaviour begin_turn() override;
-    void end_turn() override;
-    bool repeats_turn() const override
-    {
-        return active_ && !std::holds_alternative<std::monostate>(active_->turn);
-    }
     void on_message_end() override
     {
         if (active_) {
@@ -249,25 +239,15 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
 
 Behaviour PostsPart::begin_turn()
 {
-    JANUS_ASSERT(has_turn());
-    if (active_->returned.has_turn()) {
-        committer().begin_atomic_turn();
-        active_->turn.emplace<PostProtocol::ReturnHook>();
-        return active_->returned.begin_turn(*grain_.incarnation().state().object);
-    }
-    return start_turn(grain_, active_->receiver.take_turn());
-}
-
-void PostsPart::end_turn()
-{
-    active_->returned.finish_turn();
-    active_->turn.emplace<std::monostate>();
+    Grain& object = *grain_.incarnation().state().object;
+    return start_turn(grain_, active_->returned.has_turn() ? active_->returned.take_turn(object)
+                                                           : active_->receiver.take_turn());
 }
 
 // `recover_at` is 0 only once the outbox is empty and has been cleaned.
 bool PostsPart::needs_cell() const
 {
-    return !crashed_.is_empty() || repeats_turn() || has_requests() || has_parked_delivery() ||
+    return !crashed_.is_empty() || has_requests() || has_parked_delivery() ||
            (active_ && (active_->state.stored().recover_at != 0 || active_->state.is_changed() ||
                         needs_pruning(active_->state)));
 }

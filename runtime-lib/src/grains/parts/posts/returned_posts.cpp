@@ -9,7 +9,6 @@
 #include "message/observation/request_trace.hpp"
 #include "observe/recent_events.hpp"
 #include "parts/posts/grain_ids.hpp"
-#include "quarantine/quarantine_part.hpp"
 
 namespace janus::detail {
 
@@ -53,11 +52,13 @@ void ReturnedPosts::request_attempt(PostNumber number)
         return;
     }
     attempt_ = {};
-    if (needs_hook() && is_recovered(grain_, wall_time_of(number))) {
-        std::string const message = text_of_message(state_.stored().outbox.at(number).message);
-        attempt_ = Attempt(grain_, {WorkKind::returned_post, std::to_string(number),
-                                    fmt::format("`on_returned` for the post {} of", message),
-                                    number, number});
+    if (needs_hook()) {
+        std::string const name = std::to_string(number);
+        TurnWork const work{TurnCause::returned, name, wall_time_of(number), number, number};
+        ask_quarantine(grain_, attempt_, work, [&] {
+            return fmt::format("`on_returned` for the post {} of",
+                               text_of_message(state_.stored().outbox.at(number).message));
+        });
     }
 }
 
@@ -116,22 +117,19 @@ void ReturnedPosts::discard_oldest_dead_letters()
     }
 }
 
-void ReturnedPosts::finish_turn()
+GrainTurn ReturnedPosts::take_turn(Grain& object)
 {
-    state_.remove(chosen_);
-    end_with_turn(grain_, attempt_);
-}
-
-Behaviour ReturnedPosts::begin_turn(Grain& object)
-{
-    attempt_.begin(chosen_);
     StoredPost const& post = state_.stored().outbox.at(chosen_);
     auto const describe = [&] {
         return fmt::format("gets a returned post from {} with {}",
                            text_of_id(grain_.host(), post.receiver), shown_error_of(post));
     };
     add_to_history(grain_.cell(), describe, message_.get());
-    return object.on_returned(post.receiver, message_.release(), *post.outcome->refusal());
+    return {.cause = TurnCause::returned,
+            .code = object.on_returned(post.receiver, message_.release(), *post.outcome->refusal()),
+            .record = [this](TurnResult) { state_.remove(chosen_); },
+            .attempt = &attempt_,
+            .number = chosen_};
 }
 
 } // namespace janus::detail

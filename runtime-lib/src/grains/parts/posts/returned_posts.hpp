@@ -11,7 +11,7 @@
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
 #include "parts/posts/post_timing.hpp"
-#include "quarantine/attempt.hpp"
+#include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
@@ -35,10 +35,8 @@ public:
         return !waiting_.empty() && grain_.type().returned_protocols != nullptr;
     }
     bool has_turn() const { return message_ != nullptr; }
-    /// Returns the hook for the chosen post.
-    Behaviour begin_turn(Grain& object);
-    /// Removes the post whose hook has returned.
-    void finish_turn();
+    /// Returns the turn of the hook for the chosen post.
+    GrainTurn take_turn(Grain& object);
 
 private:
     void request_attempt(PostNumber number);
