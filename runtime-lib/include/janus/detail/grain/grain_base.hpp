@@ -173,8 +173,8 @@ public:
     virtual void encode_session(StateWriter& writer) = 0;
     virtual void decode_session(StateReader& reader) = 0;
     virtual void show_session(StateParts& parts) = 0;
-    /// Runs the hook and then `complete_reminder`. The type must have the hook.
-    virtual Behaviour on_reminder(String name, Timestamp at) = 0;
+    /// Returns the hook, which has yet to start. The type must have the hook.
+    virtual Task<> on_reminder(String name, Timestamp at) = 0;
     /// Runs the hook, which the type must have, and frees the envelope.
     virtual Task<> on_returned(GrainId receiver, Envelope* message, AskError error) = 0;
     // Copies the fields of an older revision whose name and type are still compatible.
@@ -191,9 +191,6 @@ protected:
     Loading load() { return Loading(*activation_); }
     void restore();
     void finish_activation();
-
-    // Removes or advances the reminder whose hook has just returned.
-    void complete_reminder();
 
     // -- The steps of a deactivation, in order. The hooks run before `save_last`.
     DeactivationReason deactivation_reason() const;

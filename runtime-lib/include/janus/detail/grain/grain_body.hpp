@@ -115,7 +115,7 @@ public:
             actor_->janus_session(parts);
         }
     }
-    Behaviour on_reminder([[maybe_unused]] String name, [[maybe_unused]] Timestamp at) override
+    Task<> on_reminder([[maybe_unused]] String name, [[maybe_unused]] Timestamp at) override
     {
         if constexpr (HasReminderHook<T>) {
             return remind(std::move(name), at);
@@ -195,7 +195,7 @@ private:
         finish_activation();
     }
 
-    Behaviour remind([[maybe_unused]] String name, [[maybe_unused]] Timestamp at)
+    Task<> remind([[maybe_unused]] String name, [[maybe_unused]] Timestamp at)
     {
         Task<> hook = ended([&] {
             if constexpr (RemindableWith<T, String, Timestamp>) {
@@ -207,7 +207,6 @@ private:
             }
         });
         co_await hook;
-        complete_reminder();
     }
 
     template <class M>

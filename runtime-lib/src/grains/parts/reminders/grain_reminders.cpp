@@ -17,7 +17,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/reminders/reminder_timer.hpp"
-#include "quarantine/quarantine_part.hpp"
+#include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
@@ -40,7 +40,7 @@ std::int64_t period_of(Duration every)
 }
 
 // Takes the place of the hook, so that the reminder stays stored and backs off.
-Behaviour fail_to_fire(String name, DecodeError error)
+Task<> fail_to_fire(String name, DecodeError error)
 {
     throw EscapedError(Error(
         "InvalidSchedule",
@@ -98,8 +98,6 @@ public:
         state().must_write |= reminders().forget(name);
         is_firing_forgotten_ |= timer_.is_firing() && timer_.firing().name == name;
     }
-    // Removes or advances the reminder whose hook has just returned.
-    void complete();
 
     void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
@@ -153,11 +151,8 @@ private:
     bool is_hook_quarantined() const;
     void hold_quarantined(Reminder const& reminder);
     Step step_to_fire(Reminder due);
-    Behaviour skip_hook()
-    {
-        complete();
-        co_return;
-    }
+    Task<> hook_for(Reminder const& reminder);
+    void complete();
 
     GrainActivation& grain_;
     ReminderTimer timer_;
@@ -248,12 +243,9 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
         timer_.hold(due, quarantined_reminder_pause);
         return Step::yield;
     }
-    if (attempt_.is_empty() && (is_recovered(grain_, milliseconds(due.due)) ||
-                                listed_state(grain_, WorkKind::reminder, due.name.view()))) {
-        attempt_ = Attempt(grain_, {WorkKind::reminder, due.name.to_std(),
-                                    fmt::format("the reminder '{}' of", due.name.view())});
-    }
-    switch (attempt_.verdict()) {
+    TurnWork const work{TurnCause::reminder, due.name.view(), milliseconds(due.due)};
+    auto const describe = [&] { return fmt::format("the reminder '{}' of", work.name); };
+    switch (ask_quarantine(grain_, attempt_, work, describe)) {
     case AttemptVerdict::recording:
         return Step::wait;
     case AttemptVerdict::queued:
@@ -277,7 +269,6 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
 Behaviour RemindersPart::begin_turn()
 {
     JANUS_ASSERT(timer_.is_firing());
-    attempt_.begin();
     is_firing_forgotten_ = false;
     Reminder const& reminder = timer_.firing();
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
@@ -286,6 +277,14 @@ Behaviour RemindersPart::begin_turn()
     add_to_history(grain_.cell(),
                    [&] { return fmt::format("takes the reminder \"{}\"", reminder.name.view()); });
     grain_.runtime().get<GrainMetrics>().reminder_delay.observe(milliseconds(now() - reminder.due));
+    return start_turn(grain_, {.cause = TurnCause::reminder,
+                               .code = hook_for(reminder),
+                               .record = [this](TurnResult) { complete(); },
+                               .attempt = &attempt_});
+}
+
+Task<> RemindersPart::hook_for(Reminder const& reminder)
+{
     // Without its zone the reminder could not be advanced, and the hook would run again and again.
     if (reminder.rule) {
         auto const schedule =
@@ -295,11 +294,12 @@ Behaviour RemindersPart::begin_turn()
         }
     }
     if (attempt_.verdict() == AttemptVerdict::skip) {
-        return skip_hook();
+        return {};
     }
     return state().object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
 }
 
+// Removes or advances the reminder whose hook has just returned.
 void RemindersPart::complete()
 {
     JANUS_ASSERT(timer_.is_firing());
@@ -307,7 +307,6 @@ void RemindersPart::complete()
         state().must_write |= reminders().complete(timer_.firing(), now());
     }
     timer_.complete_firing();
-    end_with_turn(grain_, attempt_);
 }
 
 std::optional<Duration> RemindersPart::on_end(IncarnationEnd const& end)
@@ -386,11 +385,6 @@ PartKind const& reminders_kind()
 {
     static constexpr RemindersKind kind{};
     return kind;
-}
-
-void Grain::complete_reminder()
-{
-    own_reminders().complete();
 }
 
 } // namespace janus::detail
