@@ -4,8 +4,6 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
-#include "actor/stop_grace.hpp"
-#include "commit/grain_bugs.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
@@ -24,10 +22,7 @@ Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
     }
     Incarnation& incarnation = grain.incarnation();
     earlier_effects_.append(incarnation.committer().effects());
-    incarnation.state().is_untouched = false;
     incarnation.idle().begin_message();
-    incarnation.committer().begin_message(false);
-    incarnation.committer().begin_atomic_turn();
 }
 
 bool Segment::has_outcome() const
@@ -38,20 +33,19 @@ bool Segment::has_outcome() const
 
 Task<> Segment::run()
 {
-    std::exception_ptr failure;
-    try {
-        std::optional<TraceScope> scope;
-        if (std::optional<SpanContext> const span = trace_of_workflow(grain_, before_)) {
-            scope.emplace(*span);
-        }
-        Task<> code = workflow_type_of(grain_.type())->resume(*grain_.incarnation().state().object);
-        co_await code;
-        check_result();
-    } catch (...) {
-        failure = std::current_exception();
+    std::optional<TraceScope> scope;
+    if (std::optional<SpanContext> const span = trace_of_workflow(grain_, before_)) {
+        scope.emplace(*span);
     }
+    Task<> code = workflow_type_of(grain_.type())->resume(*grain_.incarnation().state().object);
+    co_await code;
+    check_result();
+}
+
+void Segment::finish(std::exception_ptr const& failure)
+{
     if (failure) {
-        undo(failure);
+        get_stuck(failure);
     } else if (auto const& stuck = workflow_.stored().stuck;
                stuck.is_some() && !stuck->blames_step) {
         workflow_.field().edit().stuck.reset();
@@ -81,15 +75,9 @@ void Segment::check_result() const
     grain_.incarnation().state().unknown_fields();
 }
 
-void Segment::undo(std::exception_ptr const& failure)
+void Segment::get_stuck(std::exception_ptr const& failure)
 {
-    if (was_cancelled_by_stop(grain_.cell(), failure)) {
-        std::rethrow_exception(failure);
-    }
     effect.reset();
-    if (!is_probe() && !grain_.runtime().should_inject(bugs::keeps_panicked_segment)) {
-        grain_.incarnation().committer().undo_turn(AskError{AskError::ActorCrashed{}});
-    }
     workflow_.field().edit() = before_;
     if (assign_input_) {
         assign_input_();

@@ -19,11 +19,13 @@ struct WorkflowStuck {
 
 class Segment : public Pooled {
 public:
-    /// Begins the turn. `assign_input` is set if `Start` has yet to be committed.
+    /// `assign_input` is set if `Start` has yet to be committed.
     Segment(GrainActivation& grain, WorkflowInstance& workflow, std::function<void()> assign_input);
 
-    /// Runs the program's code. If that panics, the turn is undone and the workflow is stuck.
+    /// Runs the program's code.
     Task<> run();
+    /// Called when the turn has been kept or undone. After a panic, the workflow is stuck.
+    void finish(std::exception_ptr const& failure);
     /// Fails the replies that were waiting for the same commit, because the incarnation has ended.
     void abort(AskError const& error) { earlier_effects_.drop(error); }
 
@@ -38,7 +40,7 @@ public:
 
 private:
     void check_result() const;
-    void undo(std::exception_ptr const& failure);
+    void get_stuck(std::exception_ptr const& failure);
 
     GrainActivation& grain_;
     WorkflowInstance& workflow_;

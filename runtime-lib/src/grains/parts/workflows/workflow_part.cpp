@@ -6,7 +6,7 @@
 #include "activation/incarnation.hpp"
 #include "delivery/post_state.hpp"
 #include "message/runtime.hpp"
-#include "quarantine/quarantine_part.hpp"
+#include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
@@ -201,16 +201,14 @@ bool WorkflowPart::try_get_permission()
 {
     Attempt& permission = active_->permission;
     StoredStep const& step = stored().step;
-    if (permission.is_empty() && !active_->assign_input &&
-        (is_recovered(grain_, milliseconds(step.due_at)) ||
-         listed_state(grain_, WorkKind::segment, step.name.view()))) {
-        permission =
-            Attempt(grain_, {WorkKind::segment, step.name.to_std(),
-                             step.name.is_empty() ? "the start of"
-                                                  : fmt::format("the code after the step '{}' of",
-                                                                step.name.view())});
+    if (permission.is_empty() && active_->assign_input) {
+        return true; // nothing repeats a `Start` that has yet to be committed
     }
-    AttemptVerdict const verdict = permission.verdict();
+    TurnWork const work{TurnCause::segment, step.name.view(), milliseconds(step.due_at)};
+    AttemptVerdict const verdict = ask_quarantine(grain_, permission, work, [&] {
+        return work.name.empty() ? "the start of"
+                                 : fmt::format("the code after the step '{}' of", work.name);
+    });
     if (verdict > AttemptVerdict::run) {
         permission = {};
         active_->instance.get_stuck(
@@ -315,19 +313,21 @@ Behaviour WorkflowPart::begin_turn()
 {
     active_->segment = std::make_unique<Segment>(grain_, active_->instance,
                                                  std::exchange(active_->assign_input, {}));
-    if (!active_->segment->is_probe()) {
+    bool const is_probe = active_->segment->is_probe();
+    if (!is_probe) {
         active_->segment->checks_encoding =
             std::exchange(active_->is_recovering, false) || stored().stuck.is_some();
-        active_->permission.begin();
         active_->has_progressed = true;
     }
-    return run_segment();
+    return start_turn(grain_, {.cause = is_probe ? TurnCause::probe : TurnCause::segment,
+                               .code = active_->segment->run(),
+                               .record = [this](TurnResult end) { finish_segment(end.panic); },
+                               .attempt = is_probe ? nullptr : &active_->permission});
 }
 
-Behaviour WorkflowPart::run_segment()
+void WorkflowPart::finish_segment(std::exception_ptr const& failure)
 {
-    Task<> running = active_->segment->run();
-    co_await running;
+    active_->segment->finish(failure);
     std::unique_ptr<Segment> const segment = std::move(active_->segment);
     if (segment->effect && stored().is_at(StepKind::run, StepPhase::waiting)) {
         attempt_ = std::make_unique<EffectAttempt>(grain_, stored(), std::move(segment->effect));
@@ -336,7 +336,6 @@ Behaviour WorkflowPart::run_segment()
         active_->yields_to_messages &= !grain_.incarnation().committer().is_handling_message();
     } else {
         active_->yields_to_messages = true;
-        end_with_turn(grain_, active_->permission);
     }
     if (!segment->is_probe() || !awaits_condition()) {
         active_->before_timeout.reset();

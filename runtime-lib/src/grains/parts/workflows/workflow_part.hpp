@@ -80,7 +80,7 @@ private:
     void collect_outcome();
     void set_timer();
     void leave_memory_if_quiet();
-    Behaviour run_segment();
+    void finish_segment(std::exception_ptr const& failure);
 
     GrainActivation& grain_;
     std::optional<ActiveWorkflow> active_;
