@@ -62,7 +62,7 @@ try {
     case_->set_caller(envelope_->payload(), caller);
     return case_->authorize(type_->object_of(outside.body()), caller, envelope_->payload());
 } catch (...) {
-    report_panic("on_authorize for");
+    report_panic("on_authorize for", std::current_exception());
     return false;
 }
 
@@ -75,20 +75,16 @@ try {
     return false; // a hook may well assume that its grain has been set up
 }
 
-std::optional<Result<ApiValue>> ExposedMessage::read(GrainActivation& grain)
-try {
+Result<ApiValue> ExposedMessage::read(GrainActivation& grain)
+{
     MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
     return case_->read(type_->object_of(outside.body()), envelope_->payload());
-} catch (...) {
-    report_panic("the view");
-    return std::nullopt;
 }
 
-void ExposedMessage::report_panic(std::string_view subject) const
+void ExposedMessage::report_panic(std::string_view subject, std::exception_ptr const& failure) const
 {
-    report_failure(fmt::format("api: {} {}.{}", subject, type_->name, case_->name),
-                   std::current_exception());
+    report_failure(fmt::format("api: {} {}.{}", subject, type_->name, case_->name), failure);
 }
 
 } // namespace janus::detail

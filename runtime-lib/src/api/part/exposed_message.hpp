@@ -22,8 +22,9 @@ public:
     bool authorize(GrainActivation& grain, Caller const& caller);
     /// Does the same with a new object in its initial state. The type must have `make_initial`.
     bool authorize_initial(std::string const& key, Caller const& caller);
-    /// Runs the arm of a view for the last caller. Returns nothing if the arm panics.
-    std::optional<Result<ApiValue>> read(GrainActivation& grain);
+    /// Runs the arm of a view for the last caller.
+    Result<ApiValue> read(GrainActivation& grain);
+    void report_panic(std::string_view subject, std::exception_ptr const& failure) const;
 
     ApiCase const& api_case() const { return *case_; }
     Envelope& envelope() const { return *envelope_; }
@@ -33,8 +34,6 @@ private:
     ExposedMessage(ApiType const& type, ApiCase const& api_case, OwnedEnvelope envelope)
         : type_(&type), case_(&api_case), envelope_(std::move(envelope))
     {}
-
-    void report_panic(std::string_view subject) const;
 
     ApiType const* type_;
     ApiCase const* case_;

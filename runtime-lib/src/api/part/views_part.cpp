@@ -12,9 +12,9 @@
 #include "api/part/exposed_message.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/countdown.hpp"
-#include "quarantine/attempt.hpp"
 #include "store/checksum.hpp"
 #include "task/task_group.hpp"
+#include "turn/turn_runner.hpp"
 
 namespace janus::detail {
 
@@ -68,7 +68,7 @@ private:
     void reply_to_due_polls();
     bool try_reply(AcceptedPoll& poll);
     AttemptVerdict request_attempt(AcceptedPoll& poll);
-    void read_into(PollReply& reply, ExposedMessage& message, bool is_local);
+    Task<> read_into(PollReply& reply, ExposedMessage& message, bool is_local);
 
     GrainActivation& grain_;
     std::list<AcceptedPoll> due_;
@@ -219,11 +219,14 @@ bool ViewsPart::try_reply(AcceptedPoll& poll)
     } else if (verdict != AttemptVerdict::run) {
         reply.result.outcome = ApiOutcome::panicked;
     } else {
-        poll.attempt.begin();
-        read_into(reply, *message, poll.is_local);
-        for (auto const& part : grain_.parts) {
-            part->on_read();
-        }
+        auto const record = [&](TurnResult result) {
+            if (result.panic) {
+                message->report_panic("the view", result.panic);
+                reply.result.outcome = ApiOutcome::panicked;
+            }
+        };
+        run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll.is_local),
+                                    record, &poll.attempt});
     }
     EffectBuffer* const effects = current().effects;
     current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
@@ -240,34 +243,29 @@ AttemptVerdict ViewsPart::request_attempt(AcceptedPoll& poll)
     }
     std::string const name = fmt::format("view {} {:x}", poll.message.case_name.view(),
                                          checksum_of(poll.message.bytes.view()));
-    auto const listed = listed_state(grain_, WorkKind::keyed_call, name);
-    if (listed == LedgerEntry::quarantined) {
-        return AttemptVerdict::quarantined;
+    TurnWork work{TurnCause::view, name, std::nullopt};
+    if (poll.is_subscription) {
+        work.due = wall_time(grain_) - resubscription_time;
     }
-    if (listed ||
-        (poll.is_subscription && is_recovered(grain_, wall_time(grain_) - resubscription_time))) {
-        poll.attempt =
-            Attempt(grain_, {WorkKind::keyed_call, name,
-                             fmt::format("the view {} of", text_of_message(poll.message))});
-    }
-    return poll.attempt.verdict();
+    return ask_quarantine(grain_, poll.attempt, work, [&] {
+        return fmt::format("the view {} of", text_of_message(poll.message));
+    });
 }
 
-void ViewsPart::read_into(PollReply& reply, ExposedMessage& message, bool is_local)
+Task<> ViewsPart::read_into(PollReply& reply, ExposedMessage& message, bool is_local)
 {
-    std::optional<Result<ApiValue>> value = message.read(grain_);
-    if (!value) {
-        reply.result.outcome = ApiOutcome::panicked;
-    } else if (value->is_error()) {
-        reply.result.reply.error = value->error();
+    Result<ApiValue> value = message.read(grain_);
+    if (value.is_error()) {
+        reply.result.reply.error = value.error();
     } else if (is_local) {
-        reply.value = *std::move(*value);
+        reply.value = *std::move(value);
     } else if (Option<Bytes> bytes =
-                   try_store_reply((*value)->get(), message.api_case().reply->wire)) {
+                   try_store_reply(value->get(), message.api_case().reply->wire)) {
         reply.result.reply.value = *std::move(bytes);
     } else {
         reply.result.outcome = ApiOutcome::too_large;
     }
+    co_return;
 }
 
 // A part can change the state without a turn, as when a workflow gets stuck.
