@@ -22,7 +22,7 @@ int remove(Command const& command);
 // These take `ls`, or another action with TYPE KEY... NUMBER.
 int manage_outbox(Command const& command);
 int manage_dead_letters(Command const& command);
-// Gives a restored row the posts and marks of the row that it replaces.
+// Gives a restored row the posts, marks and stored replies of the row that it replaces.
 void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 // Reduces an intact row to its posts and marks, which `rm` must keep. Returns false if it has none.
 bool keep_only_posts(StoreRow& row);

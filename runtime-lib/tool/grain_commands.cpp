@@ -13,6 +13,7 @@
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
+#include "delivery/stored_replies.hpp"
 #include "parts/workflows/workflow_json.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
@@ -151,6 +152,7 @@ int get(Command const& command)
     }
     json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
     state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
+    state.as_object().erase(fmt::format("#{}", detail::StoredReplies::tag));
     state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
     json::value const workflow =
         detail::extract_workflow_json(row.bytes, schema.state(), state.as_object());

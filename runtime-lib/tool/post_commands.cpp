@@ -14,6 +14,7 @@
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
+#include "delivery/stored_replies.hpp"
 #include "seams/real_world.hpp"
 #include "workflow_repair.hpp"
 
@@ -177,12 +178,16 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
     if (Option<StoredPosts> const posts = posts_in(replaced); posts.is_some()) {
         replace_posts(restored, *posts);
     }
+    if (has_stored_replies(replaced) &&
+        !detail::try_replace_replies(restored.bytes, *detail::decode_replies(replaced.bytes))) {
+        throw Problem("the replies cannot be stored, because the state of their grain is damaged");
+    }
 }
 
 bool has_stored_replies(StoreRow const& row)
 {
-    Option<StoredPosts> const posts = detail::decode_posts(row.bytes);
-    return posts.is_some() && !posts->replies.is_empty();
+    auto const replies = detail::decode_replies(row.bytes);
+    return replies.is_some() && !replies->by_key.is_empty();
 }
 
 bool keep_only_posts(StoreRow& row)
@@ -190,7 +195,6 @@ bool keep_only_posts(StoreRow& row)
     Option<StoredPosts> posts = posts_in(row);
     dismiss_joiners(row, posts);
     if (posts.is_some()) {
-        posts->replies = {};
         row.bytes = detail::encode_posts(*posts);
         row.next_reminder = posts->recover_at;
         row.revision = no_fields_revision;

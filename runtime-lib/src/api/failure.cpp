@@ -106,11 +106,12 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     default:
         throw ApiFailure::internal(!is_view);
     }
-    if (reply.reply.error) {
-        throw failure_of_handler(*reply.reply.error, is_view);
+    if (AskError const* const error = reply.reply.refusal()) {
+        throw failure_of_handler(*error, is_view);
     }
     std::shared_ptr<void> value = api_case.reply->make();
-    if (!load_reply(reply.reply.value.view(), value.get(), api_case.reply->wire)) {
+    Bytes const* const bytes = reply.reply.reply();
+    if (bytes == nullptr || !load_reply(bytes->view(), value.get(), api_case.reply->wire)) {
         throw ApiFailure{500, "Internal", "another version has made the reply", !is_view};
     }
     return value;

@@ -131,9 +131,10 @@ TEST_CASE("a stored reply precedes the hook, and only its own caller gets it", "
     // A hand-written route may pass on any key that a client has chosen.
     auto const forged = site.world.node(0).run([] {
         return janus::ask_with_key(janus::grain<Room>("ann"), RoomMsg::Do{{{}, "expel bob"}},
-                                   String("\x7F@3:bob#page"));
+                                   String("page"));
     });
-    CHECK(forged.is_error());
+    CHECK(forged.is_ok());
+    CHECK(room_counts.handlers == 3); // it has not got the reply for bob
 }
 
 TEST_CASE("a client keeps one entry, and a caller has a share of the entries", "[api]")

@@ -135,7 +135,6 @@ TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]"
     posts.clock = INT64_MAX;
     posts.floor = -1;
     posts.marks.set(grain, {7});
-    posts.replies.set(type, {UINT64_MAX, janus::Timestamp::from_milliseconds(1'000), {}});
     for (std::size_t size = 0; size <= janus::large_value; ++size) {
         janus::Bytes const bytes{std::string_view(std::string(size, 'x'))};
         posts.outbox.set(300, {grain,

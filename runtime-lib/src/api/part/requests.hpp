@@ -25,7 +25,7 @@ enum class ApiOutcome : std::uint8_t {
 
 struct ApiReply {
     ApiOutcome outcome = ApiOutcome::replied;
-    KeyedReply reply = {};
+    TurnOutcome reply = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -256,12 +256,12 @@ Task<> ViewsPart::read_into(PollReply& reply, ExposedMessage& message, bool is_l
 {
     Result<ApiValue> value = message.read(grain_);
     if (value.is_error()) {
-        reply.result.reply.error = value.error();
+        reply.result.reply = TurnOutcome::refused(value.error());
     } else if (is_local) {
         reply.value = *std::move(value);
     } else if (Option<Bytes> bytes =
                    try_store_reply(value->get(), message.api_case().reply->wire)) {
-        reply.result.reply.value = *std::move(bytes);
+        reply.result.reply = TurnOutcome::replied(*std::move(bytes));
     } else {
         reply.result.outcome = ApiOutcome::too_large;
     }

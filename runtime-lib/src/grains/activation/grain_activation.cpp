@@ -307,8 +307,7 @@ Behaviour GrainActivation::begin_turn()
 
 bool GrainActivation::repeats_turn() const
 {
-    return incarnation_ &&
-           (incarnation_->scheduler().is_crash_uncounted || parts.any(&GrainPart::repeats_turn)) &&
+    return incarnation_ && incarnation_->scheduler().is_crash_uncounted &&
            which(error_for_callers()) == AskError::Case::ActorCrashed;
 }
 

@@ -57,11 +57,7 @@ void TurnScheduler::poll_parts(Moment moment)
     if (unfinished_turn_ && is_between_handlers()) {
         run_to_end(std::move(unfinished_turn_));
     } else if (committer_.is_atomic()) {
-        if (!is_between_handlers()) {
-            return;
-        }
-        turn_owner_->end_turn();
-        committer_.end_atomic_turn();
+        return; // no part acts during the atomic turn of another
     } else if (!committer_.is_handling_message() && may_leave() &&
                grain_.parts.any(&GrainPart::discards_state)) {
         return; // the waiting requests belong to the next incarnation
@@ -188,7 +184,6 @@ TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committ
             return Step::yield;
         }
         cell.messages_left.store(1, std::memory_order_relaxed);
-        committer_.begin_message(false);
         if (sampled_turn != nullptr) [[unlikely]] {
             ++sampled_turn->messages_taken;
         }

@@ -73,10 +73,6 @@ public:
     // -- Turns and requests
     /// Follows `extends_commit`, `has_turn` or the step `begin_turn`; see `Activation::begin_turn`.
     virtual Behaviour begin_turn() { return {}; }
-    /// Called when the handler of the part's atomic turn has returned, before its commit.
-    virtual void end_turn() {}
-    /// Returns true if the part repeats its present turn after a crash.
-    virtual bool repeats_turn() const { return false; }
     /// Called after the handler of each message, before its commit.
     virtual void on_message_end() {}
     /// Called from another part's `before_commit` when it has read the state for a caller.

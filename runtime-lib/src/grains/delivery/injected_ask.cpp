@@ -107,16 +107,4 @@ TurnOutcome InjectedAsk::outcome() const
                            : TurnOutcome::refused(message_too_large());
 }
 
-KeyedReply InjectedAsk::stored_reply() const
-{
-    if (!slot_->has_reply()) {
-        panic("P004", "the handler of a call with a key must reply before it returns, because the "
-                      "reply is stored with its changes; do not keep or forward the `Reply`");
-    }
-    AskError const* error = nullptr;
-    void const* const value = type_->inspect(*slot_, error);
-    return value == nullptr ? KeyedReply{*error}
-                            : KeyedReply{none, store_reply(value, *type_->content)};
-}
-
 } // namespace janus::detail

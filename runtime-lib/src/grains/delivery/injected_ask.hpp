@@ -6,7 +6,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/detail/wire/wire_type.hpp>
 
-#include "delivery/stored_posts.hpp"
+#include "delivery/turn_outcome.hpp"
 #include "message/owned_envelope.hpp"
 
 namespace janus::detail {
@@ -27,9 +27,6 @@ public:
     InjectedAsk& operator=(InjectedAsk const&) = delete;
     ~InjectedAsk() { drop_owner(*slot_); }
 
-    /// Returns the reply of a handler that has returned. Panics if it has not replied, or if the
-    /// reply cannot be stored.
-    KeyedReply stored_reply() const;
     /// Returns the outcome of a handler that has returned, which is the error `Unhandled` if no arm
     /// has matched. Panics if a wanted reply is missing, or if that of a call cannot be stored.
     TurnOutcome outcome() const;

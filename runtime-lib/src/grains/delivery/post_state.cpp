@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include <janus/codec.hpp>
 #include <janus/detail/grain/grain_base.hpp>
@@ -19,35 +18,10 @@ namespace {
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
 constexpr std::size_t max_dead_letter_bytes = std::size_t{4} << 20;
 constexpr std::int64_t max_dead_letters = 10'000;
-constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
-
-std::size_t size_of(String const& key, StoredReply const& stored)
-{
-    constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
-    return key.view().size() + stored.packed.value.view().size() + overhead;
-}
 
 std::size_t size_of(StoredPost const& post)
 {
     return post.message.bytes.view().size() + post.receiver.key.view().size();
-}
-
-// The part of StoredPosts that can change in a grain that has neither made nor handled a post.
-struct OnlyReplies {
-    HashMap<String, StoredReply>& replies;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("replies", replies, "#8");
-    }
-};
-
-bool has_only_replies(StoredPosts const& stored)
-{
-    // This fails to compile if a field is added, whose changes would otherwise be lost.
-    auto const& [clock, recover_at, outbox, dead_letters, marks, floor, replies, newer] = stored;
-    return clock == 0 && floor == 0 && recover_at == 0 && outbox.is_empty() &&
-           dead_letters.is_empty() && marks.is_empty();
 }
 
 } // namespace
@@ -60,9 +34,6 @@ PostState::PostState(StoredPosts stored)
     }
     for (auto const& [number, post] : stored_.dead_letters) {
         dead_letter_bytes_ += size_of(post);
-    }
-    for (auto const& [key, reply] : stored_.replies) {
-        reply_bytes_ += size_of(key, reply);
     }
 }
 
@@ -79,15 +50,9 @@ void PostState::write(StateWriter& writer) const
     }
 }
 
-// The first post changes the set of parts, and so causes a snapshot.
 void PostState::show(StateParts& parts) const
 {
-    if (is_empty()) {
-        return;
-    }
-    if (has_only_replies(stored_)) {
-        parts.show(StoredPosts::tag, OnlyReplies{const_cast<StoredPosts&>(stored_).replies});
-    } else {
+    if (!is_empty()) {
         parts.show(StoredPosts::tag, stored_);
     }
 }
@@ -202,39 +167,6 @@ void PostState::prune_mark(GrainId const& sender, PostNumber clock)
     stored_.marks.remove(sender);
     stored_.floor = std::max(stored_.floor, clock);
     is_changed_ = true;
-}
-
-void PostState::add_reply(String const& key, StoredReply reply)
-{
-    // A replaced reply moves to the end, because the replies expire in their order.
-    if (Option<StoredReply> const former = stored_.replies.remove(key)) {
-        reply_bytes_ -= size_of(key, *former);
-    }
-    reply_bytes_ += size_of(key, reply);
-    stored_.replies.set(key, std::move(reply));
-    is_changed_ = true;
-}
-
-// A reply that expires before an older one stays as long as that one, which does no harm.
-void PostState::expire_replies(Timestamp now)
-{
-    std::vector<String> expired;
-    for (auto const& [key, reply] : stored_.replies) {
-        if (reply.expires_at > now) {
-            break;
-        }
-        reply_bytes_ -= size_of(key, reply);
-        expired.push_back(key);
-    }
-    for (String const& key : expired) {
-        stored_.replies.remove(key);
-        is_changed_ = true;
-    }
-}
-
-bool PostState::has_space_for_replies() const
-{
-    return reply_bytes_ < max_reply_bytes;
 }
 
 } // namespace janus::detail

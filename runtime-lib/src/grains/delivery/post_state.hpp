@@ -28,7 +28,6 @@ public:
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
     std::int64_t due_time() const override { return stored_.next_activation(0); }
-    std::size_t min_bytes() const override { return reply_bytes_; }
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override;
@@ -65,18 +64,11 @@ public:
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
     void prune_mark(GrainId const& sender, PostNumber clock);
 
-    // -- As the receiver of calls with a key
-
-    void add_reply(String const& key, StoredReply reply);
-    void expire_replies(Timestamp now);
-    bool has_space_for_replies() const;
-
 private:
     StoredPosts stored_;
     PostNumber written_clock_ = 0;
     std::size_t outbox_bytes_ = 0;
     std::size_t dead_letter_bytes_ = 0;
-    std::size_t reply_bytes_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;
 };

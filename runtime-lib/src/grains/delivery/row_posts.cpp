@@ -61,10 +61,8 @@ bool try_replace_posts(std::string& state, StoredPosts const& posts)
     return try_replace_field(state, StoredPosts::tag, encode_posts(posts));
 }
 
-void store_posts(StoreRow& row, StoredPosts const& posts)
+void seal_folded_row(StoreRow& row)
 {
-    bool const is_replaced = try_replace_posts(row.bytes, posts);
-    JANUS_ASSERT(is_replaced);
     row.bytes += layout_trailer(row.layout);
     row.checksum = checksum_of(row.bytes);
 }

@@ -27,8 +27,8 @@ Option<StoredPosts> load_posts(StoreRow& row);
 /// for a Completion.
 PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
                                               std::function<void()> notify);
-/// Replaces the posts in a row that `load_posts` has folded, and makes it ready to be stored.
-void store_posts(StoreRow& row, StoredPosts const& posts);
+/// Makes a row that `load_posts` has folded ready to be stored.
+void seal_folded_row(StoreRow& row);
 
 /// Returns the floor that replaces a mark whose sender has reported `clock`. The sender's row may
 /// have been deleted with a higher clock than the sender has now.

@@ -1,7 +1,7 @@
 #pragma once
-// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts and
-// keyed calls it has handled. The field is part of the grain's row, so it is committed together
-// with the other fields. docs/internals/posts.md describes the protocol.
+// StoredPosts is the hidden field in which a grain keeps its outbox and remembers which posts it
+// has handled. The field is part of the grain's row, so it is committed together with the other
+// fields. docs/internals/posts.md describes the protocol.
 
 #include <cstdint>
 
@@ -97,41 +97,6 @@ struct PostMark {
     }
 };
 
-/// The outcome of a call with a key.
-struct KeyedReply {
-    Option<AskError> error;
-    Bytes value = {}; ///< The encoded reply, if there is no error.
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("error", error, "#1");
-        archive& stored_field("value", value, "#2");
-    }
-};
-
-/// Begins the keys under which other parts store replies, which an `ask` with a key must not reach.
-inline constexpr std::string_view reserved_key_prefix = "\x7F@";
-
-struct StoredReply {
-    std::uint64_t message_hash = 0; ///< Of the encoded message; earlier versions have only this.
-    Timestamp expires_at;
-    /// The reply's value may begin with the fingerprint. A separate field would make an earlier
-    /// Janus refuse the row of a grain with `@evolve(.refuse)`.
-    KeyedReply packed;
-
-    static KeyedReply pack(KeyedReply reply, std::string_view fingerprint);
-    KeyedReply reply() const;
-    /// Tells a repetition from another use of the same key. It is empty after an earlier Janus.
-    std::string_view fingerprint() const;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("message_hash", message_hash, "#1");
-        archive& stored_field("expires_at", expires_at, "#2");
-        archive& stored_field("reply", packed, "#3");
-    }
-};
-
 struct StoredPosts {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@posts");
@@ -146,14 +111,7 @@ struct StoredPosts {
     HashMap<GrainId, PostMark> marks; ///< By sender.
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
     PostNumber floor = 0;
-    HashMap<String, StoredReply> replies; ///< To the calls with a key, the oldest first.
     NewerFields newer = {};
-
-    /// Returns when the oldest reply expires, in milliseconds since 1970, or 0 if there is none.
-    std::int64_t next_reply_expiry() const
-    {
-        return replies.is_empty() ? 0 : std::get<1>(*replies.begin()).expires_at.millis();
-    }
 
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
     std::int64_t next_activation(std::int64_t reminder) const
@@ -169,7 +127,6 @@ struct StoredPosts {
         archive& stored_field("dead_letters", dead_letters, "#5");
         archive& stored_field("marks", marks, "#6");
         archive& stored_field("floor", floor, "#7");
-        archive& stored_field("replies", replies, "#8");
         newer.serialize_with(archive);
     }
 };

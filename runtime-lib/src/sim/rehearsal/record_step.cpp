@@ -149,13 +149,15 @@ private:
     void add_calls(Snapshot& snapshot) const
     {
         for (auto const& [grain, messages] : messages_) {
-            StoredPosts const posts = posts_in(StoredGrain(grain).row_in(snapshot.rows));
+            StoredReplies const replies = replies_in(StoredGrain(grain).row_in(snapshot.rows));
             for (auto const& [key, message] : messages) {
-                if (Option<StoredReply> const stored = posts.replies.get(String(key))) {
-                    Option<AskError> const& error = stored->packed.error;
-                    snapshot.calls.push_back(
-                        {grain, key, message, error.is_some() ? to_text(*error).to_std() : "",
-                         std::string(stored->reply().value.view()), stored->expires_at.millis()});
+                if (Option<StoredReply> const stored = replies.by_key.get(CallKey{String(key)})) {
+                    AskError const* const error = stored->outcome->refusal();
+                    Bytes const* const value = stored->outcome->reply();
+                    snapshot.calls.push_back({grain, key, message,
+                                              error != nullptr ? to_text(*error).to_std() : "",
+                                              std::string(value != nullptr ? value->view() : ""),
+                                              stored->expires_at.millis()});
                 }
             }
         }

@@ -89,6 +89,11 @@ StoredPosts posts_in(StoreRow const& row)
     return decode_posts(folded_state(row)).unwrap_or(StoredPosts());
 }
 
+StoredReplies replies_in(StoreRow const& row)
+{
+    return decode_replies(folded_state(row)).unwrap_or(StoredReplies());
+}
+
 std::vector<Reminder> reminders_in(StoreRow const& row)
 {
     std::vector<Reminder> all;

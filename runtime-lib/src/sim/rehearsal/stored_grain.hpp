@@ -4,6 +4,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 
 #include "delivery/stored_posts.hpp"
+#include "delivery/stored_replies.hpp"
 #include "parts/reminders/reminders.hpp"
 #include "parts/workflows/stored_workflow.hpp"
 #include "sim/rehearsal/step.hpp"
@@ -31,6 +32,7 @@ struct StoredGrain {
 /// Returns the grains that have state.
 std::vector<StoredGrain> grains_in(Rows const& rows);
 StoredPosts posts_in(StoreRow const& row);
+StoredReplies replies_in(StoreRow const& row);
 std::vector<Reminder> reminders_in(StoreRow const& row);
 /// Returns a workflow that has not started if the row has none.
 StoredWorkflow workflow_in(StoreRow const& row);

@@ -45,18 +45,20 @@ Task<Result<Bytes>> repeat_call(ActorRef<KeyedCall> grain, KeyedCall call, Durat
     Option<AskError> uncertain; // the error of the last attempt that may have run
     for (RetryBackoff backoff(min_keyed_backoff, max_keyed_backoff);;) {
         auto asking = grain.ask(call, time_left());
-        Result<KeyedReply> reply = co_await asking;
-        // A handler that has had no effect can also ask for a repetition.
-        if (reply.is_ok() && reply->error.is_some() && !reply->error->maybe_executed() &&
-            *reply->error == AskError{AskError::Restarting{}}) {
-            reply = Result<KeyedReply>(*reply->error);
-        }
+        Result<TurnOutcome> reply = co_await asking;
         if (reply.is_ok()) {
-            if (reply->error.is_none()) {
-                co_return reply->value;
+            if (reply->refusal() == nullptr) {
+                co_return reply->reply() != nullptr ? *reply->reply() : Bytes();
             }
-            co_return reply->error->maybe_executed() ? *reply->error
-                                                     : uncertain.unwrap_or(*reply->error);
+            AskError const error = *reply->refusal();
+            if (error.maybe_executed()) {
+                co_return error;
+            }
+            // A handler that has had no effect can also ask for a repetition.
+            if (!holds<AskError::Restarting>(error)) {
+                co_return uncertain.unwrap_or(error);
+            }
+            reply = Result<TurnOutcome>(error);
         }
         if (reply.error().maybe_executed()) {
             uncertain = reply.error();

@@ -13,7 +13,7 @@ namespace janus::detail {
 struct KeyedCall {
     String key;
     StoredMessage message;
-    Reply<KeyedReply> reply = {};
+    Reply<TurnOutcome> reply = {};
     bool has_lost_node = false; ///< An earlier attempt may have ended the process of the grain.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -33,7 +33,6 @@ template <> struct janus::reply_field<janus::detail::KeyedCall> {
 
 template <> struct janus::type_info<janus::detail::KeyedCall> {
     static constexpr std::string_view name = "@KeyedCall";
-    static constexpr std::string_view defaults[]{"has_lost_node"}; // an earlier Janus omits it
     static constexpr bool is_for_runtime = true;
     static WireMessage const wire;
 };

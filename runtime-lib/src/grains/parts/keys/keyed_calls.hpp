@@ -1,6 +1,5 @@
 #pragma once
-// The part that is the grain's side of `ask` with a key. It replies to a repeated call from the
-// stored replies, and stores the reply to a new call in the commit of its atomic turn.
+// The grain's side of `ask` with a key. This kind also loads the stored replies of exposed calls.
 
 #include "activation/part_kind.hpp"
 

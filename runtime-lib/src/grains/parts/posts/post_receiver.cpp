@@ -209,8 +209,8 @@ AttemptVerdict PostReceiver::request_attempt()
     }
     auto const& posts = delivery.posts;
     auto const first = std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
-    auto const end = std::ranges::next(first,
-                                       GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
+    auto const end =
+        std::ranges::next(first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
     GrainId const& sender = delivery.origin;
     std::string const name = fmt::format("{} {}", sender.type.view(), sender.key.view());
     TurnWork const work{TurnCause::post, name, due, chosen_->number, std::prev(end)->number};

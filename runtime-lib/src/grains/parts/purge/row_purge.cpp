@@ -155,21 +155,22 @@ PolledTask<> RowPurge::plan_for_grain()
 {
     StoreRow& row = plan_.row;
     Option<StoredPosts> loaded = load_posts(row);
-    if (loaded.is_none()) {
+    Option<StoredReplies> replies = loaded.is_some() ? decode_replies(row.bytes) : none;
+    if (replies.is_none()) {
         co_return; // a damaged row may have pending posts
     }
     StoredPosts posts = *std::move(loaded);
-    remove_expired_replies(posts);
+    remove_expired_replies(*replies);
     bool const is_remains = !row.has_fields() && row.next_reminder == 0 &&
                             posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
-                            posts.replies.is_empty();
+                            replies->by_key.is_empty();
     bool const is_old = row.stored_at + period_ms_ <= now_;
     if (is_remains && is_old) {
         PolledTask<> settling = remove_settled_marks(posts);
         co_await settling;
     }
     if (plan_.kind == RowEdit::Kind::rewrite) {
-        store_posts(row, posts);
+        seal_folded_row(row);
     }
     if (!is_remains || (is_old && !posts.marks.is_empty())) {
         co_return;
@@ -188,22 +189,24 @@ PolledTask<> RowPurge::plan_for_grain()
 }
 
 // Also schedules the next examination for the replies that are left.
-void RowPurge::remove_expired_replies(StoredPosts& posts)
+void RowPurge::remove_expired_replies(StoredReplies& replies)
 {
-    std::vector<String> expired;
+    std::vector<CallKey> expired;
     std::int64_t next_expiry = INT64_MAX;
-    for (auto const& [key, reply] : posts.replies) {
+    for (auto const& [key, reply] : replies.by_key) {
         if (reply.expires_at.millis() <= now_) {
             expired.push_back(key);
         } else {
             next_expiry = std::min(next_expiry, reply.expires_at.millis());
         }
     }
-    for (String const& key : expired) {
-        posts.replies.remove(key);
+    for (CallKey const& key : expired) {
+        replies.by_key.remove(key);
+    }
+    if (!expired.empty() && try_replace_replies(plan_.row.bytes, replies)) {
         plan_.kind = RowEdit::Kind::rewrite;
     }
-    if (!posts.replies.is_empty()) {
+    if (!replies.by_key.is_empty()) {
         std::int64_t const pause_ms = trim_interval(*grain_.type, context_.period).millis();
         plan_.row.purge_at = std::max(next_expiry, now_ + pause_ms);
     } else if (plan_.row.has_fields()) {
@@ -227,8 +230,10 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
         }
         if (floor.is_some() || context_.host.runtime().should_inject(bugs::purges_needed_mark)) {
             posts.marks.remove(mark.sender);
-            plan_.kind = RowEdit::Kind::rewrite;
         }
+    }
+    if (posts.marks.len() < std::ssize(marks) && try_replace_posts(plan_.row.bytes, posts)) {
+        plan_.kind = RowEdit::Kind::rewrite;
     }
 }
 

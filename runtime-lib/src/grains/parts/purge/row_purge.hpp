@@ -6,6 +6,7 @@
 
 #include "activation/grain_host.hpp"
 #include "delivery/row_posts.hpp"
+#include "delivery/stored_replies.hpp"
 #include "store/purging.hpp"
 
 namespace janus::detail {
@@ -51,7 +52,7 @@ private:
     PolledTask<Outcome> run();
     void plan_for_session();
     PolledTask<> plan_for_grain();
-    void remove_expired_replies(StoredPosts& posts);
+    void remove_expired_replies(StoredReplies& replies);
     PolledTask<> remove_settled_marks(StoredPosts& posts);
     std::int64_t deletion_time(StoredPosts const& posts) const;
     void remove_at(std::int64_t time);

@@ -1,0 +1,178 @@
+// What an exposed call adds to the grain's queue of calls: its authorisation, and the limit on the
+// share that one caller has in the stored replies.
+
+#include "activation/incarnation.hpp"
+#include "api/api_bugs.hpp"
+#include "api/part/exposed_message.hpp"
+#include "parts/keys/call_queue.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Our clients stop repeating a call after this time.
+constexpr Duration max_repetition_time = minutes(10);
+constexpr Duration sequence_retention = max_repetition_time + minutes(5);
+// Other clients do not say that a call is a repetition, so their calls count as recovered work for
+// this long after a process has been lost.
+constexpr Duration usual_repetition_time = seconds(10);
+constexpr std::size_t max_bytes_of_caller = 64 * 1024;
+constexpr std::size_t max_reply_size = max_bytes_of_caller / 4;
+// Dropping a smaller reply would save little, because the key and the request stay.
+constexpr std::size_t min_dropped_reply_size = 512;
+
+ApiCall& api_call_in(Envelope& request)
+{
+    return *static_cast<ApiCall*>(request.payload());
+}
+
+class PendingExposedCall final : public PendingCall {
+public:
+    PendingExposedCall(GrainActivation& grain, ApiCall call) : grain_(grain), call_(std::move(call))
+    {}
+
+    CallTerms terms() const override;
+    Envelope* load() override;
+    bool try_admit() override;
+    OwnedEnvelope take_message() override { return loaded_->release(); }
+    void store(ReplyState& replies, CallKey const& key, StoredReply entry) override;
+    void reply(TurnOutcome outcome) override
+    {
+        call_.reply.send(ApiReply{ApiOutcome::replied, std::move(outcome)});
+    }
+    void refuse(CallRefusal reason) override;
+    void fail(AskError const& error) override { call_.reply.fail(error); }
+
+private:
+    CallKey own_key() const { return {call_.key, call_.caller.id, call_.sequence != 0}; }
+    void reject(ApiOutcome outcome) { call_.reply.send(ApiReply{outcome}); }
+
+    GrainActivation& grain_;
+    ApiCall call_;
+    std::optional<ExposedMessage> loaded_;
+};
+
+// The front end may have ended together with the grain, so only the client knows of a repetition.
+CallTerms PendingExposedCall::terms() const
+{
+    std::optional<Duration> repeated_since;
+    if (call_.is_repeated || call_.sequence == 0) {
+        repeated_since =
+            wall_time(grain_) - (call_.is_repeated ? max_repetition_time : usual_repetition_time);
+    }
+    Duration const retention = grain_.type().key_retention;
+    return {.request = call_.reply.reply_slot(),
+            .message = &call_.message,
+            .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
+            .sequence = call_.sequence,
+            .retention = call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
+            .repeated_since = repeated_since,
+            .is_exposed = true,
+            .ignores_key = bugs::repeats_sequence};
+}
+
+Envelope* PendingExposedCall::load()
+{
+    if (loaded_) {
+        loaded_->api_case().set_caller(loaded_->envelope().payload(), {});
+    } else {
+        loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
+    }
+    return loaded_ ? &loaded_->envelope() : nullptr;
+}
+
+bool PendingExposedCall::try_admit()
+{
+    if (!loaded_->authorize(grain_, call_.caller) &&
+        !grain_.runtime().should_inject(bugs::runs_denied_call)) {
+        reject(ApiOutcome::denied);
+        return false;
+    }
+    auto const* const replies = grain_.incarnation().state().hidden.find<ReplyState>();
+    if (!call_.key.is_empty() && replies != nullptr &&
+        replies->other_bytes_of_caller(own_key()) >= max_bytes_of_caller) {
+        reject(ApiOutcome::over_quota);
+        return false;
+    }
+    return true;
+}
+
+// Large replies are dropped from the entry or from the caller's other entries, so that they lock
+// out neither the caller nor others.
+void PendingExposedCall::store(ReplyState& replies, CallKey const& key, StoredReply entry)
+{
+    if (AskError const* const error = entry.outcome->refusal()) {
+        if (holds<AskError::Failed>(*error)) {
+            // A client gets only the name of an error, whose fields may be large.
+            entry.outcome = TurnOutcome::refused(AskError{AskError::Failed{error->name()}});
+        } else if (!error->maybe_executed() && !holds<AskError::Unhandled>(*error)) {
+            return; // the client gets status 503, and repeats the call
+        }
+    }
+    if (entry.value_bytes() > max_reply_size) {
+        entry.outcome = none;
+    }
+    if (entry.value_bytes() > min_dropped_reply_size &&
+        replies.other_bytes_of_caller(key) > max_reply_size) {
+        std::vector<std::pair<CallKey, StoredReply>> large;
+        for (auto const& [other, stored] : replies.replies()) {
+            if (stored.value_bytes() > min_dropped_reply_size && other.caller == key.caller) {
+                large.emplace_back(other, stored);
+            }
+        }
+        for (auto& [other, stored] : large) {
+            stored.outcome = none;
+            replies.set(other, std::move(stored));
+        }
+    }
+    replies.set(key, std::move(entry));
+}
+
+void PendingExposedCall::refuse(CallRefusal reason)
+{
+    switch (reason) {
+    case CallRefusal::key_not_supported:
+        return reject(ApiOutcome::key_not_supported);
+    case CallRefusal::key_reused:
+        return reject(ApiOutcome::key_reused);
+    case CallRefusal::stale_sequence:
+        return reject(ApiOutcome::stale_sequence);
+    case CallRefusal::reply_not_stored:
+        return reject(ApiOutcome::reply_not_stored);
+    case CallRefusal::unreadable:
+        return reject(ApiOutcome::unknown_case);
+    case CallRefusal::quarantined:
+        return reject(ApiOutcome::panicked);
+    }
+}
+
+class ExposedCallKind final : public CallKind {
+public:
+    std::unique_ptr<PendingCall> take_call(GrainActivation& grain, Envelope& request) const override
+    {
+        return std::make_unique<PendingExposedCall>(grain, std::move(api_call_in(request)));
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        return request.operations == &payload_operations<ApiCall> ? RequestRole::call
+                                                                  : RequestRole::none;
+    }
+    std::optional<Duration> repeated_since(Envelope& request) const override
+    {
+        return api_call_in(request).is_repeated ? std::optional(Duration()) : std::nullopt;
+    }
+    std::string name_of_call(Envelope& request) const override
+    {
+        return text_of_message(api_call_in(request).message);
+    }
+};
+
+} // namespace
+
+PartKind const& calls_kind()
+{
+    static constexpr ExposedCallKind kind{};
+    return kind;
+}
+
+} // namespace janus::detail

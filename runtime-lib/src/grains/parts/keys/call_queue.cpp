@@ -1,0 +1,322 @@
+#include "parts/keys/call_queue.hpp"
+
+#include <list>
+
+#include <fmt/format.h>
+
+#include "activation/admission.hpp"
+#include "activation/grain_route.hpp"
+#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
+#include "message/call_chain.hpp"
+#include "message/observation/history_event.hpp"
+#include "message/runtime.hpp"
+#include "parts/keys/request_record.hpp"
+#include "turn/turn_runner.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// Calls wait in the mailbox, where admission control sees them. They must leave it early only while
+// a handler has a `receive` of its own, and this limit then takes the place of the mailbox's.
+constexpr std::size_t max_waiting_calls = 10'000;
+constexpr Duration key_expiry_interval = seconds(1);
+
+struct QueuedCall : CallTerms {
+    std::unique_ptr<PendingCall> pending;
+    Bytes record = {}; // of the request, once it is known to have a new key
+    Attempt attempt = {};
+};
+
+class CallQueue final : public GrainPart {
+public:
+    // A call leaves the mailbox only when no other request is waiting, so its turn comes first.
+    static constexpr int rank = 40;
+
+    explicit CallQueue(GrainActivation& grain) : grain_(grain) {}
+
+    bool accept(Envelope& request, bool may_stay) override;
+    void before_commit(Moment) override;
+    Behaviour begin_turn() override;
+    void add_to_commit(Commit& commit) override;
+    void before_last_commit() override
+    {
+        if (!grain_.incarnation().committer().is_atomic()) {
+            expire_replies();
+        }
+    }
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+    bool has_turn() const override { return first_ == Progress::ready; }
+    bool has_requests() const override { return !calls_.empty(); }
+    bool keeps_active() const override { return !parked_.empty(); }
+    bool prevents_leaving() const override { return has_turn() && calls_.front().is_exposed; }
+    bool needs_cell() const override { return !calls_.empty() || !parked_.empty(); }
+
+private:
+    enum class Progress : std::uint8_t { unexamined, parked, ready, running, ended };
+
+    GrainState& state() const { return grain_.incarnation().state(); }
+    ReplyState& replies() const { return state().ensure_field<ReplyState>(); }
+    bool stores_each_turn() const { return grain_.type().persist == Persist::turn; }
+    static Behaviour no_turn() { co_return; }
+    void expire_replies();
+    void take_from_mailbox();
+    Progress examine(QueuedCall& call);
+    bool try_repeat_reply(QueuedCall& call, Envelope* message);
+    Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const;
+    AttemptVerdict request_attempt(QueuedCall& call);
+    void record(TurnOutcome outcome);
+
+    GrainActivation& grain_;
+    std::list<QueuedCall> calls_;
+    std::list<QueuedCall> parked_; // these wait for their Attempt, and hold up no others
+    Duration next_expiry_;         // a time of `GrainContext::now`
+    std::int64_t written_purge_at_ = 0;
+    Progress first_ = Progress::unexamined; // of the first call
+    bool wants_call_ = false;
+    bool has_just_run_ = false;
+};
+
+bool CallQueue::accept(Envelope& request, bool may_stay)
+{
+    if (!std::exchange(wants_call_, false) && may_stay) {
+        return false;
+    }
+    auto call = static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request);
+    if (calls_.size() + parked_.size() >= max_waiting_calls) {
+        call->fail(AskError{AskError::MailboxFull{}});
+    } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
+        calls_.push_back({std::move(terms), std::move(call)});
+    }
+    return true;
+}
+
+// The row keeps its time, and setting the time costs the store a statement.
+void CallQueue::add_to_commit(Commit& commit)
+{
+    if (!commit.row) {
+        return;
+    }
+    auto const* const field = state().hidden.find<ReplyState>();
+    std::int64_t const time = field != nullptr ? field->next_expiry() : 0;
+    if (std::exchange(written_purge_at_, time) != time) {
+        commit.row->purge_at = earliest_due_time(commit.row->purge_at, time);
+    }
+}
+
+void CallQueue::expire_replies()
+{
+    if (auto* const field = state().hidden.find<ReplyState>()) {
+        field->expire(Timestamp::from_milliseconds(wall_time(grain_).millis()));
+    }
+    next_expiry_ = grain_.now() + key_expiry_interval;
+}
+
+// Looking for a message passes the request at the front of the mailbox to `accept`.
+void CallQueue::take_from_mailbox()
+{
+    Cell& cell = grain_.cell();
+    // A migration can begin only while no exposed call is ready.
+    if (std::exchange(has_just_run_, false) && grain_.route() != nullptr &&
+        !grain_.route()->is_settled()) {
+        return;
+    }
+    if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
+        !grain_.parts.any(&GrainPart::has_requests)) {
+        refuse_late_writes(grain_, grain_.has_unstored_turns());
+        wants_call_ = true;
+        has_message(cell);
+        wants_call_ = false;
+    }
+}
+
+// Replies to calls until it finds one that the grain must handle. A call that was ready before is
+// examined again, because another turn may have come first.
+void CallQueue::before_commit(Moment)
+{
+    if (first_ == Progress::running) {
+        return;
+    }
+    first_ = Progress::unexamined;
+    if (grain_.phase() != Phase::running ||
+        !grain_.incarnation().scheduler().is_between_handlers()) {
+        return;
+    }
+    for (auto next = parked_.begin(); next != parked_.end();) {
+        if (auto const call = next++; !call->attempt.is_waiting()) {
+            calls_.splice(calls_.end(), parked_, call);
+        }
+    }
+    take_from_mailbox();
+    // The purge wakes the cell of an idle grain whose replies have expired.
+    if (grain_.now() >= next_expiry_) {
+        expire_replies();
+    }
+    while (first_ != Progress::ready && !calls_.empty()) {
+        if (Progress const progress = examine(calls_.front()); progress == Progress::ready) {
+            first_ = progress;
+        } else if (progress == Progress::parked) {
+            parked_.splice(parked_.end(), calls_, calls_.begin());
+        } else {
+            calls_.pop_front();
+        }
+    }
+}
+
+// A stored reply precedes the admission, so that a repeated "leave" does not become a denial.
+CallQueue::Progress CallQueue::examine(QueuedCall& call)
+{
+    auto const refuse = [&](CallRefusal reason) {
+        call.pending->refuse(reason);
+        return Progress::ended;
+    };
+    if (call.key.is_some() && !stores_each_turn()) {
+        return refuse(CallRefusal::key_not_supported);
+    }
+    Envelope* const message = call.pending->load();
+    if (call.key.is_some() && try_repeat_reply(call, message)) {
+        return Progress::ended;
+    }
+    if (message == nullptr) {
+        return refuse(CallRefusal::unreadable);
+    }
+    if (call.key.is_some() && call.record.is_empty()) {
+        call.record = Bytes(std::string_view(record_request(*message, *call.message)));
+    }
+    if (!call.pending->try_admit()) {
+        return Progress::ended;
+    }
+    if (Option<AskError> const error = find_overload(call, *message)) {
+        call.pending->fail(*error);
+        return Progress::ended;
+    }
+    AttemptVerdict const verdict = request_attempt(call);
+    if (verdict > AttemptVerdict::run) {
+        return refuse(CallRefusal::quarantined);
+    }
+    return verdict == AttemptVerdict::run ? Progress::ready : Progress::parked;
+}
+
+// Returns false if the call is new. `message` may be null.
+bool CallQueue::try_repeat_reply(QueuedCall& call, Envelope* message)
+{
+    Option<StoredReply> const known = replies().replies().get(*call.key);
+    if (known.is_none() || known->sequence < call.sequence ||
+        grain_.runtime().should_inject(call.ignores_key)) {
+        return false;
+    }
+    if (known->sequence > call.sequence) {
+        call.pending->refuse(CallRefusal::stale_sequence);
+        return true;
+    }
+    bool const is_repetition = is_same_request(known->request.view(), message, *call.message);
+    auto const describe = [&] {
+        return fmt::format("{} the key \"{}\"",
+                           is_repetition ? "repeats its stored reply for"
+                                         : "refuses with KeyReused",
+                           call.key->text.view());
+    };
+    add_to_history(grain_.cell(), describe, message);
+    if (!is_repetition) {
+        call.pending->refuse(CallRefusal::key_reused);
+    } else if (known->outcome.is_none()) {
+        call.pending->refuse(CallRefusal::reply_not_stored);
+    } else {
+        call.pending->reply(*known->outcome);
+    }
+    return true;
+}
+
+// A grain without space refuses new keys, because forgetting an old one could repeat its call.
+Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& message) const
+{
+    if (call.request->is_abandoned()) {
+        return AskError{AskError::Timeout{}};
+    }
+    if (grain_.parts.any([&](auto const& part) { return part.refuses(message, *call.request); })) {
+        return AskError{AskError::MailboxFull{}};
+    }
+    if (call.key.is_some() && !replies().has_space_for(*call.key)) {
+        return AskError{AskError::Overloaded{}};
+    }
+    return none;
+}
+
+// A client may repeat a call whose first caller has ended together with the grain's process.
+AttemptVerdict CallQueue::request_attempt(QueuedCall& call)
+{
+    if (call.key.is_none()) {
+        return AttemptVerdict::run;
+    }
+    TurnWork work{TurnCause::call, call.key->text.view(), call.repeated_since};
+    work.is_covered = post_served_by(call.request) != nullptr;
+    std::string name;
+    if (Option<String> const& caller = call.key->caller; caller.is_some()) {
+        name = fmt::format("{}:{}{}/{}", caller->view().size(), caller->view(), work.name,
+                           call.sequence);
+        work.name = name;
+    }
+    return ask_quarantine(grain_, call.attempt, work, [&] {
+        return fmt::format("the {} call {} to", call.is_exposed ? "exposed" : "keyed",
+                           text_of_message(*call.message));
+    });
+}
+
+// The call is admitted once more, so that `on_authorize` has seen exactly the state that the
+// handler finds. The first admission keeps a denial from postponing the idle timeout.
+Behaviour CallQueue::begin_turn()
+{
+    JANUS_ASSERT(first_ == Progress::ready);
+    QueuedCall& call = calls_.front();
+    if (!call.pending->try_admit()) {
+        first_ = Progress::unexamined;
+        calls_.pop_front();
+        return no_turn();
+    }
+    first_ = Progress::running;
+    JANUS_ASSERT(call.key.is_none() || stores_each_turn());
+    return start_turn(grain_, {.cause = stores_each_turn() ? TurnCause::call : TurnCause::message,
+                               .code = TurnMessage{call.pending->take_message(), call.request},
+                               .record = [this](TurnResult end) { record(std::move(end.outcome)); },
+                               .attempt = &call.attempt,
+                               .is_from_client = call.is_exposed});
+}
+
+// An error of the handler is stored too, because a late duplicate could otherwise succeed after the
+// caller was refused.
+void CallQueue::record(TurnOutcome outcome)
+{
+    QueuedCall& call = calls_.front();
+    if (call.key.is_some()) {
+        auto const expiry =
+            Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
+        call.pending->store(replies(), *call.key,
+                            {std::move(call.record), call.sequence, expiry, outcome});
+    }
+    call.pending->reply(std::move(outcome));
+    has_just_run_ = call.is_exposed;
+    first_ = Progress::unexamined;
+    calls_.pop_front();
+}
+
+// `Restarting` tells the callers whose handlers have not begun to repeat their calls.
+std::optional<Duration> CallQueue::on_end(IncarnationEnd const& end)
+{
+    calls_.splice(calls_.end(), parked_);
+    for (QueuedCall& call : std::exchange(calls_, {})) {
+        bool const has_begun = std::exchange(first_, Progress::unexamined) == Progress::running;
+        call.pending->fail(has_begun ? end.error : AskError{AskError::Restarting{}});
+    }
+    written_purge_at_ = 0;
+    return std::nullopt;
+}
+
+} // namespace
+
+GrainPart& CallKind::ensure(GrainActivation& grain) const
+{
+    return grain.parts.ensure<CallQueue>(grain);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,71 @@
+#pragma once
+// The part that runs the calls with a key and the exposed calls of a grain, from one queue. It
+// replies to a repeated call from the stored replies, and stores the reply to a new call in the
+// commit of its turn.
+
+#include "activation/part_kind.hpp"
+#include "delivery/stored_message.hpp"
+#include "parts/keys/reply_state.hpp"
+#include "seams/planted_bugs.hpp"
+
+namespace janus::detail {
+
+/// Says why a call gets no reply from its handler.
+enum class CallRefusal : std::uint8_t {
+    key_not_supported,
+    key_reused,
+    stale_sequence,
+    reply_not_stored,
+    unreadable,
+    quarantined
+};
+
+/// What the queue knows of a call.
+struct CallTerms {
+    ReplySlot* request;
+    StoredMessage const* message;
+    Option<CallKey> key;
+    std::uint64_t sequence = 0;
+    Duration retention; ///< How long the reply stays stored.
+    /// The wall time since which an earlier attempt may have ended a process, if one may have.
+    std::optional<Duration> repeated_since;
+    bool is_exposed = false;
+    PlantedBug ignores_key;
+};
+
+/// A call that has left the mailbox. It speaks the protocol of its caller.
+class PendingCall : public Pooled {
+public:
+    virtual ~PendingCall() = default;
+
+    /// The pointers in the result live as long as this object.
+    virtual CallTerms terms() const = 0;
+    /// Returns the message as the caller has sent it, or null if this program cannot read it.
+    virtual Envelope* load() = 0;
+    /// Returns true if the loaded message may run in the grain's present state. Otherwise it
+    /// replies to the call.
+    virtual bool try_admit() = 0;
+    /// Returns the admitted message for its handler.
+    virtual OwnedEnvelope take_message() = 0;
+    /// Stores the entry, unless its outcome invites the caller to try again.
+    virtual void store(ReplyState& replies, CallKey const& key, StoredReply entry) = 0;
+
+    /// Each of these ends the call.
+    virtual void reply(TurnOutcome outcome) = 0;
+    virtual void refuse(CallRefusal reason) = 0;
+    virtual void fail(AskError const& error) = 0;
+};
+
+/// The kind of all requests with the role `call`.
+class CallKind : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const final;
+    /// Moves the content out of the request.
+    virtual std::unique_ptr<PendingCall> take_call(GrainActivation& grain,
+                                                   Envelope& request) const = 0;
+
+protected:
+    ~CallKind() = default;
+};
+
+} // namespace janus::detail
