@@ -17,7 +17,6 @@
 #include "parts/purge/purge_scan.hpp"
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
-#include "parts/session/grain_session.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "quarantine/quarantine.hpp"
 #include "quarantine/quarantine_part.hpp"
@@ -220,7 +219,6 @@ JANUS_COMPONENT(grains)
 {
     add_part_kind(quarantine_kind());
     add_part_kind(expiry_kind());
-    add_part_kind(session_kind());
     add_part_kind(reminders_kind());
     add_part_kind(keys_kind());
     add_part_kind(posts_kind());

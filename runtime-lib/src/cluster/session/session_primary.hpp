@@ -4,7 +4,7 @@
 // expires. It is independent of the grain, which may be inactive or unknown to this node. Use it
 // only in the turns of the SessionService.
 
-#include "parts/session/grain_session.hpp"
+#include "commit/grain_session.hpp"
 #include "session/session_copies.hpp"
 
 namespace janus::detail {

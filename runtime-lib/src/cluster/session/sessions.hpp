@@ -2,8 +2,8 @@
 // Sessions is the interface of this layer. It keeps each session of a cluster in the memory of two
 // nodes, as docs/internals/sessions.md describes. It must outlive the runtime, and is thread-safe.
 
+#include "commit/grain_session.hpp"
 #include "membership/membership_listener.hpp"
-#include "parts/session/grain_session.hpp"
 #include "session/session_frame.hpp"
 #include "session/session_inbox.hpp"
 

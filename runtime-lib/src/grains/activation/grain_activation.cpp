@@ -15,6 +15,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/grain_session.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
@@ -74,8 +75,8 @@ void GrainActivation::resume(std::unique_ptr<Hibernation> kept)
             kind->resume_pending_work(*this);
         }
     }
-    for (auto const& part : parts) {
-        part->on_resume();
+    if (GrainSession* const session = incarnation_->committer().session()) {
+        session->resume();
     }
 }
 

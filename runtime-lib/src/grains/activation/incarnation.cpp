@@ -15,6 +15,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
+#include "commit/grain_session.hpp"
 #include "commit/state_observer.hpp"
 #include "message/mailbox/admitted_mark.hpp"
 #include "message/node_directory.hpp"
@@ -31,6 +32,9 @@ GrainParts const& with_parts_of_type(GrainActivation& grain)
         if (kind->belongs_to(grain.type())) {
             kind->ensure(grain);
         }
+    }
+    if (grain.type().has_session) {
+        grain.parts.ensure<GrainSession>(grain);
     }
     return grain.parts;
 }
@@ -138,6 +142,11 @@ try {
 // Only now is it known whether an activation without a message needs the grain's code.
 void Incarnation::restore_parts(StoreRow const& row)
 {
+    if (GrainSession* const session = committer_.session()) {
+        if (std::optional<std::string> const error = session->restore()) {
+            grain_.host().report_once(LogLevel::error, *error);
+        }
+    }
     for (PartKind const* const kind : part_kinds()) {
         if (kind->is_needed_for(state_, row)) {
             kind->ensure(grain_);

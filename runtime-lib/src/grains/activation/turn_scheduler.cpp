@@ -295,9 +295,8 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
 bool TurnScheduler::awaits_only_messages() const
 {
     Cell const& cell = grain_.cell();
-    return grain_.type().persist == Persist::turn && !grain_.parts.any(&GrainPart::has_replica) &&
-           may_leave() && cell.waiter->ready == nullptr &&
-           cell.cold_state->full_target.cell == nullptr;
+    return grain_.type().persist == Persist::turn && !grain_.type().has_session && may_leave() &&
+           cell.waiter->ready == nullptr && cell.cold_state->full_target.cell == nullptr;
 }
 
 } // namespace janus::detail

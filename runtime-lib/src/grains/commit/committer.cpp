@@ -9,6 +9,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_bugs.hpp"
+#include "commit/grain_session.hpp"
 #include "commit/state_observer.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/observation/request_trace.hpp"
@@ -37,6 +38,14 @@ try {
 }
 
 } // namespace
+
+Committer::Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
+    : grain_(grain), state_(state), parts_(parts), session_(parts.find<GrainSession>())
+{
+    if (session_ != nullptr) {
+        session_->attach(state);
+    }
+}
 
 Committer::~Committer()
 {
@@ -95,10 +104,9 @@ void Committer::undo_turn(AskError const& reason)
     if (differs_from_last_write([this] { return is_commit_forbidden(Moment::mid_turn); })) {
         state_.roll_back();
     }
-    for (auto const& part : parts_) {
-        if (differs_from_last_write([&] { return part->has_unwritten_changes(); })) {
-            part->roll_back();
-        }
+    if (session_ != nullptr &&
+        differs_from_last_write([this] { return session_->has_unwritten_changes(); })) {
+        session_->roll_back();
     }
     if (undo_check_) {
         undo_check_->after_undo();
@@ -112,8 +120,8 @@ void Committer::undo_turn(AskError const& reason)
 void Committer::erase()
 {
     state_.erase(grain_.type().persist != Persist::never);
-    for (auto const& part : parts_) {
-        part->on_erase();
+    if (session_ != nullptr) {
+        session_->on_erase();
     }
 }
 
@@ -195,7 +203,7 @@ void Committer::end_message(Moment moment)
     }
     if (is_atomic()) [[unlikely]] {
         atomic_effects_->at_wait.release();
-        if (parts_.any(&GrainPart::has_unwritten_changes)) {
+        if (session_ != nullptr && session_->has_unwritten_changes()) {
             panic_at_partial_turn(); // another message would see changes that may be undone
         }
     } else if (handling_ != Handling::nothing) {
@@ -203,7 +211,7 @@ void Committer::end_message(Moment moment)
             part->on_message_end();
         }
     }
-    if (grain_.type().persist != Persist::never || has_replica_) {
+    if (grain_.type().persist != Persist::never || session_ != nullptr) {
         commit(moment, take_due_save());
     }
     is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
@@ -240,7 +248,7 @@ void Committer::settle_wait()
         bool const is_due = must_save || grain_.phase() == Phase::stopping;
         // A replica is written before any effect leaves, whatever `@persist` says.
         bool const may_commit =
-            has_replica_ ? is_due || !effects_.empty() : is_due && persist != Persist::never;
+            session_ != nullptr ? is_due || !effects_.empty() : is_due && persist != Persist::never;
         if (!may_commit || !commit(Moment::mid_turn, must_save)) {
             is_save_requested_ = false;
             effects_.release();
@@ -261,7 +269,7 @@ void Committer::end_activation()
     bool const must_write = grain_.type().persist == Persist::turn &&
                             (state_.unstored_values == UnstoredValues::seen || state_.is_erased() ||
                              state_.has_changed(Moment::mid_turn));
-    if (!must_write && !queue_ && !has_replica_) {
+    if (!must_write && !queue_ && session_ == nullptr) {
         effects_.release();
     }
 }
@@ -341,6 +349,10 @@ bool Committer::commit(Moment moment, bool includes_changes)
     Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
     if (commit.row) {
         complete_row_write(*commit.row);
+    }
+    // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
+    if (session_ != nullptr && !is_atomic()) {
+        session_->add_changes(commit);
     }
     for (auto const& part : parts_) {
         part->add_to_commit(commit);

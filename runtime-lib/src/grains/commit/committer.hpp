@@ -15,16 +15,16 @@
 
 namespace janus::detail {
 
+class GrainSession;
 class TaskEffectQueue;
 
 class Committer {
 public:
-    Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
-        : grain_(grain), state_(state), parts_(parts),
-          has_replica_(parts.any(&GrainPart::has_replica))
-    {}
+    Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts);
     ~Committer();
 
+    /// Returns null unless the grain has session fields.
+    GrainSession* session() const { return session_; }
     /// Returns what the current turn has sent.
     EffectBuffer& effects() { return effects_; }
     /// Returns the queue for the effects of the grain's tasks, which is made on first use.
@@ -88,6 +88,7 @@ private:
     GrainContext const& grain_;
     GrainState& state_;
     GrainParts const& parts_;
+    GrainSession* const session_;
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
@@ -99,7 +100,6 @@ private:
     bool commits_every_turn_ = false;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
-    bool const has_replica_;
     bool has_committed_mid_turn_ = false;
 };
 

@@ -46,8 +46,6 @@ public:
     virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
     /// Called when the row has been decoded, before any hook runs.
     virtual void on_restore(StoreRow const&) {}
-    /// Called instead for a grain that has hibernated, on any thread. It must not use a timer.
-    virtual void on_resume() {}
     /// Called after the hooks of a deactivation.
     virtual void before_last_commit() {}
     /// Returns after how long the part needs the grain again, if it does. The earliest time wins.
@@ -95,14 +93,6 @@ public:
     // -- Commits
     /// Called whenever the grain looks for changes. The commit has no row if that is unchanged.
     virtual void add_to_commit(Commit&) {}
-    /// Called when `erase` has reset the grain's object.
-    virtual void on_erase() {}
-    /// Called when an atomic turn is undone, for what the part keeps outside the row.
-    virtual void roll_back() {}
-    /// Returns true if the part commits state to a replica, whatever `@persist` says.
-    virtual bool has_replica() const { return false; }
-    /// Returns true if that state differs from its last write.
-    virtual bool has_unwritten_changes() { return false; }
 
     // -- What the part needs from the activation
     /// Returns true if a request has been accepted, and has no reply yet.

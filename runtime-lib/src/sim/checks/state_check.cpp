@@ -9,8 +9,8 @@
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "commit/commit.hpp"
+#include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
-#include "parts/session/grain_session.hpp"
 
 namespace janus::detail {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "activation/incarnation.hpp"
+#include "commit/grain_session.hpp"
 #include "store/checksum.hpp"
 
 namespace janus::detail {
@@ -71,7 +72,8 @@ public:
                               expiry_time(grain_, now()) > deadline();
         // Only a row has an expiry time, so a grain whose state is all in a replica needs one too.
         if (expires(grain_.type()) && state().row.stored_at.is_none() && !state().is_erased() &&
-            grain_.parts.any(&GrainPart::has_unwritten_changes)) {
+            grain_.type().has_session &&
+            grain_.incarnation().committer().session()->has_unwritten_changes()) {
             state().unstored_values = UnstoredValues::seen;
             state().must_write = true;
         }

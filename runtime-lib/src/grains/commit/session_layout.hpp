@@ -9,13 +9,15 @@
 
 namespace janus::detail {
 
+struct StateTypes;
+
 class SessionLayout {
 public:
     /// Takes the layout from `reader`. Returns why the program cannot read the other fields,
     /// or an empty string.
-    std::string read(GrainType const& type, StateReader& reader);
+    std::string read(StateTypes const* types, StateReader& reader);
     /// Call it before the other fields are written.
-    void write(GrainType const& type, bool has_unknown_fields, StateWriter& writer) const;
+    void write(StateTypes const* types, bool has_unknown_fields, StateWriter& writer) const;
 
 private:
     std::string kept_; // includes the unknown fields; empty if the session has the program's layout

@@ -11,11 +11,12 @@
 
 #include <janus/detail/message/timer.hpp>
 
-#include "activation/part_kind.hpp"
 #include "codec/unknown_field_keeper.hpp"
 #include "commit/commit.hpp"
 #include "commit/grain_context.hpp"
-#include "parts/session/session_layout.hpp"
+#include "commit/grain_part.hpp"
+#include "commit/grain_state.hpp"
+#include "commit/session_layout.hpp"
 
 namespace janus::detail {
 
@@ -36,30 +37,31 @@ protected:
     ~SessionKeeper() = default;
 };
 
-PartKind const& session_kind();
-
 class GrainSession final : public GrainPart {
 public:
     static constexpr int rank = 20;
 
-    explicit GrainSession(GrainActivation& grain) : grain_(grain) {}
+    explicit GrainSession(GrainContext const& grain) : grain_(grain) {}
 
     std::optional<PolledTask<bool>> load(StoreRow const& row) override
     {
         return open(row.write_id);
     }
-    /// A session that this version of the program cannot read is logged, and starts from its
-    /// defaults.
-    void on_restore(StoreRow const& row) override;
-    void on_resume() override;
     std::optional<Duration> on_end(IncarnationEnd const&) override;
-    /// Throws `StorageFailed` if the session is too large.
-    void add_to_commit(Commit& commit) override;
-    void on_erase() override { unknown_ = {}; }
-    void roll_back() override;
-    bool has_replica() const override { return true; }
-    bool has_unwritten_changes() override { return encoded() != written_; }
     bool needs_cell() const override;
+
+    /// Begins an incarnation, whose state must live until `on_end`.
+    void attach(GrainState& state) { state_ = &state; }
+    /// Decodes the loaded session. If this version of the program cannot read it, the session
+    /// starts from its defaults, and the result is an error for the log.
+    std::optional<std::string> restore();
+    /// Called instead for a grain that has hibernated, on any thread.
+    void resume();
+    /// Throws `StorageFailed` if the session is too large.
+    void add_changes(Commit& commit);
+    void on_erase() { unknown_ = {}; }
+    void roll_back();
+    bool has_unwritten_changes() { return encoded() != written_; }
 
     /// Encodes the session fields. Throws `StorageFailed` if they nest too deeply, or have a
     /// change that UnknownFieldKeeper refuses.
@@ -76,7 +78,8 @@ private:
     // Returns why the bytes cannot be read, or an empty string.
     std::string decode(std::string_view bytes);
 
-    GrainActivation& grain_;
+    GrainContext const& grain_;
+    GrainState* state_ = nullptr;         // null while the grain is inactive
     std::shared_ptr<Replica> replica_;    // null while the grain is inactive
     std::shared_ptr<LocalReplica> local_; // null in a cluster
     Timer local_expiry_;  // wakes the inactive grain, which can then release its cell

@@ -1,6 +1,5 @@
-#include "parts/session/session_layout.hpp"
+#include "commit/session_layout.hpp"
 
-#include "activation/types/schemas.hpp"
 #include "schema/state_types.hpp"
 
 namespace janus::detail {
@@ -12,12 +11,11 @@ constexpr std::uint32_t session_layout_tag = field_tag("@layout");
 
 } // namespace
 
-std::string SessionLayout::read(GrainType const& type, StateReader& reader)
+std::string SessionLayout::read(StateTypes const* types, StateReader& reader)
 {
     kept_.clear();
     Bytes written;
     reader.read_field(session_layout_tag, written);
-    StateTypes const* const types = state_types_of(type);
     if (types == nullptr || written.is_empty() || written.view() == types->encoded_session) {
         return {};
     }
@@ -32,9 +30,10 @@ std::string SessionLayout::read(GrainType const& type, StateReader& reader)
     return {};
 }
 
-void SessionLayout::write(GrainType const& type, bool has_unknown_fields, StateWriter& writer) const
+void SessionLayout::write(StateTypes const* types, bool has_unknown_fields,
+                          StateWriter& writer) const
 {
-    if (StateTypes const* const types = state_types_of(type)) {
+    if (types != nullptr) {
         bool const keeps = has_unknown_fields && !kept_.empty();
         writer.write_field(session_layout_tag,
                            Bytes(std::string_view(keeps ? kept_ : types->encoded_session)));

@@ -1,16 +1,17 @@
-#include "parts/session/grain_session.hpp"
+#include "commit/grain_session.hpp"
 
 #include <fmt/format.h>
 
 #include <janus/codec.hpp>
 #include <janus/error.hpp>
 
-#include "activation/grain_host.hpp"
-#include "activation/incarnation.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/kept_fields.hpp"
+#include "commit/two_phase_replica.hpp"
 #include "message/observation/simulation_observer.hpp"
-#include "parts/session/two_phase_replica.hpp"
+#include "message/runtime.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -24,22 +25,7 @@ constexpr std::size_t max_session_bytes = std::size_t{16} << 20;
 // Reading this as a record handles only the fields that the program does not know.
 struct NoKnownFields {};
 
-class SessionKind final : public PartKind {
-public:
-    GrainPart& ensure(GrainActivation& grain) const override
-    {
-        return grain.parts.ensure<GrainSession>(grain);
-    }
-    bool belongs_to(GrainType const& type) const override { return type.has_session; }
-};
-
 } // namespace
-
-PartKind const& session_kind()
-{
-    static constexpr SessionKind kind{};
-    return kind;
-}
 
 // The commit queue orders all accesses, because the next incarnation waits for earlier commits.
 class GrainSession::LocalReplica final : public Replica {
@@ -86,10 +72,10 @@ PolledTask<bool> GrainSession::open(std::uint64_t write_id)
 std::string GrainSession::decode(std::string_view bytes)
 {
     StateReader reader(bytes);
-    if (std::string conflict = layout_.read(grain_.type(), reader); !conflict.empty()) {
+    if (std::string conflict = layout_.read(state_->types, reader); !conflict.empty()) {
         return conflict;
     }
-    GrainState const& state = grain_.incarnation().state();
+    GrainState const& state = *state_;
     state.object->decode_session(reader);
     NoKnownFields rest;
     reader.read_record(rest);
@@ -110,28 +96,27 @@ void GrainSession::roll_back()
 
 // `written_` stays as it was loaded, so that the first commit also replicates the values that the
 // initialisers and `on_activate` have produced.
-void GrainSession::on_restore(StoreRow const&)
+std::optional<std::string> GrainSession::restore()
 {
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->restores_session(grain_, written_);
+        sim_observer->restores_session(grain_.cell().cold_state->grain->grain_activation(),
+                                       written_);
     }
     std::string const defaults = encoded();
     std::string const problem = decode(written_);
     if (problem.empty()) {
-        return;
+        return std::nullopt;
     }
     decode(defaults);
     grain_.runtime().get<GrainMetrics>().sessions_lost.increment("unreadable");
-    grain_.host().report_once(
-        LogLevel::error,
-        fmt::format("a session of {} cannot be read, and starts from its defaults: {}. Check an "
-                    "upgrade with `janusc schema diff`",
-                    grain_.type().name, problem));
+    return fmt::format("a session of {} cannot be read, and starts from its defaults: {}. Check an "
+                       "upgrade with `janusc schema diff`",
+                       grain_.type().name, problem);
 }
 
 // A grain with a session hibernates only outside a cluster (see `needs_cell`), and only when
 // all of its changes are committed.
-void GrainSession::on_resume()
+void GrainSession::resume()
 {
     use_local_replica();
     written_ = local_->bytes = encoded();
@@ -140,9 +125,9 @@ void GrainSession::on_resume()
 std::string GrainSession::encoded()
 {
     StateWriter writer;
-    layout_.write(grain_.type(), !unknown_.is_empty(), writer);
+    layout_.write(state_->types, !unknown_.is_empty(), writer);
     std::size_t const layout_size = writer.bytes().size();
-    GrainState const& state = grain_.incarnation().state();
+    GrainState const& state = *state_;
     state.object->encode_session(writer);
     if (writer.failed()) {
         throw EscapedError(Error(
@@ -157,12 +142,9 @@ std::string GrainSession::encoded()
     return unknown_.is_empty() ? encoded() : with_unknown_fields(writer.bytes(), unknown_.fields());
 }
 
-// The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
-void GrainSession::add_to_commit(Commit& commit)
+void GrainSession::add_changes(Commit& commit)
 {
-    Incarnation& incarnation = grain_.incarnation();
-    if (incarnation.committer().is_atomic() ||
-        (incarnation.state().is_untouched && !is_in_doubt_)) {
+    if (state_->is_untouched && !is_in_doubt_) {
         return;
     }
     std::string bytes = encoded();
@@ -178,7 +160,7 @@ void GrainSession::add_to_commit(Commit& commit)
     }
     written_ = bytes;
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
-        sim_observer->changes_session(grain_, bytes);
+        sim_observer->changes_session(grain_.cell().cold_state->grain->grain_activation(), bytes);
     }
     commit.replicas.push_back({replica_, std::move(bytes)});
 }
@@ -189,6 +171,7 @@ std::optional<Duration> GrainSession::on_end(IncarnationEnd const&)
         disarm(local_expiry_);
         arm(local_expiry_, grain_.cell(), (grain_.now() + session_lifetime).millis());
     }
+    state_ = nullptr;
     replica_.reset();
     std::string().swap(written_);
     unknown_ = {};
@@ -198,7 +181,7 @@ std::optional<Duration> GrainSession::on_end(IncarnationEnd const&)
 // In a cluster, a session stays open for as long as the incarnation holds its replica.
 bool GrainSession::needs_cell() const
 {
-    return grain_.is_active() ? grain_.route() != nullptr : has_local_copy();
+    return state_ != nullptr ? grain_.route() != nullptr : has_local_copy();
 }
 
 bool GrainSession::has_local_copy() const

@@ -1,4 +1,4 @@
-#include "parts/session/two_phase_replica.hpp"
+#include "commit/two_phase_replica.hpp"
 
 #include <janus/bytes.hpp>
 #include <janus/codec.hpp>
