@@ -11,7 +11,6 @@
 #include "message/node_directory.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
-#include "parts/expiry/expiry.hpp"
 #include "parts/keys/keyed_calls.hpp"
 #include "parts/posts/posts_part.hpp"
 #include "parts/purge/purge_scan.hpp"
@@ -218,7 +217,6 @@ std::string hide_store_passwords(std::string const& option, std::string const& v
 JANUS_COMPONENT(grains)
 {
     add_part_kind(quarantine_kind());
-    add_part_kind(expiry_kind());
     add_part_kind(reminders_kind());
     add_part_kind(keys_kind());
     add_part_kind(posts_kind());

@@ -31,7 +31,8 @@ bool is_quiet(GrainActivation const& grain)
     return grain.incarnation().scheduler().may_leave() && cell.waiter != nullptr &&
            cell.waiter->receives && cell.waiter->ready == nullptr && grain.commits() == nullptr &&
            is_unattached(*cell.cold_state) && !grain.parts.any(&GrainPart::keeps_active) &&
-           !grain.parts.any(&GrainPart::has_requests) && !grain.parts.any(&GrainPart::needs_code) &&
+           !grain.parts.any(&GrainPart::has_requests) &&
+           !grain.incarnation().scheduler().needs_hooks() &&
            !grain.incarnation().idle().is_deactivation_requested();
 }
 

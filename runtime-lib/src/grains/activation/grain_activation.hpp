@@ -110,6 +110,7 @@ private:
     GrainTurnMetrics turn_metrics_;
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
+    bool has_expiry_hook_failed_ = false; // in the last incarnation
     StorePermit store_permit_;
 };
 

@@ -142,10 +142,17 @@ Saving Grain::save_before_hooks()
 
 Saving Grain::save_last()
 {
-    for (auto const& part : activation_->parts) {
-        part->before_last_commit();
+    Committer& committer = activation_->incarnation().committer();
+    if (committer.expiry().is_erasing()) {
+        committer.erase();
     }
-    activation_->incarnation().committer().request_save();
+    committer.begin_upkeep(Moment::mid_turn);
+    if (!committer.is_atomic()) {
+        for (auto const& part : activation_->parts) {
+            part->before_last_commit();
+        }
+    }
+    committer.request_save();
     return Saving(*activation_);
 }
 

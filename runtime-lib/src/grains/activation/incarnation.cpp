@@ -142,6 +142,7 @@ try {
 // Only now is it known whether an activation without a message needs the grain's code.
 void Incarnation::restore_parts(StoreRow const& row)
 {
+    committer_.expiry().on_restore(row);
     if (GrainSession* const session = committer_.session()) {
         if (std::optional<std::string> const error = session->restore()) {
             grain_.host().report_once(LogLevel::error, *error);
@@ -157,7 +158,7 @@ void Incarnation::restore_parts(StoreRow const& row)
     }
     if (is_for_maintenance() &&
         (std::exchange(grain_.is_activation_requested_, false) || transfers_state(grain_.type()) ||
-         has_message(grain_.cell()) || grain_.parts.any(&GrainPart::needs_code))) {
+         has_message(grain_.cell()) || scheduler_.needs_hooks())) {
         purpose_ = Purpose::use;
     }
 }
@@ -165,7 +166,7 @@ void Incarnation::restore_parts(StoreRow const& row)
 void Incarnation::finish_activation()
 try {
     bind_own_messages();
-    if (grain_.parts.any(&GrainPart::discards_state)) {
+    if (committer_.expiry().is_due()) {
         state_.defer_changes();
     }
     if (check_lease()) {
@@ -257,8 +258,7 @@ try {
     if (grain_.phase() == Phase::starting) {
         bind_own_messages();
         auto const* const loaded = std::get_if<LoadedRow>(load_.get());
-        if (loaded == nullptr || !loaded->is_restored ||
-            grain_.parts.any(&GrainPart::discards_state)) {
+        if (loaded == nullptr || !loaded->is_restored || committer_.expiry().is_due()) {
             committer_.take_task_effects();
             committer_.effects().release();
             return Step::proceed;
@@ -357,6 +357,17 @@ void Incarnation::admit_messages()
     }
 }
 
+// A grain handles no message until it has expired, so a failing hook is tried only once.
+Incarnation::Step Incarnation::begin_expiry()
+{
+    if (grain_.has_expiry_hook_failed_) {
+        purpose_ = Purpose::maintenance;
+    }
+    committer_.expiry().begin_erasing();
+    idle_.set_reason(DeactivationReason::expired);
+    return Step::sleep;
+}
+
 bool Incarnation::begin_shutdown()
 {
     if (std::exchange(is_shutting_down_, true)) {
@@ -374,6 +385,12 @@ std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
         grain_.runtime().warn(fmt::format("{} was ended in the middle of a message, and has lost "
                                           "its changes since its last commit",
                                           grain_.text()));
+    }
+    grain_.has_expiry_hook_failed_ = committer_.expiry().is_erasing() &&
+                                     state_.row.stored_at.is_some() &&
+                                     holds<AskError::ActorCrashed>(error_for_callers());
+    if (grain_.has_expiry_hook_failed_) {
+        grain_.request_reactivation();
     }
     using State = IncarnationEnd::State;
     State const state = phase == Phase::starting          ? State::activation_failed

@@ -59,8 +59,8 @@ public:
     std::optional<Duration> end(Phase phase, ExitReason const& reason);
 
     bool is_for_maintenance() const { return purpose_ == Purpose::maintenance; }
-    /// Makes the deactivation that is about to begin run no hook.
-    void skip_remaining_hooks() { purpose_ = Purpose::maintenance; }
+    /// Returns the step that begins the deactivation of an expired grain.
+    Step begin_expiry();
 
     GrainState& state() { return state_; }
     Committer& committer() { return committer_; }

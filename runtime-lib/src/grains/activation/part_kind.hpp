@@ -28,9 +28,6 @@ enum class ScanNeed : std::uint8_t {
     always,   ///< The grain's alarm is not set for these due times.
 };
 
-/// Says whether the next activation would find the state of a row, or would erase it first.
-enum class RowFate : std::uint8_t { kept, erased_without_pending_work, erased };
-
 /// Any thread may call the functions that do not take a grain or its state.
 class PartKind {
 public:
@@ -50,12 +47,6 @@ public:
     virtual ScanNeed scan_need(GrainType const&) const { return ScanNeed::none; }
     /// Returns true if the part has, or will have, work in a state that holds only hidden fields.
     virtual bool has_work_in(GrainType const&, GrainState const&) const { return false; }
-    /// Judges a row that has fields, at the time `now` in milliseconds since 1970.
-    virtual RowFate fate_of(GrainType const&, std::string_view /*key*/, RowTimes,
-                            std::int64_t /*now*/) const
-    {
-        return RowFate::kept;
-    }
 
     virtual RequestRole role_of(Envelope const&) const { return RequestRole::none; }
     /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.

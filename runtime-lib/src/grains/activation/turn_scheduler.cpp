@@ -3,6 +3,7 @@
 #include "activation/admission.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/hibernation.hpp"
+#include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
 #include "message/mailbox/backpressure.hpp"
@@ -52,16 +53,21 @@ bool TurnScheduler::may_leave() const
            !has_notices(cold_state) && grain_.phase() == Phase::running;
 }
 
+bool TurnScheduler::needs_hooks() const
+{
+    return committer_.expiry().is_due() || grain_.parts.any(&GrainPart::needs_code);
+}
+
 void TurnScheduler::poll_parts(Moment moment)
 {
     if (unfinished_turn_ && is_between_handlers()) {
         run_to_end(std::move(unfinished_turn_));
     } else if (committer_.is_atomic()) {
         return; // no part acts during the atomic turn of another
-    } else if (!committer_.is_handling_message() && may_leave() &&
-               grain_.parts.any(&GrainPart::discards_state)) {
+    } else if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
         return; // the waiting requests belong to the next incarnation
     }
+    committer_.begin_upkeep(moment);
     for (auto const& part : grain_.parts) {
         part->before_commit(moment);
     }
@@ -71,12 +77,12 @@ void TurnScheduler::poll_parts(Moment moment)
 TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
 {
     committer_.end_message(moment);
+    committer_.expiry().end_upkeep();
     committer_.collect();
     bool const is_committing = committer_.queue() != nullptr;
     if (GrainRoute* const route = grain_.route()) {
         // The hooks of a migration could otherwise leave work that keeps the state alive.
-        bool const discards_first = grain_.parts.any(&GrainPart::discards_state) &&
-                                    grain_.is_in_use() &&
+        bool const discards_first = committer_.expiry().is_due() && grain_.is_in_use() &&
                                     idle_.reason() != DeactivationReason::migrating;
         if (may_leave() && !discards_first && !grain_.parts.any(&GrainPart::prevents_leaving) &&
             route->try_begin_migration()) {
@@ -88,6 +94,9 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
         }
     }
     if (!committer_.is_atomic()) {
+        if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
+            return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
+        }
         for (auto const& part : grain_.parts) {
             if (Step const step = part->next_step(is_committing); step != Step::proceed) {
                 turn_owner_ = part.object.get();
@@ -132,7 +141,7 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
 {
     GrainParts const& parts = grain_.parts;
     auto const needs_code = [&] {
-        return is_wanted || has_message(grain_.cell()) || parts.any(&GrainPart::needs_code);
+        return is_wanted || has_message(grain_.cell()) || needs_hooks();
     };
     Moment const moment = Moment::at_rest;
     state_.is_untouched = true;
@@ -264,7 +273,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
         if (cell.queue->operations->is_for_runtime) [[unlikely]] {
             return step_to_request();
         }
-        committer_.begin_message(!is_ask(*cell.queue));
+        committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));
         has_had_turn_ = true;
         if (sampled_turn != nullptr && !must_yield) [[unlikely]] {
             ++sampled_turn->messages_taken;

@@ -39,6 +39,8 @@ public:
     bool is_in_nursery() const;
     bool is_between_handlers() const;
     bool may_leave() const;
+    /// Returns true if there is work that runs the grain's code, and so needs its hooks first.
+    bool needs_hooks() const;
 
     bool is_crash_uncounted = false; ///< In the present turn; see OnTurnPanic.
 

@@ -181,9 +181,23 @@ void Committer::save_now()
     }
 }
 
-void Committer::begin_message(bool is_send)
+void Committer::begin_turn(TurnCause cause, bool is_send)
 {
-    handling_ = is_send ? Handling::send : Handling::ask;
+    turn_ = {cause, is_send};
+}
+
+void Committer::note_read(TurnCause cause)
+{
+    if (expiry_.is_enabled() && rules_of(cause).is_use && !expiry_.is_due()) {
+        expiry_.note_use(session_);
+    }
+}
+
+void Committer::begin_upkeep(Moment moment)
+{
+    if (!rules_of(turn_.cause).is_use) {
+        expiry_.begin_upkeep(moment);
+    }
 }
 
 void Committer::end_message(Moment moment)
@@ -198,7 +212,7 @@ void Committer::end_message(Moment moment)
     if (tasks_ && (!has_unstored_turns() || !effects_.empty())) [[unlikely]] {
         take_task_effects();
     }
-    if (handling_ != Handling::nothing || !effects_.empty() || tasks_) {
+    if (is_handling_message() || !effects_.empty() || tasks_) {
         note_values_seen(); // a task may have got copies of them
     }
     if (is_atomic()) [[unlikely]] {
@@ -206,7 +220,10 @@ void Committer::end_message(Moment moment)
         if (session_ != nullptr && session_->has_unwritten_changes()) {
             panic_at_partial_turn(); // another message would see changes that may be undone
         }
-    } else if (handling_ != Handling::nothing) {
+    } else if (is_handling_message()) {
+        if (expiry_.is_enabled() && rules_of(turn_.cause).is_use) {
+            expiry_.note_use(session_);
+        }
         for (auto const& part : parts_) {
             part->on_message_end();
         }
@@ -218,7 +235,7 @@ void Committer::end_message(Moment moment)
     effects_.ended_turn.reset();
     state_.is_untouched = false;
     is_save_requested_ = false;
-    handling_ = Handling::nothing;
+    turn_ = {};
     has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
     if (queue_ && !grain_.runtime().should_inject(bugs::sends_before_commit)) {
         queue_->add(effects_);
@@ -232,7 +249,7 @@ void Committer::settle_wait()
     if (is_atomic()) {
         atomic_effects_->at_wait.release();
     }
-    if (handling_ != Handling::nothing || !effects_.empty()) {
+    if (is_handling_message() || !effects_.empty()) {
         note_values_seen();
     }
     Persist const persist = grain_.type().persist;
@@ -276,8 +293,7 @@ void Committer::end_activation()
 
 void Committer::note_values_seen()
 {
-    if (state_.unstored_values == UnstoredValues::unseen &&
-        !parts_.any(&GrainPart::discards_state)) {
+    if (state_.unstored_values == UnstoredValues::unseen && !expiry_.is_due()) {
         state_.unstored_values = UnstoredValues::seen;
     }
 }
@@ -328,7 +344,7 @@ bool Committer::take_due_save()
         return true;
     }
     if (persist == Persist::interval && !interval_ &&
-        (handling_ != Handling::nothing || (tasks_ && !effects_.empty()))) {
+        (is_handling_message() || (tasks_ && !effects_.empty()))) {
         interval_ = std::make_unique<PooledTimer>();
         arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
     }
@@ -349,6 +365,9 @@ bool Committer::commit(Moment moment, bool includes_changes)
     Commit commit{is_durable ? state_.take_write(moment, includes_changes) : std::nullopt};
     if (commit.row) {
         complete_row_write(*commit.row);
+    }
+    if (expiry_.is_enabled()) {
+        expiry_.add_to_commit(commit);
     }
     // The changes of an atomic turn wait for its end, because the turn may be undone or repeated.
     if (session_ != nullptr && !is_atomic()) {
@@ -373,7 +392,7 @@ bool Committer::commit(Moment moment, bool includes_changes)
         begin_span(commit);
     }
     commit.continues_turn = has_committed_mid_turn_;
-    if (handling_ == Handling::send) {
+    if (turn_.is_send) {
         commit.send = message_number(grain_.cell());
     }
     if (!queue_) {

@@ -7,9 +7,11 @@
 #include <janus/detail/message/timer.hpp>
 
 #include "commit/commit_queue.hpp"
+#include "commit/expiry.hpp"
 #include "commit/grain_context.hpp"
 #include "commit/grain_part.hpp"
 #include "commit/grain_state.hpp"
+#include "commit/turn_rules.hpp"
 #include "commit/undo_check.hpp"
 #include "message/effect_buffer.hpp"
 
@@ -25,6 +27,7 @@ public:
 
     /// Returns null unless the grain has session fields.
     GrainSession* session() const { return session_; }
+    Expiry& expiry() { return expiry_; }
     /// Returns what the current turn has sent.
     EffectBuffer& effects() { return effects_; }
     /// Returns the queue for the effects of the grain's tasks, which is made on first use.
@@ -49,9 +52,13 @@ public:
     /// Returns true if every requested save is complete.
     bool is_saved() const { return !is_save_requested_ && !state_.is_erased() && !queue_; }
 
-    /// Reports that the grain is about to take a message.
-    void begin_message(bool is_send);
-    bool is_handling_message() const { return handling_ != Handling::nothing; }
+    /// Reports that a turn begins which may change the state. `is_send` marks a one-way message.
+    void begin_turn(TurnCause cause, bool is_send = false);
+    bool is_handling_message() const { return turn_.cause != TurnCause::upkeep; }
+    /// Reports that a turn has ended which has only read the state.
+    void note_read(TurnCause cause);
+    /// Call it before the parts add their bookkeeping to the next commit.
+    void begin_upkeep(Moment moment);
     /// Reports that the grain is about to take a message in the middle of another.
     void begin_interleaved() { is_waiting_with_tasks_ = false; }
     /// Ends a message. Its changes are committed, and its effects are queued after that commit.
@@ -76,6 +83,11 @@ public:
 
 private:
     struct PooledTimer : Pooled, Timer {};
+    // The turn that the next commit ends.
+    struct OpenTurn {
+        TurnCause cause = TurnCause::upkeep;
+        bool is_send = false;
+    };
 
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
@@ -89,6 +101,7 @@ private:
     GrainState& state_;
     GrainParts const& parts_;
     GrainSession* const session_;
+    Expiry expiry_{grain_, state_};
     std::shared_ptr<TaskEffectQueue> tasks_; // null until the grain starts a task
     EffectBuffer effects_;
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
@@ -96,7 +109,7 @@ private:
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;
-    enum class Handling : std::uint8_t { nothing, ask, send } handling_ = Handling::nothing;
+    OpenTurn turn_;
     bool commits_every_turn_ = false;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message

@@ -73,8 +73,6 @@ public:
     virtual Behaviour begin_turn() { return {}; }
     /// Called after the handler of each message, before its commit.
     virtual void on_message_end() {}
-    /// Called from another part's `before_commit` when it has read the state for a caller.
-    virtual void on_read() {}
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
@@ -103,14 +101,10 @@ public:
     virtual bool prevents_leaving() const { return false; }
     /// Returns true if the part has work that runs the grain's code, and so needs its hooks first.
     virtual bool needs_code() const { return false; }
-    /// Returns true if the part will need that code as soon as the others have finished their work.
-    virtual bool postpones_code() const { return false; }
     /// Returns true if the part would lose something if the grain hibernated or released its cell.
     virtual bool needs_cell() const { return false; }
     /// Returns true while the part lets the row stay overdue on purpose.
     virtual bool is_backing_off() const { return false; }
-    /// Returns true if the part is about to erase the state, which must then not be written.
-    virtual bool discards_state() const { return false; }
 };
 
 using GrainParts = RankedList<GrainPart>;

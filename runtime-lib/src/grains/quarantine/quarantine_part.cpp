@@ -5,6 +5,7 @@
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "quarantine/quarantine.hpp"
@@ -64,12 +65,13 @@ public:
         if (attempts_.empty() || grain_.phase() != Phase::running) {
             return Step::proceed;
         }
+        Expiry const& expiry = grain_.incarnation().committer().expiry();
         // A hook that has committed a post before it ended its process runs again after the
         // delivery. The activation for that delivery says nothing about the hook.
-        if (!grain_.is_in_use() && grain_.parts.any(&GrainPart::postpones_code)) {
+        if (!grain_.is_in_use() && expiry.is_past_deadline()) {
             std::ranges::for_each(attempts_, &Attempt::abandon);
         }
-        if (!grain_.parts.any(&GrainPart::discards_state)) {
+        if (!expiry.is_due()) {
             attempts_.clear();
         }
         return Step::proceed;

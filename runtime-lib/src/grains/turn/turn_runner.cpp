@@ -22,7 +22,7 @@ void enter_turn(GrainActivation& grain, GrainTurn const& turn)
     }
     if (rules.commit != TurnCommit::read_only) {
         incarnation.state().is_untouched = false;
-        incarnation.committer().begin_message(false);
+        incarnation.committer().begin_turn(turn.cause);
     }
     if (rules.commit == TurnCommit::atomic) {
         // Undoing the turn must not drop what another handler has done.
@@ -102,10 +102,8 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
     turn.record(std::move(result));
     if (rules.commit == TurnCommit::atomic) {
         committer.end_atomic_turn();
-    } else if (rules.commit == TurnCommit::read_only && rules.is_use) {
-        for (auto const& part : grain.parts) {
-            part->on_read();
-        }
+    } else if (rules.commit == TurnCommit::read_only) {
+        committer.note_read(turn.cause);
     }
     is_crash_uncounted = was_crash_uncounted;
 }

@@ -139,7 +139,7 @@ void StateCheck::on_commit(GrainContext const& grain, GrainState& state, Commit 
     }
     row.budget_bytes += check_budget_bytes_per_commit;
     if (occasion.saves_fields && (row.budget_bytes > 0 || is_last) &&
-        !activation.parts.any(&GrainPart::discards_state)) {
+        !activation.incarnation().committer().expiry().is_due()) {
         row.budget_bytes -= std::ssize(row.bytes);
         compare_with_row(grain, state, row, occasion.has_effects && activation.is_in_use());
     }

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <janus/codec.hpp>
 
+#include "commit/expiry.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -20,9 +22,9 @@ bool is_dormant(GrainHost& host, GrainType const& type, StoreRow& row)
     GrainState state;
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
     read_hidden_fields(reader, state);
-    if (reader.failed() || std::ranges::any_of(part_kinds(), [&](PartKind const* kind) {
-            return kind->has_work_in(type, state);
-        })) {
+    if (reader.failed() || (expires(type) && !state.has_pending_work()) ||
+        std::ranges::any_of(part_kinds(),
+                            [&](PartKind const* kind) { return kind->has_work_in(type, state); })) {
         return false;
     }
     if (state.has_pending_work()) {

@@ -20,6 +20,8 @@
 #include <fmt/format.h>
 #include <map>
 
+#include "commit/expiry.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -36,7 +38,7 @@ using ScanShares = std::map<GrainType const*, ScanShare>;
 
 ScanNeed scan_need_of(GrainType const* type)
 {
-    ScanNeed need = ScanNeed::none;
+    ScanNeed need = expires(*type) ? ScanNeed::always : ScanNeed::none;
     for (PartKind const* const kind : part_kinds()) {
         need = std::max(need, kind->scan_need(*type));
     }

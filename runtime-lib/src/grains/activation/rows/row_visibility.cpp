@@ -3,21 +3,13 @@
 #include <janus/codec.hpp>
 
 #include "activation/part_kind.hpp"
+#include "commit/expiry.hpp"
 #include "commit/grain_context.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, std::int64_t now)
-{
-    RowFate fate = RowFate::kept;
-    for (PartKind const* const kind : part_kinds()) {
-        fate = std::max(fate, kind->fate_of(type, key, times, now));
-    }
-    return fate;
-}
 
 // No activation erases a row that it cannot read.
 bool has_work_or_damage(StoreRow& row)

@@ -40,12 +40,7 @@ public:
     void before_commit(Moment) override;
     Behaviour begin_turn() override;
     void add_to_commit(Commit& commit) override;
-    void before_last_commit() override
-    {
-        if (!grain_.incarnation().committer().is_atomic()) {
-            expire_replies();
-        }
-    }
+    void before_last_commit() override { expire_replies(); }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     bool has_turn() const override { return first_ == Progress::ready; }
     bool has_requests() const override { return !calls_.empty(); }

@@ -65,7 +65,7 @@ public:
     }
     void before_last_commit() override
     {
-        if (active_ && !committer().is_atomic()) {
+        if (active_) {
             active_->sender.clean_up();
         }
     }

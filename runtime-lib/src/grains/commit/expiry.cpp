@@ -1,0 +1,120 @@
+#include "commit/expiry.hpp"
+
+#include <algorithm>
+
+#include "commit/grain_session.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// The expiry time advances in steps of this fraction of the idle time. With more steps, a grain
+// that is only read would be written more often. With fewer steps, rows would be kept for longer.
+constexpr std::int64_t expiry_steps = 8;
+
+// Returns when a row with this `stored_at` expires, or 0 if the type does not expire. The key
+// shifts the steps, so that the grains of a type do not all expire at the same moments.
+std::int64_t expiry_time(GrainType const& type, std::string_view key, std::int64_t stored_at)
+{
+    if (!expires(type)) {
+        return 0;
+    }
+    std::int64_t const idle_time = type.expiry.millis();
+    std::int64_t const step = std::max<std::int64_t>(idle_time / expiry_steps, 1);
+    std::int64_t const earliest = stored_at + idle_time;
+    auto const shift = static_cast<std::int64_t>(checksum_of(key));
+    return earliest + step - (earliest + shift) % step;
+}
+
+std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
+{
+    return expiry_time(grain.type(), grain.key(), stored_at);
+}
+
+} // namespace
+
+// This must agree with `on_restore` and `is_due`. The time of a reminder or a post can
+// equal the expiry time by chance.
+RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, std::int64_t now)
+{
+    if (!expires(type) || times.next_reminder == 0 || times.next_reminder > now) {
+        return RowFate::kept;
+    }
+    std::int64_t const deadline = expiry_time(type, key, times.stored_at);
+    if (deadline > now) {
+        return RowFate::kept;
+    }
+    bool const may_have_work =
+        times.next_reminder != deadline || type.has_reminder_hook || type.posts;
+    return may_have_work ? RowFate::erased_without_pending_work : RowFate::erased;
+}
+
+std::int64_t Expiry::deadline() const
+{
+    return expiry_time(grain_, state_.row.stored_at->millis());
+}
+
+bool Expiry::is_past_deadline() const
+{
+    return is_enabled_ && is_stored() && now() >= deadline();
+}
+
+// What `on_activate` posts for an expired grain is delivered after the erasure.
+bool Expiry::can_expire() const
+{
+    auto const keeps_alive = [this](HiddenField const& field) {
+        return field.has_pending_work() && !(was_loaded_expired_ && field.is_bookkeeping());
+    };
+    return is_stored() && !state_.hidden.any(keeps_alive);
+}
+
+// A row that was written with another setting does not tell when the grain was last used, so the
+// idle time starts again. The row of a type that no longer expires loses its due time.
+void Expiry::on_restore(StoreRow const& row)
+{
+    if (can_expire() && row.next_reminder != earliest_due_time(state_.due_time(), deadline())) {
+        bool const has_expired_by_both =
+            is_due() && row.next_reminder != 0 && row.next_reminder <= now();
+        state_.must_write |= !has_expired_by_both;
+    }
+    was_loaded_expired_ = is_due() && !state_.must_write;
+}
+
+// A turn that changes nothing causes a write if the row could otherwise expire too early.
+void Expiry::note_use(GrainSession* session)
+{
+    JANUS_ASSERT(is_enabled_);
+    is_upkeep_ = false;
+    state_.must_write |= is_stored() && expiry_time(grain_, now()) > deadline();
+    // Only a row has an expiry time, so a grain whose state is all in its session needs one too.
+    if (session != nullptr && state_.row.stored_at.is_none() && !state_.is_erased() &&
+        session->has_unwritten_changes()) {
+        state_.unstored_values = UnstoredValues::seen;
+        state_.must_write = true;
+    }
+}
+
+void Expiry::begin_upkeep(Moment moment)
+{
+    is_upkeep_ = is_enabled_ && state_.has_bookkeeping() && !state_.is_erased() &&
+                 !state_.has_changed(moment);
+}
+
+void Expiry::add_to_commit(Commit& commit)
+{
+    was_loaded_expired_ = was_loaded_expired_ && is_due();
+    if (!commit.stores_fields()) {
+        return;
+    }
+    StoreWrite& write = *commit.row;
+    if ((is_upkeep_ || was_loaded_expired_ || is_erasing_) && state_.row.stored_at.is_some()) {
+        write.stored_at = state_.row.stored_at->millis();
+    }
+    if (!state_.has_pending_work()) {
+        write.next_reminder =
+            earliest_due_time(write.next_reminder, expiry_time(grain_, write.stored_at));
+    }
+}
+
+} // namespace janus::detail
