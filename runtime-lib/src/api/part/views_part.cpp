@@ -42,16 +42,10 @@ public:
     explicit ViewsPart(GrainActivation& grain) : grain_(grain) {}
 
     bool accept(Envelope& request, bool) override;
-    void before_commit(Moment) override;
+    void before_commit() override;
     void add_to_commit(Commit& commit) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool has_requests() const override { return !due_.empty() && !rest_; }
-    bool keeps_active() const override
-    {
-        return !parked_.empty() || (rest_ && !due_.empty()) ||
-               !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
-    }
-    bool needs_cell() const override { return !due_.empty() || !kept_.empty() || !parked_.empty(); }
+    bool needs(PartNeed what) const override;
 
 private:
     // What the part knows of the present activation.
@@ -80,6 +74,21 @@ private:
     std::optional<Countdown> task_check_;
     std::optional<Countdown> rest_; // while it runs, the due polls wait
 };
+
+bool ViewsPart::needs(PartNeed what) const
+{
+    switch (what) {
+    case PartNeed::to_reply:
+        return !due_.empty() && !rest_;
+    case PartNeed::to_stay_active:
+        return !parked_.empty() || (rest_ && !due_.empty()) ||
+               !std::ranges::all_of(kept_, &AcceptedPoll::is_abandoned);
+    case PartNeed::cell:
+        return !due_.empty() || !kept_.empty() || !parked_.empty();
+    default:
+        return false;
+    }
+}
 
 bool ViewsPart::accept(Envelope& request, bool)
 {
@@ -116,7 +125,7 @@ bool ViewsPart::may_have_changed()
     return (has_had_turn && !is_untouched) || was_expected || has_checked_tasks;
 }
 
-void ViewsPart::before_commit(Moment)
+void ViewsPart::before_commit()
 {
     TurnScheduler const& scheduler = grain_.incarnation().scheduler();
     changes_.is_counted = false;
@@ -134,7 +143,7 @@ void ViewsPart::before_commit(Moment)
         due_.splice(due_.end(), kept_);
     }
     if (has_running_tasks() && !task_check_) {
-        if (needs_cell()) {
+        if (needs(PartNeed::cell)) {
             task_check_.emplace(grain_.cell(), task_check_interval);
         } else {
             changes_.is_expected = true; // a grain without polls needs no timer

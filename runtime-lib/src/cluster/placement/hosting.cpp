@@ -30,8 +30,8 @@ bool is_quiet(GrainActivation const& grain)
     Cell const& cell = grain.cell();
     return grain.incarnation().scheduler().may_leave() && cell.waiter != nullptr &&
            cell.waiter->receives && cell.waiter->ready == nullptr && grain.commits() == nullptr &&
-           is_unattached(*cell.cold_state) && !grain.parts.any(&GrainPart::keeps_active) &&
-           !grain.parts.any(&GrainPart::has_requests) &&
+           is_unattached(*cell.cold_state) && !grain.parts.need(PartNeed::to_stay_active) &&
+           !grain.parts.need(PartNeed::to_reply) &&
            !grain.incarnation().scheduler().needs_hooks() &&
            !grain.incarnation().idle().is_deactivation_requested();
 }

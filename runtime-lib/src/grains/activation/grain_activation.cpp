@@ -209,7 +209,7 @@ bool GrainActivation::try_release()
 {
     JANUS_ASSERT(!incarnation_ && !former_commits_);
     ColdState const& cold_state = *cell().cold_state;
-    bool const is_remembered = parts.any(&GrainPart::needs_cell) || !listeners.is_empty() ||
+    bool const is_remembered = parts.need(PartNeed::cell) || !listeners.is_empty() ||
                                !cold_state.monitors.empty() || !cold_state.links.empty() ||
                                cold_state.crashes;
     if (is_remembered) {
@@ -319,8 +319,8 @@ bool GrainActivation::is_in_use() const
 
 bool GrainActivation::may_stay_overdue() const
 {
-    return (alarm_ && alarm_->is_backing_off()) || parts.any(&GrainPart::is_backing_off) ||
-           parts.any(&GrainPart::keeps_active);
+    return (alarm_ && alarm_->is_backing_off()) || parts.need(PartNeed::to_back_off) ||
+           parts.need(PartNeed::to_stay_active);
 }
 
 // An alarm that has outlived its activation still stands for work that the parts may not have seen.

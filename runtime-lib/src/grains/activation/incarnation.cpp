@@ -10,6 +10,7 @@
 #include "activation/admission.hpp"
 #include "activation/due/activation_alarm.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/part_calls.hpp"
 #include "activation/part_kind.hpp"
 #include "activation/rows/state_restoring.hpp"
 #include "actor/cold_state.hpp"
@@ -202,7 +203,7 @@ bool Incarnation::try_intercept(Envelope& request)
     if (is_for_maintenance() && role != RequestRole::query && role != RequestRole::command) {
         return false;
     }
-    if (may_requests_stay_ && grain_.parts.any(&GrainPart::defers_requests)) {
+    if (may_requests_stay_ && workflow_defers_requests(grain_)) {
         return false;
     }
     bool const is_taken = kind->ensure(grain_).accept(request, may_requests_stay_);

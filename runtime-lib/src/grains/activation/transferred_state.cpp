@@ -10,6 +10,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "activation/rows/state_restoring.hpp"
 
 namespace janus::detail {
@@ -26,9 +27,7 @@ try {
 std::unique_ptr<TransferredState> parts_to_transfer(GrainActivation const& grain)
 {
     StateWriter writer;
-    for (auto const& part : grain.parts) {
-        part->write_for_transfer(writer);
-    }
+    write_unstored_reminders(grain, writer);
     TransferredState state{writer.take(), grain.type().revision};
     return state.bytes.empty() ? nullptr : std::make_unique<TransferredState>(std::move(state));
 }

@@ -4,6 +4,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/hibernation.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
 #include "message/mailbox/backpressure.hpp"
@@ -55,7 +56,7 @@ bool TurnScheduler::may_leave() const
 
 bool TurnScheduler::needs_hooks() const
 {
-    return committer_.expiry().is_due() || grain_.parts.any(&GrainPart::needs_code);
+    return committer_.expiry().is_due() || grain_.parts.need(PartNeed::hooks);
 }
 
 void TurnScheduler::poll_parts(Moment moment)
@@ -69,7 +70,7 @@ void TurnScheduler::poll_parts(Moment moment)
     }
     committer_.begin_upkeep(moment);
     for (auto const& part : grain_.parts) {
-        part->before_commit(moment);
+        part->before_commit();
     }
 }
 
@@ -84,7 +85,7 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
         // The hooks of a migration could otherwise leave work that keeps the state alive.
         bool const discards_first = committer_.expiry().is_due() && grain_.is_in_use() &&
                                     idle_.reason() != DeactivationReason::migrating;
-        if (may_leave() && !discards_first && !grain_.parts.any(&GrainPart::prevents_leaving) &&
+        if (may_leave() && !discards_first && !grain_.parts.need(PartNeed::to_finish) &&
             route->try_begin_migration()) {
             idle_.set_reason(DeactivationReason::migrating);
             return is_committing ? Step::wait : Step::sleep;
@@ -113,7 +114,7 @@ TurnScheduler::Step TurnScheduler::between_messages()
         is_between_handlers() && !is_in_nursery() ? Moment::at_rest : Moment::mid_turn;
     if (!grain_.parts.empty()) [[unlikely]] {
         poll_parts(moment);
-        if (GrainPart* const part = grain_.parts.first(&GrainPart::extends_commit)) {
+        if (GrainPart* const part = prepare_workflow_turn(grain_)) {
             turn_owner_ = part;
             return Step::begin_turn;
         }
@@ -162,8 +163,8 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
         if (!grain_.host().is_stopping()) {
             grain_.request_reactivation();
         }
-    } else if (parts.any(&GrainPart::has_requests) ||
-               (parts.any(&GrainPart::keeps_active) && !idle_.is_deactivation_requested())) {
+    } else if (parts.need(PartNeed::to_reply) ||
+               (parts.need(PartNeed::to_stay_active) && !idle_.is_deactivation_requested())) {
         return Step::proceed;
     }
     if (!idle_.is_deactivation_requested()) {
@@ -177,8 +178,8 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
 TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committing)
 {
     Cell& cell = grain_.cell();
-    GrainPart* const offering = grain_.parts.first(&GrainPart::has_turn);
-    if (offering != nullptr || grain_.parts.any(&GrainPart::keeps_active)) {
+    GrainPart* const offering = grain_.parts.first_with(PartNeed::turn);
+    if (offering != nullptr || grain_.parts.need(PartNeed::to_stay_active)) {
         idle_.begin_message(); // the grain is not idle
     }
     if (!is_between_handlers() || grain_.phase() != Phase::running ||
@@ -200,7 +201,7 @@ TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committ
         has_had_turn_ = true;
         return Step::begin_turn;
     }
-    if (!idle_.is_deactivation_requested() && grain_.parts.any(&GrainPart::hold_messages)) {
+    if (!idle_.is_deactivation_requested() && hold_messages_for_outbox(grain_)) {
         state_.is_untouched = true; // no code of the grain runs before the next check
         return Step::wait;
     }
@@ -247,13 +248,13 @@ TurnScheduler::Step TurnScheduler::step_to_request()
 
 TurnScheduler::Step TurnScheduler::step_for_deactivation()
 {
-    if (grain_.parts.any(&GrainPart::prevents_leaving)) {
+    if (grain_.parts.need(PartNeed::to_finish)) {
         return Step::proceed;
     }
     // Grains with pending work could activate each other without end, and without any turn.
     if (!idle_.is_deactivation_requested() &&
         grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&
-        (has_had_turn_ || !grain_.parts.any(&GrainPart::keeps_active))) {
+        (has_had_turn_ || !grain_.parts.need(PartNeed::to_stay_active))) {
         idle_.set_reason(DeactivationReason::memory);
         return Step::sleep;
     }
@@ -283,7 +284,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (grain_.phase() != Phase::running) {
         return Step::proceed;
     }
-    if (grain_.parts.any(&GrainPart::has_requests) && is_between_handlers()) {
+    if (grain_.parts.need(PartNeed::to_reply) && is_between_handlers()) {
         return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
     }
     if (Step const step = step_for_deactivation(); step != Step::proceed) {
@@ -291,7 +292,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     }
     Step const step =
         idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
-                   !grain_.parts.any(&GrainPart::needs_cell) && fits_hibernation(grain_, state_));
+                   !grain_.parts.need(PartNeed::cell) && fits_hibernation(grain_, state_));
     if (step == Step::proceed && awaits_only_messages()) {
         state_.is_untouched = true; // no code of the grain runs before the next check
         return Step::wait_for_message;

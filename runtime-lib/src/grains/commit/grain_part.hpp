@@ -1,8 +1,8 @@
 #pragma once
-// A GrainPart is one optional feature of one grain. The activation and the committer know the
-// features only through this interface, and consult the parts in the order of their ranks. A part
-// is made on first use, and lives as long as the grain's cell. Only the turns of that cell use it.
-// docs/internals/grains.md states the rules between parts.
+// A GrainPart is one optional feature of one grain. The activation and the committer consult the
+// parts in the order of their ranks. A part is made on first use, and lives as long as the grain's
+// cell. Only the turns of that cell use it. A method belongs here only if two parts implement it;
+// see activation/part_calls.hpp for the rest, and docs/internals/grains.md for the rules.
 
 #include <optional>
 
@@ -16,9 +16,6 @@
 
 namespace janus::detail {
 
-struct StoredMessage;
-struct TurnOutcome;
-
 /// Describes how an incarnation has ended.
 struct IncarnationEnd {
     enum class State : std::uint8_t {
@@ -30,6 +27,17 @@ struct IncarnationEnd {
     State state;
     ExitReason const& reason;
     AskError error; ///< For the callers that are left without a reply.
+};
+
+/// What a part can need from its grain.
+enum class PartNeed : std::uint8_t {
+    turn,           ///< The part offers a turn, which precedes the mailbox.
+    to_reply,       ///< A request has been accepted, and has no reply yet.
+    to_stay_active, ///< The grain does not count as idle.
+    to_finish,      ///< A migration or a deactivation must wait. The part wakes the cell later.
+    hooks,          ///< The part has work that runs the grain's code.
+    cell,           ///< The part would lose something if the grain hibernated or released its cell.
+    to_back_off     ///< The part lets the row stay overdue on purpose.
 };
 
 class GrainPart {
@@ -46,67 +54,42 @@ public:
     virtual std::optional<PolledTask<bool>> load(StoreRow const&) { return std::nullopt; }
     /// Called when the row has been decoded, before any hook runs.
     virtual void on_restore(StoreRow const&) {}
-    /// Called after the hooks of a deactivation.
+    /// Called after the hooks of a deactivation, unless that has interrupted an atomic turn.
     virtual void before_last_commit() {}
     /// Returns after how long the part needs the grain again, if it does. The earliest time wins.
     virtual std::optional<Duration> on_end(IncarnationEnd const&) { return std::nullopt; }
     /// Called when the inactive grain is no longer known to belong to this process.
     virtual void on_leave() {}
-    /// Writes the hidden fields that the next host of the inactive grain would not find in a row.
-    virtual void write_for_transfer(StateWriter&) const {}
 
     // -- Whenever the grain waits for a message outside an atomic turn, in this order
     /// Continues the part's protocol. The commit that follows releases what it sends.
-    virtual void before_commit(Moment) {}
-    /// Returns true to get a turn at once, which shares the next commit with what has just
-    /// happened.
-    virtual bool extends_commit() { return false; }
+    virtual void before_commit() {}
     /// Returns a step other than `proceed` to take precedence over all messages.
     virtual Step next_step(bool /*is_committing*/) { return Step::proceed; }
-    /// Returns true to offer an atomic turn, which is committed as a whole or not at all.
-    virtual bool has_turn() const { return false; }
-    /// Returns true if the first message must stay in the mailbox. The part wakes the cell later.
-    virtual bool hold_messages() { return false; }
 
     // -- Turns and requests
-    /// Follows `extends_commit`, `has_turn` or the step `begin_turn`; see `Activation::begin_turn`.
+    /// Follows `PartNeed::turn` or the step `begin_turn`, and returns the result of `start_turn`.
     virtual Behaviour begin_turn() { return {}; }
-    /// Called after the handler of each message, before its commit.
+    /// Called after each turn that may have changed the state, before its commit.
     virtual void on_message_end() {}
     /// Moves the content out of a request of the part's kind, and returns true. If `may_stay`, it
     /// may return false instead, and take the request from the mailbox in `before_commit`.
     virtual bool accept(Envelope& /*request*/, bool /*may_stay*/) { return false; }
-    /// Returns true if requests must stay in the mailbox until the offered turns have run.
-    virtual bool defers_requests() const { return false; }
-    /// These two return true if the part has taken what the next commit removes from an outbox or
-    /// acknowledges. They are called between two handlers; see delivery/durable_call.hpp.
-    virtual bool accept_reply(std::int64_t /*call*/, TurnOutcome const&) { return false; }
-    virtual bool accept_notice(StoredMessage const&) { return false; }
-    /// Returns true if an ask with this message must fail with `MailboxFull`.
-    virtual bool refuses(Envelope& /*message*/, ReplySlot const& /*request*/) const
-    {
-        return false;
-    }
 
-    // -- Commits
     /// Called whenever the grain looks for changes. The commit has no row if that is unchanged.
     virtual void add_to_commit(Commit&) {}
 
-    // -- What the part needs from the activation
-    /// Returns true if a request has been accepted, and has no reply yet.
-    virtual bool has_requests() const { return false; }
-    /// Returns true while the grain does not count as idle.
-    virtual bool keeps_active() const { return false; }
-    /// Returns true while a migration or a deactivation must wait. The part wakes the cell later.
-    virtual bool prevents_leaving() const { return false; }
-    /// Returns true if the part has work that runs the grain's code, and so needs its hooks first.
-    virtual bool needs_code() const { return false; }
-    /// Returns true if the part would lose something if the grain hibernated or released its cell.
-    virtual bool needs_cell() const { return false; }
-    /// Returns true while the part lets the row stay overdue on purpose.
-    virtual bool is_backing_off() const { return false; }
+    /// The activation asks for one need at a time, because some answers read the clock or a list.
+    virtual bool needs(PartNeed) const { return false; }
 };
 
-using GrainParts = RankedList<GrainPart>;
+struct GrainParts : RankedList<GrainPart> {
+    /// Returns the first part with the need, or null.
+    GrainPart* first_with(PartNeed what) const
+    {
+        return first([what](GrainPart const& part) { return part.needs(what); });
+    }
+    bool need(PartNeed what) const { return first_with(what) != nullptr; }
+};
 
 } // namespace janus::detail

@@ -114,7 +114,7 @@ std::optional<std::string> GrainSession::restore()
                        grain_.type().name, problem);
 }
 
-// A grain with a session hibernates only outside a cluster (see `needs_cell`), and only when
+// A grain with a session hibernates only outside a cluster (see `needs`), and only when
 // all of its changes are committed.
 void GrainSession::resume()
 {
@@ -179,9 +179,10 @@ std::optional<Duration> GrainSession::on_end(IncarnationEnd const&)
 }
 
 // In a cluster, a session stays open for as long as the incarnation holds its replica.
-bool GrainSession::needs_cell() const
+bool GrainSession::needs(PartNeed what) const
 {
-    return state_ != nullptr ? grain_.route() != nullptr : has_local_copy();
+    return what == PartNeed::cell &&
+           (state_ != nullptr ? grain_.route() != nullptr : has_local_copy());
 }
 
 bool GrainSession::has_local_copy() const

@@ -48,7 +48,7 @@ public:
         return open(row.write_id);
     }
     std::optional<Duration> on_end(IncarnationEnd const&) override;
-    bool needs_cell() const override;
+    bool needs(PartNeed what) const override;
 
     /// Begins an incarnation, whose state must live until `on_end`.
     void attach(GrainState& state) { state_ = &state; }

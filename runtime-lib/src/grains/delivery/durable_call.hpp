@@ -16,4 +16,10 @@ AskError message_too_large();
 /// part for posts implements it.
 PostNumber add_stored_post(GrainActivation& grain, StoredPost post);
 
+/// These two return true if the grain's workflow has taken what the next commit removes from the
+/// outbox or acknowledges. Call them between two handlers. The part for workflows implements them.
+bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
+                            TurnOutcome const& outcome);
+bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice);
+
 } // namespace janus::detail

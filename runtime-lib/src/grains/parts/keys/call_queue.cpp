@@ -7,6 +7,7 @@
 #include "activation/admission.hpp"
 #include "activation/grain_route.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/history_event.hpp"
@@ -37,16 +38,12 @@ public:
     explicit CallQueue(GrainActivation& grain) : grain_(grain) {}
 
     bool accept(Envelope& request, bool may_stay) override;
-    void before_commit(Moment) override;
+    void before_commit() override;
     Behaviour begin_turn() override;
     void add_to_commit(Commit& commit) override;
     void before_last_commit() override { expire_replies(); }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
-    bool has_turn() const override { return first_ == Progress::ready; }
-    bool has_requests() const override { return !calls_.empty(); }
-    bool keeps_active() const override { return !parked_.empty(); }
-    bool prevents_leaving() const override { return has_turn() && calls_.front().is_exposed; }
-    bool needs_cell() const override { return !calls_.empty() || !parked_.empty(); }
+    bool needs(PartNeed what) const override;
 
 private:
     enum class Progress : std::uint8_t { unexamined, parked, ready, running, ended };
@@ -72,6 +69,25 @@ private:
     bool wants_call_ = false;
     bool has_just_run_ = false;
 };
+
+bool CallQueue::needs(PartNeed what) const
+{
+    switch (what) {
+    case PartNeed::turn:
+        return first_ == Progress::ready;
+    case PartNeed::to_reply:
+        return !calls_.empty();
+    case PartNeed::to_stay_active:
+        return !parked_.empty();
+    case PartNeed::to_finish:
+        // A client's call would not migrate with the mailbox, and might lose its order.
+        return first_ == Progress::ready && calls_.front().is_exposed;
+    case PartNeed::cell:
+        return !calls_.empty() || !parked_.empty();
+    default:
+        return false;
+    }
+}
 
 bool CallQueue::accept(Envelope& request, bool may_stay)
 {
@@ -118,7 +134,7 @@ void CallQueue::take_from_mailbox()
         return;
     }
     if (has_message(cell) && cell.cold_state->full_target.cell == nullptr &&
-        !grain_.parts.any(&GrainPart::has_requests)) {
+        !grain_.parts.need(PartNeed::to_reply)) {
         refuse_late_writes(grain_, grain_.has_unstored_turns());
         wants_call_ = true;
         has_message(cell);
@@ -128,7 +144,7 @@ void CallQueue::take_from_mailbox()
 
 // Replies to calls until it finds one that the grain must handle. A call that was ready before is
 // examined again, because another turn may have come first.
-void CallQueue::before_commit(Moment)
+void CallQueue::before_commit()
 {
     if (first_ == Progress::running) {
         return;
@@ -229,7 +245,7 @@ Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& mess
     if (call.request->is_abandoned()) {
         return AskError{AskError::Timeout{}};
     }
-    if (grain_.parts.any([&](auto const& part) { return part.refuses(message, *call.request); })) {
+    if (outbox_refuses(grain_, message, *call.request)) {
         return AskError{AskError::MailboxFull{}};
     }
     if (call.key.is_some() && !replies().has_space_for(*call.key)) {

@@ -25,8 +25,8 @@ public:
 
     /// Reports that the running turn has added a post. Panics if the outbox is far too large.
     void on_post();
-    /// These three implement the methods of GrainPart.
     void on_message_end();
+    /// These two implement the functions in activation/part_calls.hpp.
     bool refuses(Envelope& message, ReplySlot const& request) const;
     bool hold_messages();
 

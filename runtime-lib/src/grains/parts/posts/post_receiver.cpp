@@ -187,8 +187,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
 
 std::optional<PostReceipt> PostReceiver::pass_notice_on(PostNumber mark)
 {
-    auto const takes_it = [this](GrainPart& part) { return part.accept_notice(chosen_->message); };
-    if (!activation_of(grain_.cell()).parts.any(takes_it)) {
+    if (!pass_notice_to_workflow(activation_of(grain_.cell()), chosen_->message)) {
         return PostReceipt{PostReceipt::blocked, mark, {}, String("it does not accept that post")};
     }
     finish_turn({});

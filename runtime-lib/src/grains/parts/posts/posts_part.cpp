@@ -8,6 +8,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
@@ -52,6 +53,12 @@ public:
     explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
 
     PostNumber add(StoredPost post);
+    // Returns null unless the incarnation has used posts.
+    static PostProtocol* protocol_of(GrainActivation const& grain)
+    {
+        auto const* const part = grain.parts.find<PostsPart>();
+        return part != nullptr ? part->active_.get() : nullptr;
+    }
     Option<String> id_of_turn() const
     {
         return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
@@ -71,12 +78,8 @@ public:
     }
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
 
-    void before_commit(Moment) override;
-    bool has_turn() const override
-    {
-        return active_ && (active_->returned.has_turn() || active_->receiver.has_turn());
-    }
-    bool hold_messages() override { return active_ && active_->backpressure.hold_messages(); }
+    void before_commit() override;
+    bool needs(PartNeed what) const override;
     Behaviour begin_turn() override;
     void on_message_end() override
     {
@@ -85,25 +88,11 @@ public:
         }
     }
     bool accept(Envelope& request, bool) override;
-    bool refuses(Envelope& message, ReplySlot const& request) const override
-    {
-        return active_ && active_->backpressure.refuses(message, request);
-    }
-
-    bool has_requests() const override
-    {
-        return active_ && (!active_->queries.empty() || !active_->repairs.empty() ||
-                           !active_->receiver.is_idle());
-    }
-    bool keeps_active() const override { return has_pending_posts() || has_parked_delivery(); }
-    bool needs_code() const override { return active_ && active_->returned.needs_hook(); }
-    bool needs_cell() const override;
 
 private:
     PostProtocol& protocol();
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
-    bool has_parked_delivery() const { return active_ && active_->receiver.has_parked(); }
     bool is_in_post() const { return active_ && active_->receiver.is_in_turn(); }
     bool may_send() const;
     bool counts_as_crash(IncarnationEnd const& end) const;
@@ -165,7 +154,7 @@ bool PostsPart::may_send() const
             grain_.incarnation().scheduler().is_between_handlers());
 }
 
-void PostsPart::before_commit(Moment)
+void PostsPart::before_commit()
 {
     if (!active_ || grain_.phase() != Phase::running) {
         return;
@@ -211,12 +200,12 @@ void PostsPart::before_commit(Moment)
     }
 }
 
-// Returns true if a part has taken the outcome of a durable call, which then leaves the outbox.
+// Returns true if the workflow has taken the outcome of a durable call, which then leaves the
+// outbox.
 bool PostsPart::try_end_call(PostNumber number)
 {
     StoredPost const& post = active_->state.stored().outbox.at(number);
-    auto const takes_it = [&](GrainPart& part) { return part.accept_reply(number, *post.outcome); };
-    if (post.kind != PostKind::call || !grain_.parts.any(takes_it)) {
+    if (post.kind != PostKind::call || !pass_reply_to_workflow(grain_, number, *post.outcome)) {
         return false;
     }
     active_->state.remove(number);
@@ -244,12 +233,29 @@ Behaviour PostsPart::begin_turn()
                                                            : active_->receiver.take_turn());
 }
 
-// `recover_at` is 0 only once the outbox is empty and has been cleaned.
-bool PostsPart::needs_cell() const
+bool PostsPart::needs(PartNeed what) const
 {
-    return !crashed_.is_empty() || has_requests() || has_parked_delivery() ||
-           (active_ && (active_->state.stored().recover_at != 0 || active_->state.is_changed() ||
-                        needs_pruning(active_->state)));
+    if (!active_) {
+        return what == PartNeed::cell && !crashed_.is_empty();
+    }
+    PostProtocol const& posts = *active_;
+    switch (what) {
+    case PartNeed::turn:
+        return posts.returned.has_turn() || posts.receiver.has_turn();
+    case PartNeed::to_reply:
+        return !posts.queries.empty() || !posts.repairs.empty() || !posts.receiver.is_idle();
+    case PartNeed::to_stay_active:
+        return has_pending_posts() || posts.receiver.has_parked();
+    case PartNeed::hooks:
+        return posts.returned.needs_hook();
+    case PartNeed::cell:
+        // `recover_at` is 0 only once the outbox is empty and has been cleaned.
+        return !crashed_.is_empty() || needs(PartNeed::to_reply) || posts.receiver.has_parked() ||
+               posts.state.stored().recover_at != 0 || posts.state.is_changed() ||
+               needs_pruning(posts.state);
+    default:
+        return false;
+    }
 }
 
 // A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again. The
@@ -338,6 +344,18 @@ PartKind const& posts_kind()
 {
     static constexpr PostsKind kind{};
     return kind;
+}
+
+bool hold_messages_for_outbox(GrainActivation const& grain)
+{
+    PostProtocol* const posts = PostsPart::protocol_of(grain);
+    return posts != nullptr && posts->backpressure.hold_messages();
+}
+
+bool outbox_refuses(GrainActivation const& grain, Envelope& message, ReplySlot const& request)
+{
+    PostProtocol const* const posts = PostsPart::protocol_of(grain);
+    return posts != nullptr && posts->backpressure.refuses(message, request);
 }
 
 PostNumber add_stored_post(GrainActivation& grain, StoredPost post)

@@ -11,6 +11,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/observation/history_event.hpp"
@@ -99,16 +100,12 @@ public:
         is_firing_forgotten_ |= timer_.is_firing() && timer_.firing().name == name;
     }
 
+    Reminders const& kept_while_inactive() const { return timer_.stored; }
+
     void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     void on_leave() override { timer_.stored = {}; }
-    void write_for_transfer(StateWriter& writer) const override
-    {
-        if (grain_.type().persist == Persist::never) {
-            timer_.stored.write(writer);
-        }
-    }
-    void before_commit(Moment) override;
+    void before_commit() override;
     Step next_step(bool is_committing) override;
     Behaviour begin_turn() override;
     void add_to_commit(Commit& commit) override
@@ -119,21 +116,14 @@ public:
             reminders().note_stored();
         }
     }
-    bool keeps_active() const override { return attempt_.is_waiting(); }
-    bool needs_code() const override { return has_hook() && is_due(reminders()); }
-    bool needs_cell() const override
-    {
-        bool const is_only_copy = grain_.type().persist == Persist::never && !grain_.is_active();
-        return timer_.is_firing() || !attempt_.is_empty() ||
-               (!known().is_empty() && (is_only_copy || timer_.has_failures() || !has_hook()));
-    }
-    bool is_backing_off() const override
-    {
-        return has_hook() ? timer_.is_backing_off() : is_due(known());
-    }
+    bool needs(PartNeed what) const override;
 
 private:
     GrainState& state() const { return grain_.incarnation().state(); }
+    bool is_only_copy() const
+    {
+        return grain_.type().persist == Persist::never && !grain_.is_active();
+    }
     bool has_hook() const { return grain_.type().has_reminder_hook; }
     RemindersField const* field() const
     {
@@ -161,6 +151,23 @@ private:
     bool is_firing_forgotten_ = false; // so an equal reminder is a new one
     std::vector<String> quarantined_;  // an operator may have released some of them
 };
+
+bool RemindersPart::needs(PartNeed what) const
+{
+    switch (what) {
+    case PartNeed::to_stay_active:
+        return attempt_.is_waiting();
+    case PartNeed::hooks:
+        return has_hook() && is_due(reminders());
+    case PartNeed::cell:
+        return timer_.is_firing() || !attempt_.is_empty() ||
+               (!known().is_empty() && (is_only_copy() || timer_.has_failures() || !has_hook()));
+    case PartNeed::to_back_off:
+        return has_hook() ? timer_.is_backing_off() : is_due(known());
+    default:
+        return false;
+    }
+}
 
 // An inactive grain that stores nothing has its reminders only in the timer.
 void RemindersPart::on_restore(StoreRow const&)
@@ -203,7 +210,7 @@ bool RemindersPart::is_hook_quarantined() const
 }
 
 // For a grain that stores nothing, the end of a turn takes the place of a write.
-void RemindersPart::before_commit(Moment)
+void RemindersPart::before_commit()
 {
     if (grain_.type().persist == Persist::never &&
         (std::exchange(state().must_write, false) || reminders().is_empty())) {
@@ -380,6 +387,14 @@ public:
 };
 
 } // namespace
+
+void write_unstored_reminders(GrainActivation const& grain, StateWriter& writer)
+{
+    auto const* const part = grain.parts.find<RemindersPart>();
+    if (part != nullptr && grain.type().persist == Persist::never) {
+        part->kept_while_inactive().write(writer);
+    }
+}
 
 PartKind const& reminders_kind()
 {

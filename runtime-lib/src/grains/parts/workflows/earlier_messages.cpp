@@ -29,7 +29,7 @@ bool EarlierMessages::are_taken() const
 // A request whose caller has given up leaves the mailbox without being counted.
 bool EarlierMessages::try_finish()
 {
-    if (grain_.parts.any(&GrainPart::has_turn)) {
+    if (grain_.parts.need(PartNeed::turn)) {
         return false;
     }
     std::uint32_t const taken = taken_messages_of(grain_);

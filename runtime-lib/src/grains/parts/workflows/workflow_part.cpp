@@ -4,6 +4,8 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "message/runtime.hpp"
 #include "turn/turn_runner.hpp"
@@ -101,7 +103,7 @@ bool WorkflowPart::awaits_attempt() const
            active_->instance.is_due();
 }
 
-void WorkflowPart::before_commit(Moment)
+void WorkflowPart::before_commit()
 {
     if (!active_) {
         return;
@@ -175,8 +177,8 @@ bool WorkflowPart::try_time_out()
 
 bool WorkflowPart::has_waiting_message() const
 {
-    return has_message(grain_.cell()) || grain_.parts.any(&GrainPart::has_turn) ||
-           grain_.parts.any(&GrainPart::has_requests);
+    return has_message(grain_.cell()) || grain_.parts.need(PartNeed::turn) ||
+           grain_.parts.need(PartNeed::to_reply);
 }
 
 // Returns true if a segment can begin now. Otherwise the cell is woken when that may have changed.
@@ -300,7 +302,7 @@ void WorkflowPart::leave_memory_if_quiet()
     } else if (!active_->quiet_time) {
         active_->quiet_time.emplace(grain_.cell(), workflow_quiet_time);
     } else if (active_->quiet_time->has_ended() && !has_waiting_message()) {
-        if (grain_.parts.any(&GrainPart::keeps_active)) {
+        if (grain_.parts.need(PartNeed::to_stay_active)) {
             // Nothing wakes the cell when a caller of `Result` gives up.
             active_->quiet_time.emplace(grain_.cell(), min_wait_outside_memory);
         } else {
@@ -382,38 +384,58 @@ bool WorkflowPart::accept(Envelope& request, bool)
     return true;
 }
 
-// A stream of posts or of calls with a key could otherwise delay a timeout forever.
-bool WorkflowPart::defers_requests() const
+bool WorkflowPart::needs(PartNeed what) const
 {
-    return active_ && active_->before_timeout && active_->before_timeout->are_taken();
-}
-
-bool WorkflowPart::accept_reply(std::int64_t call, TurnOutcome const& outcome)
-{
-    if (active_) {
-        active_->instance.on_reply(call, outcome);
+    switch (what) {
+    case PartNeed::to_reply:
+        return !commands_.empty();
+    case PartNeed::to_stay_active:
+        return active_ && (attempt_ || active_->permission.is_waiting() || waiters_.has_callers());
+    case PartNeed::to_finish:
+        return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
+    case PartNeed::hooks:
+        return active_ &&
+               (attempt_ || stored().has_untested_condition() || active_->instance.is_due());
+    case PartNeed::cell:
+        return active_ || attempt_;
+    default:
+        return false;
     }
-    return active_.has_value();
 }
 
-bool WorkflowPart::accept_notice(StoredMessage const& notice)
+ActiveWorkflow* WorkflowPart::active_in(GrainActivation const& grain)
 {
-    return active_ && active_->instance.on_notice(notice);
+    auto* const part = grain.parts.find<WorkflowPart>();
+    return part != nullptr && part->active_ ? &*part->active_ : nullptr;
 }
 
-bool WorkflowPart::keeps_active() const
+GrainPart* prepare_workflow_turn(GrainActivation const& grain)
 {
-    return active_ && (attempt_ || active_->permission.is_waiting() || waiters_.has_callers());
+    auto* const part = grain.parts.find<WorkflowPart>();
+    return part != nullptr && part->extends_commit() ? part : nullptr;
 }
 
-bool WorkflowPart::prevents_leaving() const
+// A stream of posts or of calls with a key could otherwise delay a timeout forever.
+bool workflow_defers_requests(GrainActivation const& grain)
 {
-    return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
+    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
+    return active != nullptr && active->before_timeout && active->before_timeout->are_taken();
 }
 
-bool WorkflowPart::needs_code() const
+bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
+                            TurnOutcome const& outcome)
 {
-    return active_ && (attempt_ || stored().has_untested_condition() || active_->instance.is_due());
+    ActiveWorkflow* const active = WorkflowPart::active_in(grain);
+    if (active != nullptr) {
+        active->instance.on_reply(call, outcome);
+    }
+    return active != nullptr;
+}
+
+bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice)
+{
+    ActiveWorkflow* const active = WorkflowPart::active_in(grain);
+    return active != nullptr && active->instance.on_notice(notice);
 }
 
 } // namespace janus::detail

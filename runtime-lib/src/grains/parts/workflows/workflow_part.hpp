@@ -44,27 +44,23 @@ public:
 
     ActiveWorkflow& active() { return *active_; }
     ResultWaiters& waiters() { return waiters_; }
+    /// Returns null unless the grain is an active workflow.
+    static ActiveWorkflow* active_in(GrainActivation const& grain);
+    /// Implements `prepare_workflow_turn`.
+    bool extends_commit();
 
     void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
     void on_leave() override { attempt_.reset(); }
 
-    void before_commit(Moment) override;
-    bool extends_commit() override;
+    void before_commit() override;
     Step next_step(bool is_committing) override;
     Behaviour begin_turn() override;
     void on_message_end() override;
     void add_to_commit(Commit& commit) override;
     bool accept(Envelope& request, bool) override;
-    bool defers_requests() const override;
-    bool accept_reply(std::int64_t call, TurnOutcome const& outcome) override;
-    bool accept_notice(StoredMessage const& notice) override;
 
-    bool has_requests() const override { return !commands_.empty(); }
-    bool keeps_active() const override;
-    bool prevents_leaving() const override;
-    bool needs_code() const override;
-    bool needs_cell() const override { return active_ || attempt_; }
+    bool needs(PartNeed what) const override;
 
 private:
     StoredWorkflow const& stored() const { return active_->instance.stored(); }
