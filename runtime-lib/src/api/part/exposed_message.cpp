@@ -16,14 +16,14 @@ namespace {
 class OutsideTurn {
 public:
     explicit OutsideTurn(GrainState& state)
-        : state_(state), was_untouched_(state.is_untouched),
+        : state_(state), was_untouched_(state.is_untouched()),
           effects_(std::exchange(current().effects, nullptr))
     {}
     OutsideTurn(OutsideTurn const&) = delete;
     OutsideTurn& operator=(OutsideTurn const&) = delete;
     ~OutsideTurn()
     {
-        state_.is_untouched = was_untouched_;
+        state_.restore_promise(was_untouched_);
         current().effects = effects_;
     }
 

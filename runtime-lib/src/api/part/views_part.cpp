@@ -111,7 +111,7 @@ bool ViewsPart::may_have_changed()
     GrainState const& state = grain_.incarnation().state();
     GrainType const& type = grain_.type();
     // A turn's promise to change nothing covers only the stored fields.
-    bool const is_untouched = state.is_untouched && type.persist == Persist::turn &&
+    bool const is_untouched = state.is_untouched() && type.persist == Persist::turn &&
                               !type.has_transient_state && !type.has_session;
     bool const has_had_turn =
         std::exchange(changes_.turns_seen, state.turns_begun) != state.turns_begun;

@@ -251,12 +251,12 @@ void GrainActivation::begin_message() noexcept
 bool GrainActivation::begin_interleaved() noexcept
 {
     incarnation_->committer().begin_interleaved();
-    return std::exchange(incarnation_->state().is_untouched, false);
+    return incarnation_->state().withdraw_promise();
 }
 
 void GrainActivation::end_interleaved(bool untouched) noexcept
 {
-    incarnation_->state().is_untouched = untouched;
+    incarnation_->state().restore_promise(untouched);
     GrainTurnMetrics::count_interleaved(*this);
 }
 

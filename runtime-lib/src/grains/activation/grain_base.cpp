@@ -234,7 +234,7 @@ void grain_save()
 
 void state_unchanged()
 {
-    detail::own_activation().incarnation().state().is_untouched = true;
+    detail::own_activation().incarnation().state().promise_no_change();
 }
 
 } // namespace janus

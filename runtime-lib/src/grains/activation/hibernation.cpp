@@ -66,7 +66,7 @@ bool is_unattached(ColdState const& cold_state)
 
 bool fits_hibernation(GrainContext const& grain, GrainState const& state)
 {
-    return grain.type().hibernates && !state.must_write &&
+    return grain.type().hibernates && !state.must_write() &&
            !state.hidden.any(&has_work_in_progress) && state.unknown.is_empty() &&
            state.newer_revision == 0 && state.unstored_values == UnstoredValues::none &&
            grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state) &&

@@ -76,7 +76,7 @@ Incarnation::Incarnation(GrainActivation& grain, std::unique_ptr<Hibernation> re
 {
     state_.row = resumed->row.unpack();
     state_.hidden = std::move(resumed->hidden);
-    state_.is_untouched = true;
+    state_.promise_no_change();
     idle_.resume(resumed->timeout_at);
     resumed_from_ = std::move(resumed);
 }
@@ -233,8 +233,8 @@ try {
         resumed_from_.reset();
         state_.note_unstored_fields();
     }
-    if (state_.is_untouched && scheduler_.is_in_nursery()) {
-        state_.is_untouched = false; // the promise of a handler does not cover the grain's tasks
+    if (state_.is_untouched() && scheduler_.is_in_nursery()) {
+        state_.withdraw_promise(); // the promise of a handler does not cover the grain's tasks
     }
     if (grain_.host().outage().has_retries()) [[unlikely]] {
         admit_messages();

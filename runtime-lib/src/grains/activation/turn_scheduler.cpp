@@ -145,7 +145,7 @@ TurnScheduler::Step TurnScheduler::step_for_maintenance(bool is_wanted)
         return is_wanted || has_message(grain_.cell()) || needs_hooks();
     };
     Moment const moment = Moment::at_rest;
-    state_.is_untouched = true;
+    state_.promise_no_change();
     if (!needs_code()) {
         poll_parts(moment);
     }
@@ -202,7 +202,7 @@ TurnScheduler::Step TurnScheduler::step_for_parts(Moment moment, bool is_committ
         return Step::begin_turn;
     }
     if (!idle_.is_deactivation_requested() && hold_messages_for_outbox(grain_)) {
-        state_.is_untouched = true; // no code of the grain runs before the next check
+        state_.promise_no_change(); // no code of the grain runs before the next check
         return Step::wait;
     }
     return Step::proceed;
@@ -225,7 +225,7 @@ TurnScheduler::Step TurnScheduler::step_during_commit(Moment moment)
             return Step::proceed;
         }
     }
-    state_.is_untouched = true; // no code of the grain runs before the next check
+    state_.promise_no_change(); // no code of the grain runs before the next check
     return step;
 }
 
@@ -237,7 +237,7 @@ TurnScheduler::Step TurnScheduler::step_to_request()
     if (!cold_state.postponed.empty()) {
         return Step::proceed;
     }
-    state_.is_untouched = true; // no code of the grain runs before the next check
+    state_.promise_no_change(); // no code of the grain runs before the next check
     if (cold_state.full_target.cell != nullptr &&
         !capacity_or_wait(grain_.cell(), cold_state.full_target)) {
         return Step::wait;
@@ -294,7 +294,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
         idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
                    !grain_.parts.need(PartNeed::cell) && fits_hibernation(grain_, state_));
     if (step == Step::proceed && awaits_only_messages()) {
-        state_.is_untouched = true; // no code of the grain runs before the next check
+        state_.promise_no_change(); // no code of the grain runs before the next check
         return Step::wait_for_message;
     }
     return step;

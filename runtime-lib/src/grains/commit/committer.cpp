@@ -233,7 +233,7 @@ void Committer::end_message(Moment moment)
     }
     is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
     effects_.ended_turn.reset();
-    state_.is_untouched = false;
+    state_.withdraw_promise();
     is_save_requested_ = false;
     turn_ = {};
     has_committed_mid_turn_ = has_committed_mid_turn_ && moment == Moment::mid_turn;
@@ -331,7 +331,7 @@ bool Committer::has_unstored_turns() const noexcept
 bool Committer::take_due_save()
 {
     Persist const persist = grain_.type().persist;
-    if (persist == Persist::turn || state_.must_write) {
+    if (persist == Persist::turn || state_.must_write()) {
         return true;
     }
     if (persist == Persist::interval &&

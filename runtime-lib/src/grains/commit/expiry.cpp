@@ -76,9 +76,11 @@ void Expiry::on_restore(StoreRow const& row)
     if (can_expire() && row.next_reminder != earliest_due_time(state_.due_time(), deadline())) {
         bool const has_expired_by_both =
             is_due() && row.next_reminder != 0 && row.next_reminder <= now();
-        state_.must_write |= !has_expired_by_both;
+        if (!has_expired_by_both) {
+            state_.require_write();
+        }
     }
-    was_loaded_expired_ = is_due() && !state_.must_write;
+    was_loaded_expired_ = is_due() && !state_.must_write();
 }
 
 // A turn that changes nothing causes a write if the row could otherwise expire too early.
@@ -86,12 +88,14 @@ void Expiry::note_use(GrainSession* session)
 {
     JANUS_ASSERT(is_enabled_);
     is_upkeep_ = false;
-    state_.must_write |= is_stored() && expiry_time(grain_, now()) > deadline();
+    if (is_stored() && expiry_time(grain_, now()) > deadline()) {
+        state_.require_write();
+    }
     // Only a row has an expiry time, so a grain whose state is all in its session needs one too.
     if (session != nullptr && state_.row.stored_at.is_none() && !state_.is_erased() &&
         session->has_unwritten_changes()) {
         state_.unstored_values = UnstoredValues::seen;
-        state_.must_write = true;
+        state_.require_write();
     }
 }
 

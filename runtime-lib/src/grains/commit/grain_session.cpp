@@ -144,7 +144,7 @@ std::string GrainSession::encoded()
 
 void GrainSession::add_changes(Commit& commit)
 {
-    if (state_->is_untouched && !is_in_doubt_) {
+    if (state_->is_untouched() && !is_in_doubt_) {
         return;
     }
     std::string bytes = encoded();

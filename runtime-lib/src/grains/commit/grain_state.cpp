@@ -68,8 +68,8 @@ void GrainState::show(StateParts& parts)
 
 bool GrainState::has_changed(Moment moment)
 {
-    bool const is_forced = must_write || hidden.any(&HiddenField::is_changed);
-    if (is_untouched && !is_forced) {
+    bool const is_forced = must_write_ || hidden.any(&HiddenField::is_changed);
+    if (is_untouched_ && !is_forced) {
         return false;
     }
     return row.contents.has_changed(*this, moment) || is_forced;
@@ -117,7 +117,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         }
         row.contents.write(*this, moment, write.emplace(), min_bytes);
         add_layout(*write);
-        must_write = false;
+        must_write_ = false;
         write->next_reminder = due_time();
         if (stores_only_bookkeeping() &&
             (has_seen_values || *unstored_fields != encode(Bookkeeping::omitted))) {
@@ -186,7 +186,7 @@ void GrainState::roll_back()
         }
         keep_unknown_fields(reader);
     });
-    must_write = false;
+    must_write_ = false;
     note_unstored_fields();
 }
 
@@ -203,7 +203,7 @@ void GrainState::erase(bool is_durable)
     object->construct();
     unstored_values = UnstoredValues::none;
     unknown = {};
-    must_write = false;
+    must_write_ = false;
     for (auto const& field : hidden) {
         field->erase();
     }

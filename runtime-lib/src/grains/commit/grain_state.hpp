@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
@@ -60,6 +61,20 @@ public:
     /// has been changed again by then. A row with bookkeeping gets `no_fields_revision` instead.
     void erase(bool is_durable);
 
+    /// Promises that no field changes until the next commit, which saves encoding and comparing
+    /// them.
+    void promise_no_change() { is_untouched_ = true; }
+    bool is_untouched() const { return is_untouched_; }
+    /// Call it before code runs that the promise does not cover. Returns whether there was one.
+    bool withdraw_promise() { return std::exchange(is_untouched_, false); }
+    /// Call it after code whose own promise must not count for the turn around it.
+    void restore_promise(bool was_untouched) { is_untouched_ = was_untouched; }
+    /// Makes the end of this turn write the row, whatever has changed and whatever the interval is.
+    void require_write() { must_write_ = true; }
+    bool must_write() const { return must_write_; }
+    /// Takes the place of that write in a grain that stores nothing. Returns `must_write()`.
+    bool take_required_write() { return std::exchange(must_write_, false); }
+
     /// Returns the hidden field of class `T`, which is made on first use.
     template <class T> T& ensure_field()
     {
@@ -105,10 +120,6 @@ public:
     std::uint32_t newer_revision = 0;
     /// Counts the messages and other turns that have begun, and wraps around.
     std::uint32_t turns_begun = 0;
-    /// True if a part has changed the user's state in a way that a crash must not lose.
-    bool must_write = false;
-    /// True if the message being handled changes no field, which saves encoding and comparing them.
-    bool is_untouched = false;
     UnstoredValues unstored_values = UnstoredValues::none;
 
 private:
@@ -124,6 +135,8 @@ private:
     bool keeps_layout() const;
     void add_layout(StoreWrite& write);
 
+    bool must_write_ = false;
+    bool is_untouched_ = false;
     std::unique_ptr<Erasure> erased_;
 };
 

@@ -21,7 +21,7 @@ void enter_turn(GrainActivation& grain, GrainTurn const& turn)
         turn.attempt->begin(turn.number);
     }
     if (rules.commit != TurnCommit::read_only) {
-        incarnation.state().is_untouched = false;
+        incarnation.state().withdraw_promise();
         incarnation.committer().begin_turn(turn.cause);
     }
     if (rules.commit == TurnCommit::atomic) {

@@ -78,7 +78,7 @@ public:
     void set(Reminder const& reminder)
     {
         reminders().set(reminder, now());
-        state().must_write = true;
+        state().require_write();
     }
     bool is_due_after(String const& name, std::int64_t time) const
     {
@@ -91,12 +91,14 @@ public:
         if (!reminders().has_interval(name, delay, period) ||
             is_due_after(name, time + std::max(delay, period) + max_clock_difference.millis())) {
             reminders().set_after({name, time + delay, period}, time);
-            state().must_write = true;
+            state().require_write();
         }
     }
     void forget(String const& name)
     {
-        state().must_write |= reminders().forget(name);
+        if (reminders().forget(name)) {
+            state().require_write();
+        }
         is_firing_forgotten_ |= timer_.is_firing() && timer_.firing().name == name;
     }
 
@@ -175,7 +177,9 @@ void RemindersPart::on_restore(StoreRow const&)
     if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
         reminders() = std::move(timer_.stored);
     } else {
-        state().must_write |= has_hook() && reminders().apply_current_zone_rules();
+        if (has_hook() && reminders().apply_current_zone_rules()) {
+            state().require_write();
+        }
     }
     timer_.stored = {};
     reminders().note_stored();
@@ -213,7 +217,7 @@ bool RemindersPart::is_hook_quarantined() const
 void RemindersPart::before_commit()
 {
     if (grain_.type().persist == Persist::never &&
-        (std::exchange(state().must_write, false) || reminders().is_empty())) {
+        (state().take_required_write() || reminders().is_empty())) {
         reminders().note_stored();
     }
 }
@@ -311,7 +315,9 @@ void RemindersPart::complete()
 {
     JANUS_ASSERT(timer_.is_firing());
     if (!is_firing_forgotten_) {
-        state().must_write |= reminders().complete(timer_.firing(), now());
+        if (reminders().complete(timer_.firing(), now())) {
+            state().require_write();
+        }
     }
     timer_.complete_firing();
 }

@@ -145,7 +145,7 @@ bool WorkflowPart::has_only_own_changes() const
         std::get<0>(*posts->stored().outbox.end().previous()) > posts->written_clock();
     return !has_new_post &&
            (active_->assign_input ||
-            (incarnation.state().is_untouched && !incarnation.committer().is_handling_message()));
+            (incarnation.state().is_untouched() && !incarnation.committer().is_handling_message()));
 }
 
 // A condition is evaluated before the commit of each turn, so that a crash after that commit cannot
@@ -365,7 +365,7 @@ void WorkflowPart::add_to_commit(Commit& commit)
     }
     active_->assign_input = nullptr;
     bool const is_probed = std::exchange(active_->has_just_run, false) || !grain_.is_in_use() ||
-                           grain_.incarnation().state().is_untouched;
+                           grain_.incarnation().state().is_untouched();
     if (commit.stores_fields() && awaits_condition() && !is_probed &&
         !stored().has_untested_condition()) {
         active_->instance.field().edit().step.untested_since = active_->instance.now();
