@@ -31,7 +31,12 @@ namespace {
 json::array schemas_in(std::string const& path)
 try {
     std::ifstream file(path);
-    return parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
+    json::array all = parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
+    if (!std::ranges::all_of(all,
+                             [](json::value const& one) { return Schema{one}.has_messages(); })) {
+        throw Problem("it describes no messages");
+    }
+    return all;
 } catch (std::exception const&) {
     throw Problem(
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));

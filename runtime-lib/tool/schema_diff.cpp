@@ -9,7 +9,6 @@
 #include "message_diff.hpp"
 #include "schema_view.hpp"
 #include "state_diff.hpp"
-#include "type_comparison.hpp"
 #include "workflow_diff.hpp"
 
 namespace janus::tool {
@@ -18,34 +17,34 @@ namespace {
 
 void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    TypeComparison keys;
-    keys.compare(now.name() + ".key", before.key(), now.key());
-    std::erase_if(keys.found, [](Difference const& one) { return !one.loses_data; });
-    if (keys.renumbers_cases) {
-        all.insert(all.end(), keys.found.begin(), keys.found.end());
-    } else if (keys.changes_bytes || !keys.found.empty()) {
-        all.push_back(
-            {true, now.name(),
-             fmt::format("its key has changed, from {} to {}: existing grains would not be "
-                         "found; keep the old grain and add a new one",
-                         before.key().name(), now.key().name())});
-    }
+    using enum LayoutDifference::Kind;
     bool const is_revised = now.revision() > before.revision();
-    for (std::string const& place : keys.new_numbers) {
-        all.push_back(
-            {!is_revised, place,
-             fmt::format(
-                 "is a new case in the key; old nodes can neither host nor refer to such a grain{}",
-                 is_revised ? "" : ", so raise the grain's @revision")});
+    for (auto const& one :
+         compare_types(now.name() + ".key", before.key(), now.key(), LayoutUse::key)) {
+        if (one.kind == removed && is_enum_or_flags(one.reader)) {
+            std::string const effect = one.counterpart.empty()
+                                           ? summary_of(one)
+                                           : fmt::format("would be read as `{}`", one.counterpart);
+            all.push_back({true, one.place,
+                           fmt::format("{}; it is stored by number: write `{} = {}`", effect,
+                                       one.member.name, one.member.number)});
+        } else if (one.kind == added) {
+            all.push_back({!is_revised, one.place,
+                           fmt::format("is a new case in the key; old nodes can neither host nor "
+                                       "refer to such a grain{}",
+                                       is_revised ? "" : ", so raise the grain's @revision")});
+        } else if (one.effect != ReadEffect::none) {
+            all.push_back(
+                {true, now.name(),
+                 fmt::format("its key has changed, from {} to {}: existing grains would not be "
+                             "found; keep the old grain and add a new one",
+                             before.key().name(), now.key().name())});
+        }
     }
 }
 
-// A schema that an earlier Janus has saved does not describe the work.
 void compare_pending_work(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    if (!before.facts.as_object().contains("work") || !now.facts.as_object().contains("work")) {
-        return;
-    }
     auto const has = [](Schema const& schema, char const* work) {
         return std::ranges::count(schema.facts.at("work").as_array(), json::value(work)) != 0;
     };
@@ -86,16 +85,10 @@ void compare_sessions(Schema const& before, Schema const& now, std::vector<Diffe
         all.push_back({true, place, "is gone, so the sessions in progress would be lost"});
         return;
     }
-    TypeComparison session;
-    session.compare(place, before.session(), now.session());
-    for (Difference& one : session.found) {
-        if (one.text.ends_with(needs_migration)) {
-            one.text.replace(one.text.size() - needs_migration.size(), std::string::npos,
-                             "; the sessions in progress would start from their defaults, so add "
-                             "a field with another name instead");
-        }
-        all.push_back(one);
-    }
+    std::ranges::move(describe_stored(compare_types(place, before.session(), now.session()),
+                                      "; the sessions in progress would start from their defaults, "
+                                      "so add a field with another name instead"),
+                      std::back_inserter(all));
     find_rollback_limits(before, place, before.session(), now.session(), all);
 }
 
@@ -128,13 +121,52 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
     return {false, name, "is gone; calls to it fail once the last old node has left"};
 }
 
+void compare_grain(Schema const& before, Schema const& now, WorkflowCensus const* census,
+                   std::vector<Difference>& all)
+{
+    compare_keys(before, now, all);
+    if (before.stores()) {
+        compare_states(before, now, census, all);
+        compare_views(before, now, all);
+    }
+    if (before.has_session()) {
+        compare_sessions(before, now, all);
+    }
+    compare_messages(now.name(), before.messages(), now.messages(), all);
+}
+
+// Each instance of a generic grain has rows of its own, and its arguments are part of its types.
+void compare_instances(Schema const& before, Schema const& now, std::vector<Difference>& all)
+{
+    json::object const present = now.type_arguments();
+    for (auto const& parameter : before.type_arguments()) {
+        for (auto const& argument : parameter.value().as_object()) {
+            if (present.contains(parameter.key()) &&
+                present.at(parameter.key()).as_object().contains(argument.key())) {
+                Schema older = before;
+                Schema newer = now;
+                older.bind(parameter.key(), argument.key());
+                newer.bind(parameter.key(), argument.key());
+                compare_grain(older, newer, nullptr, all);
+            }
+        }
+    }
+}
+
+// Keeps the first of equal differences, which arise when several grains share a type.
+void remove_repetitions(std::vector<Difference>& all)
+{
+    std::set<std::pair<std::string, std::string>> seen;
+    std::erase_if(all,
+                  [&](Difference const& one) { return !seen.emplace(one.place, one.text).second; });
+}
+
 } // namespace
 
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
                                     WorkflowCensus const* census)
 {
     std::vector<Difference> all;
-    MessageComparison messages(all);
     std::optional<std::pair<Schema, Schema>> with_errors;
     for (json::value const& old : older) {
         Schema const before{old};
@@ -145,29 +177,16 @@ std::vector<Difference> differences(json::array const& older, json::array const&
             continue;
         }
         Schema const now{*same};
-        compare_keys(before, now, all);
-        if (before.stores()) {
-            compare_states(before, now, census, all);
-            compare_views(before, now, all);
-        }
-        if (before.has_session()) {
-            compare_sessions(before, now, all);
-        }
+        compare_grain(before, now, census, all);
+        compare_instances(before, now, all);
         if (before.has_errors() && now.has_errors()) {
             with_errors.emplace(before, now);
         }
-        if (before.has_messages() && now.has_messages()) {
-            messages.compare_grain(now.name(), before.messages(), now.messages());
-        } else {
-            all.push_back({false, now.name(),
-                           "its messages were not compared, because an earlier Janus saved the "
-                           "schema; save it again with `janusc schema show`"});
-        }
     }
-    // This comes last, so that an error type that a message names has its notes.
     if (with_errors) {
-        messages.compare_errors(with_errors->first.errors(), with_errors->second.errors());
+        compare_errors(with_errors->first.errors(), with_errors->second.errors(), all);
     }
+    remove_repetitions(all);
     compare_apis(older, newer, all);
     return all;
 }

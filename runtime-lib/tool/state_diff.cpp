@@ -1,20 +1,28 @@
 #include "state_diff.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "schema/state_types.hpp"
-#include "type_comparison.hpp"
 
 namespace janus::tool {
 
 namespace {
 
-std::string_view without_hint(std::string_view text)
+constexpr std::string_view no_rollback = "; the old version cannot read a state that uses it";
+
+bool is_unreadable(LayoutDifference const& change)
 {
-    return text.substr(0, text.find(';'));
+    return change.effect >= ReadEffect::refuses_some;
+}
+
+bool is_unread(LayoutDifference const& change)
+{
+    return change.effect == ReadEffect::skips;
 }
 
 // Follows the stored fields through the steps of a schema migration, as RowDecoder does.
@@ -78,13 +86,15 @@ private:
             }
             return;
         }
-        TypeComparison reading;
-        reading.compare(place_of(read), source->second->type, read.type);
-        for (Difference const& one : reading.unreadable) {
+        TypeChanges reading = compare_types(place_of(read), source->second->type, read.type);
+        for (LayoutDifference const& one : reading) {
+            if (!is_unreadable(one)) {
+                continue;
+            }
             found_.push_back({true, one.place,
                               fmt::format("{} in `migrate from {}`; read `old.{}` with the type "
                                           "that it is stored as, and then convert it",
-                                          without_hint(one.text), step.from, read.name)});
+                                          summary_of(one), step.from, read.name)});
         }
         if (source->second == member_with(before_, read.tag)) {
             readings_[read.tag].push_back(std::move(reading));
@@ -93,14 +103,12 @@ private:
 
     void check_stored_field(Member const& field)
     {
-        std::vector<TypeComparison>& readings = readings_[field.tag];
+        std::vector<TypeChanges>& readings = readings_[field.tag];
         Member const* const same = member_with(now_, field.tag);
-        TypeComparison kept;
-        if (same != nullptr) {
-            kept.compare(place_of(*same), field.type, same->type);
-        }
-        if (same != nullptr && kept.unreadable.empty()) {
-            std::ranges::remove_copy_if(kept.found, std::back_inserter(found_),
+        TypeChanges kept = same != nullptr ? compare_types(place_of(*same), field.type, same->type)
+                                           : TypeChanges();
+        if (same != nullptr && std::ranges::none_of(kept, is_unreadable)) {
+            std::ranges::remove_copy_if(describe_stored(kept), std::back_inserter(found_),
                                         &Difference::loses_data);
             readings.push_back(std::move(kept));
         } else if (!readings.empty()) {
@@ -108,25 +116,26 @@ private:
         } else if (same == nullptr) {
             report_loss(place_of(field), "is gone", field);
         } else {
-            for (Difference const& one : kept.unreadable) {
-                report_loss(one.place, without_hint(one.text), field);
+            std::erase_if(kept, std::not_fn(is_unreadable));
+            for (LayoutDifference const& one : kept) {
+                report_loss(one.place, summary_of(one), field);
             }
         }
-        for (TypeComparison const& reading : readings) {
-            for (TypeComparison::UnreadField const& part : reading.unread) {
-                if (is_unread_by_all(readings, part.path)) {
+        for (TypeChanges const& reading : readings) {
+            for (LayoutDifference const& part : reading) {
+                if (is_unread(part) && is_unread_by_all(readings, part.path)) {
                     report_loss(part.place, "is gone", field);
                 }
             }
         }
     }
 
-    static bool is_unread_by_all(std::vector<TypeComparison> const& readings,
-                                 std::string const& path)
+    static bool is_unread_by_all(std::vector<TypeChanges> const& readings, std::string const& path)
     {
-        return std::ranges::all_of(readings, [&](TypeComparison const& reading) {
-            return std::ranges::any_of(
-                reading.unread, [&](auto const& part) { return path.starts_with(part.path); });
+        return std::ranges::all_of(readings, [&](TypeChanges const& reading) {
+            return std::ranges::any_of(reading, [&](auto const& part) {
+                return is_unread(part) && path.starts_with(part.path);
+            });
         });
     }
 
@@ -143,7 +152,7 @@ private:
     Type now_;
     std::vector<Difference>& found_;
     std::map<std::int64_t, Member const*> old_fields_; // what `old` holds in the next step, by tag
-    std::map<std::int64_t, std::vector<TypeComparison>> readings_; // of each stored field
+    std::map<std::int64_t, std::vector<TypeChanges>> readings_; // of each stored field
     std::set<std::int64_t> written_;
 };
 
@@ -172,19 +181,22 @@ struct RollbackLimits {
     void add_value(std::string const& place, Type const& before, Type const& now)
     {
         using enum Difference::Refusal;
-        TypeComparison upgrade;
-        upgrade.compare(place, before, now);
-        for (std::string const& field : upgrade.new_fields) {
-            found.push_back({false, field,
-                             "the old version keeps it, but cannot change, replace or move a value "
-                             "that has it",
-                             is_listed_in("edited") ? expected : possible});
+        TypeChanges const changes = compare_types(place, before, now);
+        for (LayoutDifference const& one : changes) {
+            if (one.reverse == ReadEffect::skips) {
+                found.push_back({false, one.place,
+                                 "the old version keeps it, but cannot change, replace or move a "
+                                 "value that has it",
+                                 is_listed_in("edited") ? expected : possible});
+            }
         }
-        for (std::string const& collection : upgrade.extended_keys) {
-            found.push_back({false, collection,
-                             "the old version cannot read a state in which two keys differ only in "
-                             "new fields",
-                             possible});
+        for (LayoutDifference const& one : changes) {
+            if (one.kind == LayoutDifference::Kind::key_extended) {
+                found.push_back({false, one.place,
+                                 "the old version cannot read a state in which two keys differ "
+                                 "only in new fields",
+                                 possible});
+            }
         }
     }
 
@@ -199,25 +211,28 @@ struct RollbackLimits {
 };
 
 // Returns what the old version does with the rows of the new one, unless it reads them all.
-std::string describe_rollback(Schema const& before, Schema const& now)
+std::string describe_rollback(Schema const& before, Schema const& now,
+                              detail::StateTypes const& new_types)
 {
-    TypeComparison back;
-    back.compare({}, now.state(), before.state());
+    detail::StateTypes const old_types(before);
+    TypeChanges const back = compare_layouts(new_types.fields, old_types.fields, LayoutUse::state);
     bool const is_revised = now.revision() > before.revision();
-    if (before.refuses_unknown() && (is_revised || !back.unread.empty())) {
+    if (before.refuses_unknown() && (is_revised || std::ranges::any_of(back, is_unread))) {
         return "the old version refuses a state with new fields or a higher revision, because it "
                "has @evolve(.refuse)";
     }
     if (!is_revised) {
         return {};
     }
-    auto const written = detail::Layout::decode(detail::StateTypes(now).encoded_fields);
-    if (auto const conflict = detail::find_conflict(
-            written.value(), detail::StateTypes(before).fields, detail::LayoutRule::writable)) {
+    auto const written = detail::Layout::decode(new_types.encoded_fields);
+    if (auto const conflict =
+            detail::find_conflict(written.value(), old_types.fields, LayoutUse::newer_state)) {
         return fmt::format("the old version refuses a migrated state, in which {}",
                            conflict->text("that version"));
     }
-    return back.unreadable.empty() ? "" : "the old version cannot read every state of the new one";
+    return std::ranges::none_of(back, is_unreadable)
+               ? ""
+               : "the old version cannot read every state of the new one";
 }
 
 std::vector<Difference> compare_instance(Schema const& before, Schema const& now)
@@ -226,9 +241,7 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
     detail::StateTypes const types(now);
     auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
     if (chain.empty()) {
-        TypeComparison state;
-        state.compare(now.name(), before.state(), now.state());
-        found = std::move(state.found);
+        found = describe_stored(compare_types(now.name(), before.state(), now.state()));
     } else {
         MigrationCheck check(before, now, found);
         std::vector<MigrationStep> const steps = now.steps();
@@ -237,7 +250,7 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
         }
         check.finish();
     }
-    std::string const rollback = describe_rollback(before, now);
+    std::string const rollback = describe_rollback(before, now, types);
     if (!rollback.starts_with("the old version refuses")) {
         find_rollback_limits(before, now.name(), before.state(), now.state(), found);
     }
@@ -260,6 +273,54 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
 
 } // namespace
 
+TypeChanges compare_types(std::string const& place, Type const& before, Type const& now,
+                          LayoutUse use)
+{
+    return compare_layouts(detail::layout_in_schema(before), detail::layout_in_schema(now), use,
+                           place);
+}
+
+std::string summary_of(LayoutDifference const& change)
+{
+    switch (change.kind) {
+    case LayoutDifference::Kind::added:
+        return change.effect == ReadEffect::none ? "is new" : "is new and has no default";
+    case LayoutDifference::Kind::removed:
+        return change.is_of_field() ? "is no longer read" : "would be unreadable";
+    case LayoutDifference::Kind::renamed:
+        return fmt::format("was renamed to `{}`", change.counterpart);
+    default:
+        return change.reader == LayoutForm::option && change.reverse == ReadEffect::refuses_some
+                   ? "may be null now"
+                   : fmt::format("was {}, is {}", change.written_name, change.reader_name);
+    }
+}
+
+std::vector<Difference> describe_stored(TypeChanges const& changes, std::string_view hint)
+{
+    using enum LayoutDifference::Kind;
+    std::vector<Difference> all;
+    for (LayoutDifference const& one : changes) {
+        if (one.kind == key_extended) {
+            continue; // see RollbackLimits
+        }
+        std::string text = summary_of(one);
+        if (one.kind == removed) {
+            text += fmt::format("; if it was renamed, write @was(\"{}\")", one.member.stored_name);
+        } else if (is_unreadable(one)) {
+            text += hint;
+        } else if (one.reverse == ReadEffect::skips) {
+            text += ", and starts with its default value";
+        } else if (one.reverse != ReadEffect::none) {
+            text +=
+                one.kind == retyped && one.reader != LayoutForm::option ? ", which holds more" : "";
+            text += no_rollback;
+        }
+        all.push_back({one.effect != ReadEffect::none, one.place, std::move(text)});
+    }
+    return all;
+}
+
 void find_rollback_limits(Schema const& old, std::string const& place, Type const& before,
                           Type const& now, std::vector<Difference>& all)
 {
@@ -268,28 +329,7 @@ void find_rollback_limits(Schema const& old, std::string const& place, Type cons
 
 void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    std::set<std::pair<std::string, std::string>> reported;
-    auto const compare = [&](Schema const& older, Schema const& newer) {
-        for (Difference const& one : compare_instance(older, newer)) {
-            if (reported.emplace(one.place, one.text).second) {
-                all.push_back(one);
-            }
-        }
-    };
-    compare(before, now);
-    json::object const present = now.type_arguments();
-    for (auto const& parameter : before.type_arguments()) {
-        for (auto const& argument : parameter.value().as_object()) {
-            if (present.contains(parameter.key()) &&
-                present.at(parameter.key()).as_object().contains(argument.key())) {
-                Schema older = before;
-                Schema newer = now;
-                older.bind(parameter.key(), argument.key());
-                newer.bind(parameter.key(), argument.key());
-                compare(older, newer);
-            }
-        }
-    }
+    std::ranges::move(compare_instance(before, now), std::back_inserter(all));
     for (json::value const& from : before.facts.at("migrates").as_array()) {
         if (std::ranges::count(now.facts.at("migrates").as_array(), from) == 0) {
             all.push_back({false, now.name(),

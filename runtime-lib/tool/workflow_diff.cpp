@@ -6,7 +6,6 @@
 
 #include "state_diff.hpp"
 #include "step_graph.hpp"
-#include "type_comparison.hpp"
 
 namespace janus::tool {
 
@@ -278,13 +277,12 @@ private:
             !(old->type.has_named_cases() && step.type.has_named_cases())) {
             return fmt::format("returned {}, returns {}", old->type.name(), step.type.name());
         }
-        TypeComparison result;
-        result.compare("result", old->type, step.type);
-        auto const loss = std::ranges::find_if(result.found, &Difference::loses_data);
-        if (loss == result.found.end()) {
-            return std::nullopt;
+        for (auto const& one : compare_types("result", old->type, step.type, LayoutUse::message)) {
+            if (one.effect != ReadEffect::none) {
+                return fmt::format("its {} {}", one.place, summary_of(one));
+            }
         }
-        return fmt::format("its {} {}", loss->place, loss->text.substr(0, loss->text.find(';')));
+        return std::nullopt;
     }
 
     // A renamed option would look like a new one, and silently become null.

@@ -42,5 +42,5 @@ janus_compile_as_one(rebalancing cluster/rebalancing)
 
 # `janusc schema diff` is tested against the code that loads rows.
 set(schema_diff "${PROJECT_SOURCE_DIR}/runtime-lib/tool/state_diff.cpp"
-  "${PROJECT_SOURCE_DIR}/runtime-lib/tool/type_comparison.cpp")
+  "${PROJECT_SOURCE_DIR}/runtime-lib/tool/message_diff.cpp")
 target_sources(grains_tests PRIVATE ${schema_diff})

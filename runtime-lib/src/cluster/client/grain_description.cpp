@@ -1,12 +1,5 @@
 #include "client/grain_description.hpp"
 
-#include <algorithm>
-#include <bit>
-#include <cstring>
-#include <map>
-#include <utility>
-#include <vector>
-
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
@@ -14,8 +7,7 @@
 #include <janus/detail/wire/wire_message.hpp>
 
 #include "schema/schema.hpp"
-#include "wire/missing_fields.hpp"
-#include "wire/type_hash.hpp"
+#include "wire/wire_layout.hpp"
 
 namespace janus::detail {
 
@@ -30,198 +22,71 @@ template <class... Parts> json::value array_of(Parts const&... parts)
     return all;
 }
 
-std::string literal_tag(std::uint32_t tag)
-{
-    return fmt::format("#{}", tag);
-}
-
-// Constructs every part that a default value could have, and writes down its type.
-class TypeDescriber final : public PartVisitor {
+// Writes each node of a layout as an entry of `types`, because a layout may have cycles.
+class TypeDescriber {
 public:
-    /// Returns the type of the one value that `show` passes to this visitor.
-    template <class Show> json::value type_shown_by(Show show)
+    json::value describe(Layout const& layout)
     {
-        json::array const parts = parts_shown_by(show);
-        return parts.empty() ? json::value("unknown") : parts[0];
+        offset_ = types.size();
+        for (Layout::Id id = Layout::first_node; id < Layout::first_node + layout.nodes.size();
+             ++id) {
+            types[name_of({layout, id})] = define({layout, id});
+        }
+        return define(layout);
     }
 
-    json::object named_types; // the recursive types, which cannot be written in place
+    json::object types;
 
 private:
-    void field(std::string_view name, void* value, WireType const& type) override
+    std::string name_of(LayoutType type) const
     {
-        renamed_field(name, name, value, type);
+        return type.id < Layout::first_node ? std::string(type.name())
+                                            : fmt::format("#{}", offset_ + type.id);
     }
 
-    void renamed_field(std::string_view name, std::string_view key, void* value,
-                       WireType const& type) override
+    json::value define(LayoutType type) const
     {
-        json::value const described = describe(value, type);
-        parts_.push_back(array_of(std::string(name), described, std::string(key)));
-    }
-
-    void secret_field(std::string_view name, std::string_view key, void* value,
-                      WireType const& type) override
-    {
-        renamed_field(name, key, value, type);
-        parts_.back().as_array().emplace_back("secret");
-    }
-
-    bool element(void* value, WireType const& type) override
-    {
-        json::value const described = describe(value, type);
-        parts_.push_back(described);
-        return false;
-    }
-
-    template <class Show> json::array parts_shown_by(Show show)
-    {
-        json::array outer = std::exchange(parts_, json::array());
-        show();
-        return std::exchange(parts_, std::move(outer));
-    }
-
-    json::value describe(void* value, WireType const& type)
-    {
-        // Every cycle has a record or a sum, and only these get a name.
-        bool const may_be_named = type.form == WireForm::record || type.form == WireForm::sum;
-        if (may_be_named && std::ranges::count(path_, &type) != 0) {
-            names_.try_emplace(&type, fmt::format("#{}", names_.size() + 1));
+        LayoutForm const form = type.form();
+        if (form < LayoutForm::option || form == LayoutForm::opaque) {
+            return json::value(std::string(type.name()));
         }
-        if (!names_.contains(&type)) {
-            path_.push_back(&type);
-            json::value definition = define(value, type);
-            path_.pop_back();
-            if (!names_.contains(&type)) {
-                return definition;
+        json::array all(1, json::value(std::string(schema_word_of(form))));
+        if (form == LayoutForm::reply) {
+            all.push_back(array_of("tuple", name_of(type.member(0))));
+        } else if (form == LayoutForm::option || family_of(form) == LayoutForm::list) {
+            all.emplace_back(name_of(type.member(0)));
+        } else if (form != LayoutForm::actor) {
+            for (Layout::Member const& member : type.members()) {
+                all.push_back(define_member(type, member));
             }
-            named_types[names_.at(&type)] = std::move(definition);
         }
-        return json::value(names_.at(&type));
-    }
-
-    json::value define(void* value, WireType const& type)
-    {
-        char const sign = type.kind == WireKind::signed_number ? 'i' : 'u';
-        switch (type.form) {
-        case WireForm::boolean:
-            return "bool";
-        case WireForm::integer:
-            return json::value(fmt::format("{}{}", sign, 8 * type.size));
-        case WireForm::floating:
-            return json::value(fmt::format("f{}", 8 * type.size));
-        case WireForm::string:
-            return "String";
-        case WireForm::bytes:
-            return "Bytes";
-        case WireForm::duration:
-            return "Duration";
-        case WireForm::timestamp:
-            return "Timestamp";
-        case WireForm::enumeration:
-            return define_enum(value, type);
-        case WireForm::record:
-            return define_record(value, type);
-        case WireForm::sum:
-            return define_sum(value, type);
-        case WireForm::sequence:
-            return array_of(type.is_map ? "map" : "list", content_of(value, type));
-        case WireForm::array:
-            return array_of("array", type.count(value) == 0 ? "u8" : content_of(value, type),
-                            type.count(value));
-        case WireForm::option:
-            return array_of("option", content_of(value, type));
-        case WireForm::wrapper:
-            return content_of(value, type);
-        case WireForm::reply:
-            return array_of("reply", array_of("tuple", reply_content(*type.reply)));
-        case WireForm::actor:
-            return array_of("actor");
-        case WireForm::pid:
-            return "Pid";
-        case WireForm::none:
-            break;
-        }
-        return "function";
-    }
-
-    json::value content_of(void* value, WireType const& type)
-    {
-        return type_shown_by([&] {
-            if (type.make != nullptr) {
-                type.make(value, 0, *this);
-            }
-        });
-    }
-
-    json::value reply_content(ReplyWireType const& reply)
-    {
-        return type_shown_by([&] {
-            if (reply.begin != nullptr) {
-                ReplySlot* const slot = reply.create();
-                element(reply.begin(*slot), *reply.content);
-                drop_owner(*slot);
-            }
-        });
-    }
-
-    static json::value define_enum(void* value, WireType const& type)
-    {
-        static_assert(std::endian::native == std::endian::little);
-        json::array all(1, type.enumeration->is_flags ? "flags" : "enum");
-        for (auto const& [bits, tag] : type.enumeration->cases) {
-            std::memcpy(value, &bits, std::min<std::size_t>(type.size, sizeof bits));
-            all.push_back(array_of(std::string(type.case_name(value)),
-                                   static_cast<std::int64_t>(bits), literal_tag(tag)));
+        if (type.length()) {
+            all.emplace_back(*type.length());
         }
         return all;
     }
 
-    json::value define_record(void* value, WireType const& type)
+    json::value define_member(LayoutType owner, Layout::Member const& member) const
     {
-        json::array const fields = parts_shown_by([&] { type.show(value, *this); });
-        if (!fields.empty() && fields[0].at(0) != "#1") {
-            return struct_of(fields, type, 0);
+        json::value type(name_of({*owner.layout, member.type}));
+        if (owner.form() == LayoutForm::tuple) {
+            return type;
         }
-        json::array tuple(1, "tuple");
-        for (json::value const& part : fields) {
-            tuple.push_back(part.at(1));
+        bool const is_content_of_result = member.name == "#1";
+        json::value described =
+            array_of(is_content_of_result ? "value" : member.name,
+                     is_enum_or_flags(owner.form()) ? json::value(member.number) : type,
+                     fmt::format("#{}", member.tag));
+        if (member.is_secret) {
+            described.as_array().emplace_back("secret");
         }
-        return tuple;
+        if (member.has_default) {
+            described.as_array().emplace_back("default");
+        }
+        return described;
     }
 
-    json::value define_sum(void* value, WireType const& type)
-    {
-        json::array all(1, "union");
-        for (std::size_t i = 0; i < type.cases.size() && type.make != nullptr; ++i) {
-            json::array const fields = parts_shown_by([&] { type.make(value, i, *this); });
-            std::string const name =
-                type.case_name != nullptr ? std::string(type.case_name(value)) : std::to_string(i);
-            all.push_back(array_of(name, struct_of(fields, type, i), literal_tag(type.cases[i])));
-        }
-        return all;
-    }
-
-    static json::value struct_of(json::array const& fields, WireType const& owner,
-                                 std::size_t case_index)
-    {
-        json::array all(1, "struct");
-        for (json::value described : fields) {
-            std::string const name = schema::string_of(described.at(0));
-            if (name == "#1") { // the content of a `Result`
-                described.at(0) = "value";
-            } else if (owner.defaults == nullptr ||
-                       declares_default(*owner.defaults, case_index, name)) {
-                described.as_array().emplace_back("default");
-            }
-            all.push_back(std::move(described));
-        }
-        return all;
-    }
-
-    json::array parts_;
-    std::vector<WireType const*> path_;
-    std::map<WireType const*, std::string> names_;
+    std::size_t offset_ = 0; // keeps the names of several layouts apart
 };
 
 } // namespace
@@ -234,18 +99,17 @@ try {
     for (PayloadOperations const* const protocol : protocols_of(*type.kind)) {
         if (WireMessage const* const wire = protocol->wire; wire != nullptr && wire->can_travel()) {
             messages.push_back(
-                array_of(describer.type_shown_by([&] { show_default_message(*wire, describer); }),
-                         std::string(wire->name)));
+                array_of(describer.describe(layout_of_type(*wire)), std::string(wire->name)));
             revisions.emplace_back(wire->revision);
         }
     }
     json::object facts;
     facts["name"] = std::string(type.name);
-    facts["key"] = describer.type_shown_by([&] { type.show_key(describer); });
+    facts["key"] = describer.describe(layout_of_type(type.show_key));
     facts["has_secret_key"] = type.has_secret_key;
     facts["messages"] = std::move(messages);
     facts["revisions"] = std::move(revisions);
-    facts["types"] = std::move(describer.named_types);
+    facts["types"] = std::move(describer.types);
     return json::serialize(facts);
 } catch (...) {
     return {};

@@ -1,8 +1,8 @@
 #pragma once
 // A layout describes the types of encoded values, which their bytes do not reveal: a string, a list
 // and a struct all look alike. The writer stores its layout next to the bytes, and a reader
-// compares that layout with its own; see docs/internals/layouts.md. It is safe to decode and
-// compare untrusted layouts. Any thread may call these functions.
+// compares that layout with its own; see layout_comparison.hpp and docs/internals/layouts.md. It is
+// safe to decode untrusted layouts. Any thread may call these functions.
 
 #include <cstdint>
 #include <optional>
@@ -15,7 +15,7 @@ namespace janus::detail {
 
 /// These numbers are stored, and must never change.
 enum class LayoutForm : std::uint8_t {
-    unknown, ///< Is compatible with every form.
+    unknown, ///< Nothing was recorded, as for a grain that is written in C++.
     boolean,
     character,
     int8,
@@ -47,12 +47,26 @@ enum class LayoutForm : std::uint8_t {
     sum,
     enumeration,
     flags,
+    reply,  ///< Has its content as an element.
+    actor,  ///< Has a member for each protocol.
+    opaque, ///< A type without known parts. Its only member has the tag of its name.
 };
 
-/// Returns the form of a type without members, such as "i64", or else `unknown`.
-LayoutForm scalar_form_named(std::string_view name);
+/// Returns a form's name for messages, such as "i64" or "a list".
+std::string_view name_of_form(LayoutForm form);
+/// Returns the word for a form in the JSON of a schema, such as "i64" or "list".
+std::string_view schema_word_of(LayoutForm form);
+/// Returns the form that represents all with the same encoding and meaning, such as all integers.
+LayoutForm family_of(LayoutForm form);
+/// Reverses `schema_word_of`. Any other word is the name of an `opaque` type.
+LayoutForm form_in_schema(std::string_view word);
 
-/// A graph of types, which may have cycles.
+constexpr bool is_enum_or_flags(LayoutForm form)
+{
+    return form == LayoutForm::enumeration || form == LayoutForm::flags;
+}
+
+/// A graph of types, which may have cycles. Only the forms, tags and ids are encoded.
 struct Layout {
     /// The form itself if that has no members, and otherwise `first_node` plus a node's position.
     using Id = std::uint32_t;
@@ -61,18 +75,27 @@ struct Layout {
     struct Member {
         std::uint32_t tag = 0;
         Id type = 0;
-        std::string name = {}; ///< For messages. It is not encoded.
+        std::string name = {};
+        std::string stored_name = {}; ///< The name that the tag is derived from.
+        std::int64_t number = 0;      ///< The value of a case of an enum or flags.
+        bool has_default = false;
+        bool is_secret = false;
+        std::vector<std::string> wire_names = {}; ///< The present and former names of a protocol.
     };
     struct Node {
         LayoutForm form;
         std::vector<Member> members;
+        std::string name = {};
+        std::optional<std::size_t> length = {}; ///< The length of an array.
     };
     enum class EnumCases : std::uint8_t { listed, omitted };
 
     /// Returns the id of a new type of this form, which has no members yet.
     Id add(LayoutForm form);
-    /// The result is valid until the next `add`.
-    std::vector<Member>& members_of(Id node) { return nodes[node - first_node].members; }
+    Id add_opaque(std::string const& name);
+    /// These results are valid until the next `add`.
+    Node& node_of(Id id) { return nodes[id - first_node]; }
+    std::vector<Member>& members_of(Id id) { return node_of(id).members; }
 
     std::string encoded(EnumCases cases = EnumCases::listed) const;
     /// Returns nothing if the bytes are damaged. No bytes at all yield an unknown type.
@@ -88,6 +111,9 @@ struct LayoutType {
     LayoutType(Layout const& whole, Layout::Id part) : layout(&whole), id(part) {}
 
     LayoutForm form() const;
+    /// Returns the type's name for messages, or else that of its form.
+    std::string_view name() const;
+    std::optional<std::size_t> length() const;
     std::span<Layout::Member const> members() const;
     bool has_member(std::uint32_t tag) const;
     /// Returns an unknown type if there is no such member. An element has the tag 0.
@@ -96,29 +122,6 @@ struct LayoutType {
     Layout const* layout;
     Layout::Id id;
 };
-
-struct LayoutConflict {
-    std::string place;                ///< Such as `lines[].price`.
-    std::optional<LayoutForm> stored; ///< Is empty if the writer lacks this field or case.
-    LayoutForm wanted;
-
-    /// Returns whether one type is a number and the other is not, which the bytes themselves show.
-    bool is_visible_in_bytes() const;
-    /// Returns, for example, "`plan` is stored as an enum, but the program expects String".
-    std::string text(std::string_view reader = "the program") const;
-};
-
-enum class LayoutRule : std::uint8_t {
-    /// Each stored value keeps its meaning, or else the decoder notices that it does not fit.
-    readable,
-    /// In addition, the writer's types can hold everything that the reader may write back.
-    writable,
-};
-
-/// Returns a place at which `wanted` breaks the rule. `name` is how that place begins.
-std::optional<LayoutConflict> find_conflict(LayoutType stored, LayoutType wanted,
-                                            LayoutRule rule = LayoutRule::readable,
-                                            std::string_view name = {});
 
 /// Returns `own`, extended at every depth by the fields and cases that only `other` has.
 Layout merge_layouts(Layout const& own, Layout const& other);

@@ -22,11 +22,6 @@ private:
     std::uint64_t value_ = 14695981039346656037u;
 };
 
-class PartVisitor;
-
-// Passes a default message to `visitor.element`. Throws if a default value panics.
-void show_default_message(WireMessage const& type, PartVisitor& visitor);
-
 std::uint64_t hash_of_fields(WireMessage const& type);
 
 } // namespace janus::detail

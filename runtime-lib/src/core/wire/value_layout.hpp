@@ -9,7 +9,7 @@ namespace janus::detail {
 
 struct WireType;
 
-/// Appends the layout of `value` to `bytes`, which are its encoding. Older nodes skip that field.
+/// Appends the layout of `value` to `bytes`, which are its encoding.
 void append_value_layout(std::string& bytes, void const* value, WireType const& type);
 
 /// Returns why `value`, which was decoded from `bytes`, is not what their writer meant, and must be

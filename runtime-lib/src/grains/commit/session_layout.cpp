@@ -23,7 +23,7 @@ std::string SessionLayout::read(StateTypes const* types, StateReader& reader)
     if (!stored) {
         return "this version of Janus does not know its layout";
     }
-    if (auto const conflict = find_conflict(*stored, types->session)) {
+    if (auto const conflict = find_conflict(*stored, types->session, LayoutUse::state)) {
         return conflict->text();
     }
     kept_ = merge_layouts(types->session, *stored).encoded(Layout::EnumCases::omitted);

@@ -100,7 +100,7 @@ bool Type::has_named_cases() const
 bool Type::is_numbered() const
 {
     bool const is_enum = form() == "enum" || form() == "flags";
-    return is_enum && (is_in_key_ || definition_->at(1).as_array().size() == 2);
+    return is_enum && is_in_key_;
 }
 
 int Type::bits() const
@@ -286,8 +286,8 @@ std::vector<MigrationStep> Schema::steps() const
         return tags;
     };
     std::vector<MigrationStep> all;
-    if (has_steps()) {
-        for (json::value const& step : facts.at("steps").as_array()) {
+    if (json::value const* const listed = facts.as_object().if_contains("steps")) {
+        for (json::value const& step : listed->as_array()) {
             all.push_back({step.at("from").to_number<std::uint32_t>(),
                            step.at("to").to_number<std::uint32_t>(),
                            Type(step.at("reads"), facts.at("types").as_object()),

@@ -51,7 +51,7 @@ public:
     // Returns whether this is a union, or an enum that is encoded like a union without fields.
     bool has_named_cases() const;
     // Returns whether this is an enum or flags that are encoded as a number. That is so in the key
-    // of a grain, and in a schema from before enums were encoded by name.
+    // of a grain.
     bool is_numbered() const;
     // Returns the width of an integer type, or 0 for other types.
     int bits() const;
@@ -137,7 +137,7 @@ struct Schema {
     // Treats the variables that `later` lacks as secret, because they may have become secret ones.
     void mask_fields_missing_in(Schema const& later);
     Type state() const { return part("state"); }
-    // Schemas in a store, and those that an earlier Janus has saved, describe no messages.
+    // Schemas in a store describe no messages.
     bool has_messages() const { return facts.as_object().contains("messages"); }
     Type messages() const { return part("messages"); }
     // The error types of the program, and the arguments of generic ones, are the cases of a union.
@@ -147,8 +147,6 @@ struct Schema {
     Type session() const { return part("session"); }
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
     bool refuses_unknown() const { return facts.as_object().contains("refuses_unknown"); }
-    /// Returns false for a schema of an earlier Janus, which does not describe its migrations.
-    bool has_steps() const { return facts.as_object().contains("steps"); }
     std::vector<MigrationStep> steps() const;
     /// Returns the tags that lead to each place in the member `in_place` or `edited`.
     std::vector<std::vector<std::uint32_t>> places(std::string_view member) const;

@@ -10,23 +10,13 @@ namespace janus::detail {
 
 namespace {
 
-LayoutForm layout_form_in_schema(schema::Type const& type)
-{
-    // These are in the order of LayoutForm.
-    constexpr std::string_view node_forms[] = {"option", "list",   "set",   "map",  "array",
-                                               "tuple",  "struct", "union", "enum", "flags"};
-    std::string const form = type.form();
-    if (form == "struct" && type.members().empty()) {
-        return LayoutForm::empty_record;
-    }
-    auto const found = std::ranges::find(node_forms, std::string_view(form));
-    return found == std::end(node_forms)
-               ? scalar_form_named(form)
-               : static_cast<LayoutForm>(Layout::first_node + (found - std::begin(node_forms)));
-}
-
 class SchemaLayoutBuilder {
 public:
+    SchemaLayoutBuilder() = default;
+    // The arguments of an instance that C++ code has made are unknown.
+    explicit SchemaLayoutBuilder(schema::Schema const& grain) : parameters_(grain.type_arguments())
+    {}
+
     Layout run(schema::Type const& type)
     {
         layout_.root = add(type);
@@ -36,43 +26,75 @@ public:
 private:
     Layout::Id add(schema::Type const& type)
     {
-        if (type.has_name() && named_.contains(type.name())) {
-            return named_.at(type.name());
+        std::string const word = type.form();
+        LayoutForm const form = word == "struct" && type.members().empty()
+                                    ? LayoutForm::empty_record
+                                    : form_in_schema(word);
+        if (form < LayoutForm::option) {
+            return layout_.add(form);
         }
-        Layout::Id const id = layout_.add(layout_form_in_schema(type));
-        if (id < Layout::first_node) {
-            return id;
+        if (form == LayoutForm::opaque) {
+            return parameters_.contains(word) ? layout_.add(LayoutForm::unknown)
+                                              : layout_.add_opaque(word);
         }
+        std::string name = type.name();
+        if (type.has_name() && named_.contains(name)) {
+            return named_.at(name);
+        }
+        Layout::Id const id = layout_.add(form);
         if (type.has_name()) {
-            named_[type.name()] = id;
+            named_[name] = id;
         }
-        std::vector<Layout::Member> members;
-        if (type.form() == "option" || type.is_sequence()) {
-            members.push_back({0, add(type.element())});
-        } else {
-            for (schema::Member const& member : type.members()) {
-                members.push_back(
-                    {static_cast<std::uint32_t>(member.tag), add(member.type), member.name});
-            }
+        Layout::Node node{form, members_of(type, form), std::move(name)};
+        if (form == LayoutForm::array) {
+            node.length = type.length();
         }
-        layout_.members_of(id) = std::move(members);
+        layout_.node_of(id) = std::move(node);
         return id;
     }
 
+    std::vector<Layout::Member> members_of(schema::Type const& type, LayoutForm form)
+    {
+        std::vector<Layout::Member> members;
+        if (form == LayoutForm::actor) {
+            for (schema::Protocol const& one : type.protocols()) {
+                members.push_back(
+                    {.type = add(one.type), .name = one.names.at(0), .wire_names = one.names});
+            }
+        } else if (form == LayoutForm::option || form == LayoutForm::reply ||
+                   family_of(form) == LayoutForm::list) {
+            members.push_back({0, add(type.element())});
+        } else {
+            members.reserve(type.members().size());
+            for (schema::Member const& one : type.members()) {
+                members.push_back({static_cast<std::uint32_t>(one.tag), add(one.type), one.name,
+                                   one.stored_name, one.number, one.has_default, one.is_secret});
+            }
+        }
+        return members;
+    }
+
+    schema::json::object parameters_;
     Layout layout_;
     std::map<std::string, Layout::Id> named_;
 };
 
 } // namespace
 
+Layout layout_in_schema(schema::Type const& type)
+{
+    return SchemaLayoutBuilder().run(type);
+}
+
 StateTypes::StateTypes(schema::Schema const& schema)
     : revision(static_cast<std::uint32_t>(schema.revision())),
-      fields(SchemaLayoutBuilder().run(schema.state())),
-      session(schema.has_session() ? SchemaLayoutBuilder().run(schema.session()) : Layout()),
+      fields(SchemaLayoutBuilder(schema).run(schema.state())),
+      session(schema.has_session() ? SchemaLayoutBuilder(schema).run(schema.session()) : Layout()),
       in_place(schema.places("in_place"))
 {
     for (schema::MigrationStep const& step : schema.steps()) {
-        steps.push_back({step.from, step.to, SchemaLayoutBuilder().run(step.reads), step.writes});
+        steps.push_back(
+            {step.from, step.to, SchemaLayoutBuilder(schema).run(step.reads), step.writes});
     }
     // The cases only tell an older version that one is gone, which takes a schema migration.
     enum_cases = steps.empty() ? Layout::EnumCases::omitted : Layout::EnumCases::listed;
@@ -103,14 +125,15 @@ bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout)
         return false;
     }
     Layout const stored = Layout::decode(layout).value_or(Layout());
-    Layout const own = SchemaLayoutBuilder().run(schema.state());
+    Layout const own = SchemaLayoutBuilder(schema).run(schema.state());
     auto& fields = schema.facts.at("state").as_array();
     std::size_t const count = fields.size();
     auto next = fields.begin() + 1; // after the word "struct"
     for (Layout::Member const& field : LayoutType(own).members()) {
-        next = find_conflict(LayoutType(stored).member(field.tag), {own, field.type})
-                   ? fields.erase(next)
-                   : next + 1;
+        next =
+            find_conflict(LayoutType(stored).member(field.tag), {own, field.type}, LayoutUse::state)
+                ? fields.erase(next)
+                : next + 1;
     }
     return fields.size() != count;
 }

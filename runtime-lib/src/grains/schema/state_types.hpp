@@ -6,13 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "codec/layout.hpp"
+#include "codec/layout_comparison.hpp"
 
 namespace janus::schema {
 struct Schema;
-}
+class Type;
+} // namespace janus::schema
 
 namespace janus::detail {
+
+/// Returns the layout of a type, with its names. A type parameter without an argument is opaque.
+Layout layout_in_schema(schema::Type const& type);
 
 struct StateTypes {
     /// One `migrate` block.

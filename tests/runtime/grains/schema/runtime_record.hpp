@@ -12,6 +12,8 @@
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
 
+#include "wire/value_reader.hpp"
+
 namespace runtime_record {
 
 struct FieldType {
@@ -33,6 +35,9 @@ struct Field {
     virtual Fields::value_type read(janus::StateReader& reader, FieldType const& type) const = 0;
     virtual Fields::value_type read(janus::OldState const& old, FieldType const& type,
                                     bool is_required) const = 0;
+    // Passes a copy to the message codec, and returns that copy.
+    virtual Fields::value_type visit(janus::detail::PartVisitor& visitor,
+                                     FieldType const& type) const = 0;
     virtual void describe(std::string const& path, Facts& facts) const = 0;
     // Returns values that together include every case and the extremes of every number.
     virtual Fields samples(FieldType const& type) const = 0;
@@ -73,6 +78,18 @@ struct Record {
             fields[i] = fields[i]->read(reader, (*type)[i]);
         }
         expected_type = type;
+    }
+    void serialize(janus::detail::PartVisitor& visitor, unsigned)
+    {
+        RecordType const* const outer = expected_type;
+        if (dynamic_cast<janus::detail::ValueReader*>(&visitor) != nullptr) {
+            reset(*expected_type);
+        }
+        for (std::size_t i = 0; i < fields.size(); ++i) {
+            expected_type = &(*type)[i].inner;
+            fields[i] = fields[i]->visit(visitor, (*type)[i]);
+        }
+        expected_type = outer;
     }
 };
 
@@ -225,6 +242,13 @@ template <class T> struct FieldOf final : Field {
         old.read(type.name, found);
         return holding(is_required ? old.get<T>(type.name) : found);
     }
+    Fields::value_type visit(janus::detail::PartVisitor& visitor,
+                             FieldType const& type) const override
+    {
+        T copy = value;
+        visitor.field(type.name, &copy, janus::detail::wire_type<T>);
+        return holding(std::move(copy));
+    }
     void describe(std::string const& path, Facts& facts) const override
     {
         describe_value(value, path, facts);
@@ -272,15 +296,17 @@ inline std::vector<Shape> const& shapes()
     return all;
 }
 
-inline std::string schema_of(RecordType const& type)
+// To the message codec, all fields have defaults except those of a `Choice`.
+inline std::string schema_of(RecordType const& type, bool has_defaults = true)
 {
     std::string text = R"(["struct")";
     for (FieldType const& field : type) {
         std::string written = shapes()[field.shape].schema;
         if (std::size_t const at = written.find('$'); at != written.npos) {
-            written.replace(at, 1, schema_of(field.inner));
+            written.replace(at, 1, schema_of(field.inner, !written.starts_with(R"(["union")")));
         }
-        text += fmt::format(R"(, ["{}", {}])", field.name, written);
+        text += fmt::format(R"(, ["{0}", {1}, "{0}"{2}])", field.name, written,
+                            has_defaults ? R"(, "default")" : "");
     }
     return text + ']';
 }

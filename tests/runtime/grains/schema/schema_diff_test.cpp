@@ -4,10 +4,16 @@
 
 #include <catch2.hpp>
 
+#include <janus/keyed_ask.hpp>
+
+#include "../../../../runtime-lib/tool/message_diff.hpp"
 #include "../../../../runtime-lib/tool/state_diff.hpp"
 #include "activation/rows/row_decoder.hpp"
 #include "codec/change_log.hpp"
+#include "delivery/stored_message.hpp"
 #include "runtime_record.hpp"
+#include "wire/fields.hpp"
+#include "wire/no_references.hpp"
 
 namespace runtime_record {
 
@@ -136,6 +142,38 @@ Outcome load_samples(Version const& writer, Version const& reader)
     return outcome;
 }
 
+// Posts and stored replies are read like messages, and are then checked against their layouts.
+struct Exchange {
+    Outcome sent;
+    Outcome stored;
+};
+
+Exchange exchange_samples(Version const& writer, Version const& reader)
+{
+    using namespace janus::detail;
+    WireType const& type = wire_type<runtime_record::Record>;
+    Exchange exchange;
+    for (auto const& sample : sample_records(writer.fields)) {
+        janus::Bytes const bytes = store_reply(&sample, type);
+        expected_type = &reader.fields;
+        Object object(reader);
+        NoReferences references;
+        ValueReader message(bytes.view(), references);
+        message.field(wire_field::content, &object.state, type);
+        if (message.failed()) {
+            exchange.sent.refuses_some = true;
+        } else {
+            exchange.sent.compare(sample, object, false);
+        }
+        if (load_reply(bytes.view(), &object.state, type)) {
+            exchange.stored.compare(sample, object, false);
+        } else {
+            exchange.stored.refuses_some = true;
+        }
+    }
+    return exchange;
+}
+
 class VersionGenerator {
 public:
     explicit VersionGenerator(unsigned seed) : random_(seed) {}
@@ -192,15 +230,44 @@ private:
     int names_ = 0;
 };
 
-// Returns the kind of verdict.
-std::string check_verdict(Version const& older, Version const& newer)
+std::string report_of(std::vector<janus::tool::Difference> const& found)
 {
-    std::vector<janus::tool::Difference> found;
-    janus::tool::compare_fields(older.schema(), newer.schema(), found);
     std::string report;
     for (auto const& one : found) {
         report += fmt::format("{}: {}\n", one.place, one.text);
     }
+    return report;
+}
+
+// These return the kind of verdict.
+std::string check_message_verdict(Version const& older, Version const& newer)
+{
+    std::vector<janus::tool::Difference> found;
+    janus::tool::compare_messages("M", older.schema().state(), newer.schema().state(), found);
+    janus::String const report = report_of(found);
+    CAPTURE(schema_of(older.fields), schema_of(newer.fields), report.to_std());
+    Exchange const forward = exchange_samples(older, newer);
+    Exchange const back = exchange_samples(newer, older);
+    REQUIRE(forward.stored.misread + back.stored.misread == "");
+    bool const refuses_some = forward.stored.refuses_some || back.stored.refuses_some;
+    if (std::ranges::any_of(found, &janus::tool::Difference::loses_data)) {
+        REQUIRE((refuses_some || (forward.stored.loses_data && back.stored.loses_data)));
+        return "no exchange";
+    }
+    REQUIRE(forward.sent.misread + back.sent.misread == "");
+    for (auto const way : {&Exchange::sent, &Exchange::stored}) {
+        REQUIRE((forward.*way).refuses_some == report.contains("new nodes will not"));
+        REQUIRE((back.*way).refuses_some ==
+                (report.contains("old nodes will not") || report.contains("old nodes cannot")));
+    }
+    return refuses_some ? "limited exchange" : "free exchange";
+}
+
+std::string check_verdict(Version const& older, Version const& newer)
+{
+    std::vector<janus::tool::Difference> found;
+    janus::tool::compare_fields(older.schema(), newer.schema(), found);
+    std::string const report = report_of(found);
     CAPTURE(schema_of(older.fields), schema_of(newer.fields), newer.revision, report);
     Outcome const upgrade = load_samples(older, newer);
     Outcome const rollback = load_samples(newer, older);
@@ -235,11 +302,16 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
         ++verdicts[check_verdict(older, newer)];
         if (newer.revision == older.revision) {
             ++verdicts[check_verdict(newer, older)];
+            ++verdicts[check_message_verdict(older, newer)];
         }
     }
     for (char const* const verdict : {"safe", "limited rollback", "no rollback", "unsafe"}) {
         CAPTURE(verdict);
         CHECK(verdicts[verdict] > 100);
+    }
+    for (char const* const verdict : {"free exchange", "limited exchange", "no exchange"}) {
+        CAPTURE(verdict);
+        CHECK(verdicts[verdict] > 30);
     }
 }
 
@@ -258,13 +330,25 @@ TEST_CASE("a merged layout keeps the types of unknown fields, and a damaged one 
         fields.back().inner.clear();
         fields.erase(fields.begin());
         std::string kept = merge_layouts(layout_of(fields), writer).encoded();
-        CHECK(find_conflict(Layout::decode(kept).value(), reader).has_value() ==
-              find_conflict(writer, reader).has_value());
+        CHECK(find_conflict(Layout::decode(kept).value(), reader, LayoutUse::state).has_value() ==
+              find_conflict(writer, reader, LayoutUse::state).has_value());
         kept[seed % kept.size()] = static_cast<char>(seed % 45);
         if (auto const damaged = Layout::decode(kept)) {
-            CHECK_FALSE(find_conflict(merge_layouts(reader, *damaged), reader));
+            CHECK_FALSE(find_conflict(merge_layouts(reader, *damaged), reader, LayoutUse::state));
         }
     }
+}
+
+TEST_CASE("a type without known parts is read only as itself")
+{
+    using namespace janus::detail;
+    auto const layout_named = [](char const* name) {
+        return layout_in_schema({boost::json::value(name), boost::json::object()});
+    };
+    Layout const stored = Layout::decode(layout_named("Url").encoded()).value();
+    CHECK_FALSE(find_conflict(stored, layout_named("Url"), LayoutUse::newer_state));
+    CHECK(find_conflict(stored, layout_named("Pid"), LayoutUse::state));
+    CHECK(find_conflict(stored, layout_named("String"), LayoutUse::state));
 }
 
 } // namespace runtime_record

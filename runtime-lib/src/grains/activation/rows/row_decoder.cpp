@@ -43,7 +43,7 @@ RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow 
         old_types_.emplace(field->tag, LayoutType(stored_).member(field->tag));
     }
     throw_if_unreadable(type, fields.rest().empty() ? "" : "it is damaged");
-    // A layout that was inferred from several schemas may have more fields than the row.
+    // A merged layout may have more fields than the row.
     if (stored_.root >= Layout::first_node) {
         std::erase_if(stored_.members_of(stored_.root),
                       [&](Layout::Member const& field) { return !old_types_.contains(field.tag); });
@@ -72,7 +72,7 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
             is_written = is_written || std::ranges::count(step->writes, tag) != 0;
         }
         auto const conflict = find_conflict(old_types_.at(tag), {types_->fields, field->type},
-                                            LayoutRule::readable, field->name);
+                                            LayoutUse::state, field->name);
         if (!conflict) {
             (is_read ? kept.optional : kept.required) += stored->bytes;
         } else if (!is_read && !is_written) {
@@ -103,7 +103,7 @@ void RowDecoder::check_reads_of_step(std::uint32_t revision) const
             continue; // `OldState::get` fails, unless the step tests for the field first
         }
         if (auto const conflict = find_conflict(stored->second, {step->reads, read.type},
-                                                LayoutRule::readable, read.name)) {
+                                                LayoutUse::state, read.name)) {
             throw_if_unreadable(type_, conflict->text(fmt::format("`migrate from {}`", revision)));
         }
     }
@@ -128,20 +128,20 @@ std::string RowDecoder::take_results_of_step(std::uint32_t revision, std::string
 }
 
 // A row keeps a newer revision, so its writer will not migrate what this program stores in it.
-std::optional<LayoutConflict> RowDecoder::find_conflict_with_program() const
+std::optional<LayoutDifference> RowDecoder::find_conflict_with_program() const
 {
     if (!changes_layout()) {
         return std::nullopt;
     }
     return find_conflict(stored_, types_->fields,
-                         row_.revision > type_.revision ? LayoutRule::writable
-                                                        : LayoutRule::readable);
+                         row_.revision > type_.revision ? LayoutUse::newer_state
+                                                        : LayoutUse::state);
 }
 
 // A field that a newer revision lacks must not get its default, because a schema migration has
 // moved its value elsewhere.
 std::string RowDecoder::describe_problem(StateReader const& reader,
-                                         std::optional<LayoutConflict> const& conflict) const
+                                         std::optional<LayoutDifference> const& conflict) const
 {
     if (reader.failed()) {
         return reader.reason();
@@ -150,7 +150,7 @@ std::string RowDecoder::describe_problem(StateReader const& reader,
         return conflict ? conflict->text() + ". Raise @revision and write a `migrate`" : "";
     }
     std::string difference;
-    if (conflict && conflict->stored) {
+    if (conflict && conflict->kind != LayoutDifference::Kind::added) {
         difference = ", in which " + conflict->text();
     } else if (conflict || !reader.absent_field().empty()) {
         difference = fmt::format(", which has no `{}`", conflict ? without_brackets(conflict->place)

@@ -59,7 +59,7 @@ public:
     /// Reads the fields as they are. `reader` holds the row's bytes.
     template <class Object> void decode(Object& object, StateReader& reader) const
     {
-        std::optional<LayoutConflict> const conflict = find_conflict_with_program();
+        std::optional<LayoutDifference> const conflict = find_conflict_with_program();
         // The reader refuses a visible conflict by itself, and can name the element that has it.
         if (!conflict || conflict->is_visible_in_bytes()) {
             object.decode(reader);
@@ -87,9 +87,9 @@ private:
     StateTypes::Step const* step_from(std::uint32_t revision) const;
     void check_reads_of_step(std::uint32_t revision) const;
     std::string take_results_of_step(std::uint32_t revision, std::string_view fields);
-    std::optional<LayoutConflict> find_conflict_with_program() const;
+    std::optional<LayoutDifference> find_conflict_with_program() const;
     std::string describe_problem(StateReader const& reader,
-                                 std::optional<LayoutConflict> const& conflict) const;
+                                 std::optional<LayoutDifference> const& conflict) const;
 
     GrainType const& type_;
     StateTypes const* types_;
