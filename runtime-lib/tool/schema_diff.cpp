@@ -15,6 +15,8 @@ namespace janus::tool {
 
 namespace {
 
+constexpr char const* grain_is_gone = "is gone; calls to it fail once the last old node has left";
+
 void compare_keys(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     using enum LayoutDifference::Kind;
@@ -118,7 +120,7 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
             fmt::format("has moved, so each version would run its own grains; write @name(\"{}\")",
                         name)};
     }
-    return {false, name, "is gone; calls to it fail once the last old node has left"};
+    return {false, name, grain_is_gone};
 }
 
 void compare_grain(Schema const& before, Schema const& now, WorkflowCensus const* census,
@@ -135,9 +137,24 @@ void compare_grain(Schema const& before, Schema const& now, WorkflowCensus const
     compare_messages(now.name(), before.messages(), now.messages(), all);
 }
 
+json::array instances_of(Schema const& grain)
+{
+    json::value const* const listed = grain.facts.as_object().if_contains("instances");
+    return listed != nullptr ? listed->as_array() : json::array(1, grain.facts.at("name"));
+}
+
 // Each instance of a generic grain has rows of its own, and its arguments are part of its types.
 void compare_instances(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
+    for (json::value const& instance : instances_of(before)) {
+        if (std::ranges::count(instances_of(now), instance) == 0) {
+            bool const has_state = before.stores() || before.has_session();
+            all.push_back({has_state, string_of(instance),
+                           has_state ? "is no longer stored; the names of its type arguments are "
+                                       "part of its name, so keep them as they were"
+                                     : grain_is_gone});
+        }
+    }
     json::object const present = now.type_arguments();
     for (auto const& parameter : before.type_arguments()) {
         for (auto const& argument : parameter.value().as_object()) {

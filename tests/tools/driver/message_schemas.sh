@@ -81,4 +81,23 @@ changed 's/var pages/@was("pages") var views/' 0 'was renamed to `views`'
 changed 's/Session.Replicated/Volatile.Ephemeral/' 1 'Visit.session: is gone'
 changed 's/^grain Visit/grain Stay/' 1 '@name("bank.Visit")'
 
+cat >bank.jan <<'TEXT'
+struct Id { number: i64 }
+message PairMsg { Touch }
+grain Pair[K, V](key: K) implements PairMsg do
+    var values: [V]
+    receive do | Touch => values.clear() end
+end
+func main() do
+    Pair[Id, bool](Id { number: 1 }).send(.Touch)
+    Pair[i64, String](1).send(.Touch)
+end
+TEXT
+run schema show bank.jan
+cp output deployed.json
+changed 's/^func main() do/&\n    Pair[i64, bool](1).send(.Touch)/' 0 ''
+changed 's/Id/Code/g' 1 'bank.Pair[bank.Id, bool]: is no longer stored'
+changed 's/Id, bool/Id, String/; s/i64, String/i64, bool/' 1 'Pair[i64, String]: is no longer'
+changed 's/number: i64/&, shard: i64 = 0/' 1 'its key has changed'
+
 finish

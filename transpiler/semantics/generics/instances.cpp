@@ -136,6 +136,9 @@ bool InstanceCheck::instantiate(Pending const& use)
     }
 
     instances_.push_back({&definition, types, use.requirement.span, use.inside});
+    if (generic->module) {
+        result.all.push_back({generic, types});
+    }
     Substitution arguments;
     for (std::size_t at = 0; at < types.size(); ++at) {
         arguments[definition.parameters[at]->number] = types[at];

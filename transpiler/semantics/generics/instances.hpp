@@ -22,6 +22,7 @@ using Definitions = std::unordered_map<Entity const*, Definition>;
 struct Instances {
     std::unordered_set<Entity const*> generics;
     std::vector<std::pair<TypeRef, TypeRef>> type_arguments; ///< See `Program::type_arguments`.
+    std::vector<GenericInstance> all;
 };
 
 /// Follows every use of a generic definition from the code of `roots` that names concrete types,

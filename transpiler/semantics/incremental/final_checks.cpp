@@ -270,8 +270,10 @@ void FinalChecks::gather_type_arguments()
 {
     Program& program = environment_.program;
     program.type_arguments.clear();
+    program.instances.clear();
     std::set<std::pair<TypeRef, TypeRef>> seen;
     for (ModuleResults const& module : modules_) {
+        std::ranges::copy(module.instances.all, std::back_inserter(program.instances));
         for (auto const& argument : module.instances.type_arguments) {
             if (seen.insert(argument).second) {
                 program.type_arguments.insert(argument);

@@ -460,6 +460,12 @@ std::vector<Module*> imports_and_siblings(Module const& module);
 /// Siblings count as importing each other.
 bool sees(Module const& module, Module const& other);
 
+/// A generic function or actor with concrete type arguments.
+struct GenericInstance {
+    Entity const* generic;
+    std::vector<TypeRef> arguments;
+};
+
 struct Program {
     std::unique_ptr<syntax::Arena> arena; // owns expressions, statements, patterns
     TypeTable types;
@@ -467,6 +473,8 @@ struct Program {
     std::vector<Module*> siblings; // see `Module::siblings`
     /// The types that each type parameter of a function or an actor is instantiated with.
     std::unordered_multimap<TypeRef, TypeRef> type_arguments;
+    std::vector<GenericInstance>
+        instances; ///< Has each instance once for each module that uses it.
     Recursion recursion;
     // These containers own the entities. They are deques, so that pointers to entities stay valid.
     std::deque<Module> module_storage;

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
+#include <set>
 
 namespace janus::semantics {
 
@@ -367,6 +368,24 @@ std::string arguments_member(Program const& program, Actor const& grain, SchemaW
                : fmt::format("\n  \"arguments\": {{{}}},", fmt::join(parameters, ", "));
 }
 
+/// Returns the member `instances`, followed by a comma, or nothing if the grain is not generic.
+std::string instances_member(Program const& program, Actor const& grain)
+{
+    std::set<std::string> names;
+    for (GenericInstance const& instance : program.instances) {
+        if (instance.generic == &grain) {
+            Texts spellings;
+            for (TypeRef const argument : instance.arguments) {
+                spellings.push_back(stored_spelling(program, argument));
+            }
+            names.insert(json_string(
+                fmt::format("{}[{}]", grain.options.stored_name, fmt::join(spellings, ", "))));
+        }
+    }
+    return grain.generics.empty() ? ""
+                                  : fmt::format("\n  \"instances\": [{}],", fmt::join(names, ", "));
+}
+
 /// Returns the member `session`, followed by a comma, or nothing if the grain has no session.
 std::string session_member(Actor const& grain, SchemaWriter& writer)
 {
@@ -511,6 +530,7 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain)
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
+                            instances_member(program, grain) +
                             places_member("edited", grain.edited) + writer.errors_member(program));
 }
 

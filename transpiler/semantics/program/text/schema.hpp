@@ -10,6 +10,7 @@
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               workflow: {steps: [place…], deferred: [place…]},
 //!               errors: ["union", [stored name, type]…],
+//!               instances: [stored name of an instance of a generic grain…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
 //!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
 //!               writes: [stored name…]}
@@ -24,7 +25,7 @@
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
 //! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`
-//! also accompanies `messages`. The driver adds the member `api`; see api/openapi.hpp.
+//! and `instances` also accompany `messages`. The driver adds `api`; see api/openapi.hpp.
 #pragma once
 
 #include "semantics/program/program.hpp"
