@@ -64,6 +64,10 @@ struct GrainThresholds {
     /// This bounds the burst of queries in one round of pruning.
     static constexpr Threshold max_outbox_queries{4'096, 1, Threshold::pacing};
 
+    // -- keys
+    /// A larger request is stored as digests, so that it takes no more of the space for keys.
+    static constexpr Threshold max_recorded_request_bytes{128, 0, Threshold::pacing};
+
     // -- workflows and the quarantine
     /// Further effects of a node's workflows wait for a permit.
     static constexpr Threshold max_running_effects{4'096, 1, Threshold::pacing};

@@ -5,6 +5,7 @@
 #include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/keys/normal_form.hpp"
+#include "store/grain_thresholds.hpp"
 #include "wire/fields.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/no_references.hpp"
@@ -15,9 +16,6 @@
 namespace janus::detail {
 
 namespace {
-
-// A larger request is stored as digests, so that it takes no more of the grain's space for keys.
-constexpr std::size_t max_recorded_request_bytes = 128;
 
 // The tags of a record's fields. A record has either `content` or `normal_digest`.
 namespace request_field {
@@ -75,7 +73,8 @@ std::optional<std::string> encode_small_request(Envelope& message)
     ValueWriter writer(references);
     writer.field(wire_field::content, message.payload(), type);
     std::string bytes = writer.take_bytes();
-    if (secrets.has_found || writer.failed() || bytes.size() > max_recorded_request_bytes) {
+    if (secrets.has_found || writer.failed() ||
+        bytes.size() > GrainThresholds::max_recorded_request_bytes()) {
         return std::nullopt;
     }
     return bytes;
