@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Enums in stored state: rows that hold numbers, a version that inserts cases, and `janusc state`.
+# Enums in stored state: a version that inserts cases, and `janusc state`.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_CACHE_DIR=$work/cache JANUS_STORE=shop.db
@@ -26,20 +26,15 @@ func main() -> !void do
 end
 TEXT
 }
-# An `i32` has the bytes with which an earlier Janus stored an enum. The log is long enough for the
-# row to hold changes after its snapshot.
-version numbers $'type Action = i32\ntype Region = i32' 1 1
+# The log is long enough for the row to hold changes after its snapshot.
 version names $'enum Action { Pay, Refund }\nenum Region { North, South }' .South Action.Refund
 version inserted $'enum Action { Hold, Pay, @was("Refund") Return }\nenum Region { North, South }' \
     .South Action.Return
 
-run run numbers/shop.jan
-expect_output '1 1 {1: 20003}'
-python3 "$here/remove_layouts.py" shop.db --and-schemas
 run run names/shop.jan
-expect_output 'Refund Refund {Refund: 20007}'
+expect_output 'Refund Refund {Refund: 20003}'
 run run inserted/shop.jan
-expect_output 'Return Return {Return: 20011}'
+expect_output 'Return Return {Return: 20007}'
 
 run state ls shop.Till
 expect_output South

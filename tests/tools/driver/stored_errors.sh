@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Errors in stored state across versions of Janus, on other nodes, and in `janusc state`.
+# Errors in stored state across versions of a program, on other nodes, and in `janusc state`.
 set -uo pipefail
 . "$(dirname "$0")/expect.sh"
 export JANUS_STORE=shop.db
 
-# A struct with these fields reads and writes the bytes that an earlier Janus did for an `Error`.
-# It is changed in place, so that it keeps an unknown field as that Janus did.
+# A struct with these fields reads and writes the bytes of an `Error`.
+# It is changed in place, so that it keeps an unknown field.
 cat >earlier.jan <<'TEXT'
 struct Plain { name: String, text: String }
 message JobMsg { Replace(Reply[String]) }

@@ -33,8 +33,8 @@ struct ErrorCodec {
 namespace detail {
 
 // The name of the optional field that holds an encoded ErrorValue. In stored state it counts only
-// as the first field of its record. An earlier Janus does not know the field, and writes it back
-// last even if the error has been replaced.
+// as the first field of its record. A version of the program that has a struct in place of the
+// error does not know the field, and writes it back last even if the struct has changed.
 inline constexpr std::string_view error_value_field = "@value";
 
 // Each error type has one such object, whose address identifies the type within the process.
