@@ -270,6 +270,7 @@ private:
             }
             return convert_fields(content, type);
         case LayoutForm::unknown:
+        case LayoutForm::opaque:
             if (!is_plain_text(content)) {
                 require_consent_for_untyped();
             }
@@ -293,12 +294,18 @@ private:
         std::string out(error.substr(0, error.size() - from.rest().size()));
         std::string_view const record = from.counted();
         require_intact(!from.failed() && from.at_end());
-        Layout const layout = decode_layout(content_of(record, layout_tag));
+        Layout layout = decode_layout(content_of(record, layout_tag));
+        // This layout has called a set a list. A set can be read as either, but a list cannot.
+        for (Layout::Node& node : layout.nodes) {
+            node.form = node.form == LayoutForm::list ? LayoutForm::set : node.form;
+        }
         std::string fields;
         for (FieldCursor cursor(record); auto const field = cursor.next();) {
             if (field->tag == value_tag && field->content) {
                 detail::append_counted_field(fields, value_tag,
                                              nested().convert_content(*field->content, layout));
+            } else if (field->tag == layout_tag) {
+                detail::append_counted_field(fields, layout_tag, layout.encoded());
             } else {
                 fields += field->bytes;
             }
