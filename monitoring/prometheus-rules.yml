@@ -171,7 +171,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Work that kept ending the processes of {{ $labels.job }} is quarantined."
-          description: "`janusc state quarantine ls` lists it; see reference/grain-guarantees.md."
+          description: "`janusc state quarantine ls` lists it; see guides/runbook.md."
       - alert: JanusWorkflowsStuck
         # A stuck workflow tries again at least every ten minutes.
         expr: sum by (job, type) (increase(janus_workflow_events_total{event="stuck"}[15m])) > 0
