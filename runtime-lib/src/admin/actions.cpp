@@ -8,7 +8,6 @@
 #include <janus/workflow.hpp>
 
 #include "admin/api_error.hpp"
-#include "admin/grain_json.hpp"
 #include "parts/posts/dead_letter_command.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "task/completion.hpp"

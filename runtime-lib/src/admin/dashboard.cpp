@@ -8,7 +8,6 @@
 #include "admin/dashboard_files.hpp"
 #include "admin/grain_inspection.hpp"
 #include "admin/pending_posts.hpp"
-#include "observe/log_line.hpp"
 #include "parts/posts/grain_ids.hpp"
 
 namespace janus::detail {

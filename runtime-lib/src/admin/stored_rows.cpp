@@ -1,7 +1,5 @@
 #include "admin/stored_rows.hpp"
 
-#include <janus/codec.hpp>
-
 #include "activation/grain_host.hpp"
 #include "admin/api_error.hpp"
 #include "commit/stored_state.hpp"

@@ -12,7 +12,6 @@
 namespace janus::detail {
 
 class GrainHost;
-struct GrainType;
 
 struct FoundRow {
     StoreKey key;

@@ -1,6 +1,5 @@
 #include "postgresql/schema.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include "store/store_format.hpp"

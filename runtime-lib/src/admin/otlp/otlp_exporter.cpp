@@ -9,7 +9,6 @@
 #include <janus/encoding.hpp>
 
 #include "net/waiting.hpp"
-#include "observe/log_line.hpp"
 #include "otlp/otlp_encoding.hpp"
 #include "seams/backoff.hpp"
 #include "transport/tcp_net.hpp"

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/mailbox.hpp>
 

@@ -1,7 +1,6 @@
 #include "store/batching_store.hpp"
 
 #include <utility>
-#include <vector>
 
 #include <fmt/format.h>
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "postgresql/citus/citus_schema.hpp"
-
 namespace janus::detail {
 
 namespace {

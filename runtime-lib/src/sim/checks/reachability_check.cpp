@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <janus/detail/message/asking.hpp>
-
 #include "placement/route.hpp"
 
 namespace janus::detail {

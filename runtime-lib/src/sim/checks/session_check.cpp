@@ -1,6 +1,5 @@
 #include "sim/checks/session_check.hpp"
 
-#include "activation/types/schemas.hpp"
 #include "message/after_commit.hpp"
 #include "message/effect_buffer.hpp"
 #include "roles/cluster_member.hpp"

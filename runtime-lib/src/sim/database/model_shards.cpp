@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "activation/types/schemas.hpp"
 #include "store/key_hash.hpp"
 
 namespace janus::detail {

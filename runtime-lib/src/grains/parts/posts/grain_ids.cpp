@@ -1,7 +1,6 @@
 #include "parts/posts/grain_ids.hpp"
 
 #include <janus/detail/scheduler/current.hpp>
-#include <janus/process.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/panic.hpp>
 

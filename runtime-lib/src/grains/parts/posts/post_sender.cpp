@@ -3,7 +3,6 @@
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "parts/posts/early_effects.hpp"
-#include "parts/posts/grain_ids.hpp"
 #include "parts/posts/post_timing.hpp"
 #include "store/grain_thresholds.hpp"
 

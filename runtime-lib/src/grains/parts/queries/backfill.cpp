@@ -9,7 +9,6 @@
 #include "parts/queries/row_columns.hpp"
 #include "store/key_hash.hpp"
 #include "store/store_call.hpp"
-#include "store/view/columns.hpp"
 #include "store/view/view_script.hpp"
 
 namespace janus::detail {

@@ -9,7 +9,6 @@
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/after_commit.hpp"
-#include "message/observation/actor_name.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "spans/span_recorder.hpp"
