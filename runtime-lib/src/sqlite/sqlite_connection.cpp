@@ -73,12 +73,6 @@ std::int64_t SqliteConnection::number(char const* sql)
     return statement.step() ? statement.number(0) : 0;
 }
 
-std::string SqliteConnection::text(char const* sql)
-{
-    SqliteStatement statement(*this, sql);
-    return statement.step() ? statement.bytes(0) : std::string();
-}
-
 int SqliteConnection::changes() const
 {
     return sqlite3_changes(handle_);

@@ -45,7 +45,6 @@ public:
     // Returns false on failure, instead of throwing.
     bool try_run(char const* sql) noexcept;
     std::int64_t number(char const* sql);
-    std::string text(char const* sql);
     int changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;

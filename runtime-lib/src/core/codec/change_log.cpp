@@ -204,11 +204,6 @@ std::string layout_trailer(std::string_view layout)
     return trailer;
 }
 
-bool has_layout_trailer(std::string_view stored)
-{
-    return find_encoded_field(stored, layout_tag).content.has_value();
-}
-
 Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* numbers)
 {
     bool has_trailer = false;

@@ -35,7 +35,6 @@ std::string change_of(std::string_view operations, bool supersedes);
 
 /// Returns the field `@layout`, which follows a snapshot and precedes its changes.
 std::string layout_trailer(std::string_view layout);
-bool has_layout_trailer(std::string_view stored);
 
 /// Holds the numbers that the elements of collections had before folding, by the path of the
 /// collection. The elements of a collection without an entry were numbered from 0.
