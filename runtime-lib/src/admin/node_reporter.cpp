@@ -8,17 +8,20 @@
 #include <janus/version.hpp>
 
 #include "admin/grain_json.hpp"
-#include "admin/tree_json.hpp"
 #include "commit/grain_metrics.hpp"
 #include "group/group_survey.hpp"
 #include "group/groups.hpp"
+#include "message/runtime.hpp"
 #include "net/net_metrics.hpp"
 #include "observe/metric_values.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
+#include "schema/schema.hpp"
 #include "schema/state_json.hpp"
 #include "seams/cpu_time.hpp"
+#include "supervision/root_supervisors.hpp"
+#include "supervision/supervision_table.hpp"
 
 namespace janus::detail {
 
@@ -113,6 +116,54 @@ json::array events_json(RecentList<Event>& events, Describe describe)
         all.push_back(std::move(described));
     }
     return all;
+}
+
+constexpr std::size_t max_tree_entries = 300;
+constexpr std::size_t max_listed_children = 25; // so that one pool does not use up all entries
+constexpr std::size_t max_tree_text_bytes = 200;
+
+// Each listed child uses up one entry of `budget`.
+void add_children(json::object& supervisor, SupervisionTable const& table, std::size_t& budget)
+{
+    std::vector<SupervisionTable::ChildView> const views =
+        table.views(std::min(budget, max_listed_children));
+    budget -= views.size();
+    json::array children;
+    for (SupervisionTable::ChildView const& child : views) {
+        ChildStatus const& status = child.status;
+        json::object described{{"id", status.id.view().substr(0, max_tree_text_bytes)},
+                               {"type", shown_name(child.name)},
+                               {"status", status.lifecycle.view()},
+                               {"restarts", status.restarts}};
+        if (status.last_exit.is_some()) {
+            described["last_exit"] =
+                status.last_exit->to_text().view().substr(0, max_tree_text_bytes);
+        }
+        if (child.inner != nullptr) {
+            add_children(described, *child.inner, budget);
+        }
+        children.push_back(std::move(described));
+    }
+    supervisor["children"] = std::move(children);
+    supervisor["omitted"] = std::max(table.size(), views.size()) - views.size();
+}
+
+// Returns the root supervisors with their `children`. Large trees are cut short, and `omitted`
+// counts the children that a supervisor has beyond those listed. Any thread may call it.
+json::array supervisors_json(Runtime& runtime)
+{
+    json::array roots;
+    std::size_t budget = max_tree_entries;
+    for (RootSupervisors::Root const& root : runtime.get<RootSupervisors>().alive()) {
+        if (budget == 0) {
+            break;
+        }
+        --budget;
+        json::object described{{"id", shown_name(root.name)}};
+        add_children(described, *root.table, budget);
+        roots.push_back(std::move(described));
+    }
+    return roots;
 }
 
 } // namespace
