@@ -1,8 +1,12 @@
-#include "remote/child_proxy.hpp"
+// A ChildProxy stands for an actor on another node among the children of a supervisor. It starts
+// the actor, forwards its messages, and ends when and why the actor ends. The supervisor therefore
+// applies the same rules as to a local child, and references to the child survive a change of node.
 
 #include <optional>
 
 #include <fmt/format.h>
+
+#include <janus/remote.hpp>
 
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
@@ -17,6 +21,13 @@
 namespace janus::detail {
 
 namespace {
+
+// Describes a child whose node is chosen at each start.
+struct RemoteChild {
+    NodeChoice node;
+    ActorType const& type;
+    ActorArguments arguments;
+};
 
 // The host keeps the child's mailbox for as long as this object exists.
 class RemoteHome final : public ChildHome {
@@ -246,8 +257,8 @@ private:
     bool is_timeout_paused_ = false;
 };
 
-} // namespace
-
+// Returns the child's own body if this node is chosen, and otherwise a proxy. Throws if the child
+// can never have a node. Call it in the child's turn.
 Body* make_remote_child(Cell& cell, RemoteChild const& child)
 {
     ChosenNode chosen = choose_home(cell, child);
@@ -262,6 +273,38 @@ Body* make_remote_child(Cell& cell, RemoteChild const& child)
         throw PropagatedExit{ExitReason{ExitReason::error{String(no_node.error)}}};
     }
     return new ChildProxy(cell, child, std::move(chosen));
+}
+
+// The factory behind `child Worker, node: …`, and behind the members of such a pool.
+class RemoteFactory final : public Factory {
+public:
+    explicit RemoteFactory(RemoteChild child) : child_(std::move(child)) {}
+
+    Body* make(Cell& cell) const override { return make_remote_child(cell, child_); }
+    std::string_view name() const noexcept override { return child_.type.kind->name; }
+    Protocols protocols() const override { return protocols_of(*child_.type.kind); }
+    bool shares_variables() const noexcept override { return child_.type.kind->shares_variables; }
+
+    // A member that comes from `start_child` has no encodable arguments, and so stays on this node.
+    std::shared_ptr<Factory const> for_member(std::shared_ptr<Factory const> member) const override
+    {
+        auto const* const remote = dynamic_cast<RemoteFactory const*>(member.get());
+        return remote != nullptr
+                   ? make_remote_factory(child_.node, remote->child_.type, remote->child_.arguments)
+                   : member;
+    }
+
+private:
+    RemoteChild const child_;
+};
+
+} // namespace
+
+std::shared_ptr<Factory const> make_remote_factory(NodeChoice node, ActorType const& type,
+                                                   ActorArguments arguments)
+{
+    return std::make_shared<RemoteFactory>(
+        RemoteChild{std::move(node), type, std::move(arguments)});
 }
 
 } // namespace janus::detail
