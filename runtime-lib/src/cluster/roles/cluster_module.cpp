@@ -3,18 +3,22 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <string>
 
 #include <fmt/format.h>
 
+#include <janus/options.hpp>
+
 #include "activation/due/due_scan.hpp"
 #include "activation/shutdown.hpp"
+#include "client/gateway.hpp"
 #include "group/groups.hpp"
 #include "node/node.hpp"
 #include "parts/queries/backfill.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "roles/cluster_client.hpp"
 #include "roles/cluster_member.hpp"
-#include "roles/single_gateway.hpp"
+#include "roles/cluster_network.hpp"
 
 namespace janus::detail {
 
@@ -194,6 +198,59 @@ private:
     Runtime& runtime_;
     ClusterClient client_;
 };
+
+// SingleGateway lets clients reach a node that has `--listen` but belongs to no cluster. It
+// outlives the runtime. Its members may be called on any thread except the network thread.
+class SingleGateway final : public NodeDirectory {
+public:
+    /// Throws ClusterError.
+    SingleGateway(Options const& options, GrainHost& host);
+
+    /// Starts accepting clients, and logs the address. Throws ClusterError.
+    void listen();
+    /// Stops the network. Call it before the runtime's threads end.
+    void disconnect() { network_.net().stop(); }
+
+    Gateway& gateway() noexcept { return gateway_; }
+
+    NodeId home_of(Address actor) noexcept override { return peers_.home_of(actor); }
+    std::string describe(NodeId) override { return "a node"; }
+
+private:
+    StatusFrame status() const;
+
+    GrainHost& host_;
+    ClusterNetwork network_;
+    Peers peers_;
+    Gateway gateway_;
+};
+
+SingleGateway::SingleGateway(Options const& options, GrainHost& host)
+    : host_(host),
+      network_(
+          options, nullptr,
+          [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
+          &host.runtime()),
+      peers_(host.runtime(), network_.net(), ""),
+      gateway_(peers_, host, [this] { return status(); })
+{
+    // The id is random, so that a client can tell this process from an earlier one.
+    peers_.begin_as((host.runtime().random().next() & ~client_id_bit) | 1);
+    host.runtime().nodes = this;
+}
+
+void SingleGateway::listen()
+{
+    Member const self = network_.listen(peers_, host_);
+    host_.runtime().log().write(LogLevel::info,
+                                fmt::format("clients can connect to {}", self.address.view()));
+}
+
+// The node lists no address, because a client that has reached it knows one that works.
+StatusFrame SingleGateway::status() const
+{
+    return {.is_serving = true, .nodes = {ListedNode{peers_.self(), "local", ""}}};
+}
 
 class GatewayRole final : public NodeModule {
 public:
