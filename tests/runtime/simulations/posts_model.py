@@ -3,7 +3,7 @@
 
 Grains post to each other and to themselves. The network loses, repeats and delays messages without
 limit, replaced activations keep running until a commit fails, commits have unknown outcomes, clocks
-differ, and rows are purged. Some activations run an earlier Janus, which knows only queries. Each
+differ, and rows are purged. Some activations lose all reports, so that queries are needed. Each
 broken variant changes one rule, and must be caught. Refusals and crashing handlers are left to
 post_workload.cpp.
 """
@@ -39,7 +39,7 @@ class Activation:
         self.world, self.name, self.bug = world, name, world.bug
         self.state = self.written = world.rows[name]
         self.skew = world.random.randint(-MAX_SKEW, MAX_SKEW)
-        self.is_earlier_janus = world.random.random() < 0.25
+        self.loses_reports = world.random.random() < 0.25
         self.held, self.commit_in_flight = [], None
         self.acknowledged, self.owed_reports = set(), []
 
@@ -77,7 +77,7 @@ class Activation:
     def on_receipt(self, receiver, number, wants_report):
         handled = [post for post in self.pending_for(receiver) if post.number <= number]
         self.acknowledged.update(handled)
-        if handled and wants_report and not self.is_earlier_janus:
+        if handled and wants_report and not self.loses_reports:
             self.owed_reports.append(handled[-1])
 
     def on_stale(self, _, floor):
@@ -113,7 +113,7 @@ class Activation:
         for post in posts:
             if post.number <= self.state.marks.get(sender, 0):
                 continue
-            if self.is_too_full_for(post if self.is_earlier_janus else posts[0]):
+            if self.is_too_full_for(posts[0]):
                 break
             self.change(
                 clock=max(self.state.clock, post.number),
@@ -122,7 +122,7 @@ class Activation:
             )
             if post.hops:
                 self.post(post.hops - 1)
-        self.send(sender, "receipt", self.state.marks.get(sender, 0), not self.is_earlier_janus)
+        self.send(sender, "receipt", self.state.marks.get(sender, 0), not self.loses_reports)
 
     def query(self):
         for sender, mark in self.state.marks.items():
