@@ -21,12 +21,6 @@ namespace janus::detail {
 /// A value of the sender's logical clock, which identifies a post among those of its sender.
 using PostNumber = std::int64_t;
 
-/// Returns about when a post was made, because the logical clock follows the wall clock.
-inline Duration wall_time_of(PostNumber number)
-{
-    return milliseconds(number / 1'000);
-}
-
 /// A message in a form that another version of the program can read.
 struct StoredMessage {
     String type_names; ///< The present and former names of the protocol; see `wire_names_of`.

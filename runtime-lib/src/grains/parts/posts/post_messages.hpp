@@ -68,7 +68,7 @@ struct DeliveredPost {
 
 /// Carries the oldest posts of one sequence that have not been acknowledged, without gaps.
 struct PostDelivery {
-    GrainId origin;
+    GrainId sender;
     PostNumber clock = 0; ///< The sender's clock.
     List<DeliveredPost> posts = {};
     Reply<PostReceipt> reply = {};
@@ -76,7 +76,7 @@ struct PostDelivery {
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& stored_field("origin", origin, "#1");
+        archive& stored_field("sender", sender, "#1");
         archive& stored_field("clock", clock, "#2");
         archive& stored_field("posts", posts, "#3");
         archive& stored_field("reply", reply, "#4");

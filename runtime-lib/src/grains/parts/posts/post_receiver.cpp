@@ -32,10 +32,10 @@ constexpr Duration max_wait_for_stale_sender = minutes(1);
 // A sender repeats a delivery that takes long, and the repetition keeps the place in the queue.
 void PostReceiver::accept(PostDelivery delivery)
 {
-    if (stale_sender_ && stale_sender_->origin == delivery.origin) {
+    if (stale_sender_ && stale_sender_->sender == delivery.sender) {
         stale_sender_.reset();
     }
-    auto const earlier = parked_by_origin_.remove(delivery.origin);
+    auto const earlier = parked_by_sender_.remove(delivery.sender);
     deliveries_.push_back({std::move(delivery)});
     if (earlier.is_some()) {
         deliveries_.back().attempt = std::move((*earlier)->attempt);
@@ -59,7 +59,7 @@ void PostReceiver::unpark()
     turns_since_unparking_ = 0;
     for (auto next = parked_.begin(); next != parked_.end();) {
         if (auto const delivery = next++; !delivery->attempt.is_waiting()) {
-            parked_by_origin_.remove(delivery->origin);
+            parked_by_sender_.remove(delivery->sender);
             deliveries_.splice(deliveries_.end(), parked_, delivery);
         }
     }
@@ -71,7 +71,7 @@ void PostReceiver::examine_deliveries()
         if (std::optional<PostReceipt> receipt = examine(deliveries_.front())) {
             send_receipt(*std::move(receipt));
         } else if (!has_turn()) {
-            parked_by_origin_.set(deliveries_.front().origin, deliveries_.begin());
+            parked_by_sender_.set(deliveries_.front().sender, deliveries_.begin());
             parked_.splice(parked_.end(), deliveries_, deliveries_.begin());
             forget_first_delivery();
         }
@@ -87,12 +87,12 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
         return PostReceipt{.kind = PostReceipt::blocked,
                            .reason = String("that grain lacks `@persist(.turn)`")};
     }
-    Option<PostMark> mark = state_.stored().marks.get(delivery.origin);
+    Option<PostMark> mark = state_.stored().marks.get(delivery.sender);
     if (mark.is_none() && delivery.clock <= state_.stored().floor &&
         !runtime.should_inject(bugs::ignores_post_floor)) {
         if (!expects_stale_sender()) {
             stale_sender_ = std::make_unique<StaleSender>(
-                StaleSender{delivery.origin, grain_.now() + max_wait_for_stale_sender});
+                StaleSender{delivery.sender, grain_.now() + max_wait_for_stale_sender});
         }
         return PostReceipt{.kind = PostReceipt::stale, .floor = state_.stored().floor};
     }
@@ -140,7 +140,7 @@ Reply<PostNumber> PostReceiver::request_report() const
     if (!delivery.has_added_mark && marks.len() == 1) {
         return {};
     }
-    return marks.at(delivery.origin).report.request();
+    return marks.at(delivery.sender).report.request();
 }
 
 bool PostReceiver::expects_stale_sender() const
@@ -152,7 +152,7 @@ std::optional<PostReceipt> PostReceiver::examine_new_post(DeliveredPost const& p
                                                           PostNumber mark)
 {
     chosen_ = &post;
-    if (!post.is_recalled && crashed_.is_uncounted(deliveries_.front().origin, post)) {
+    if (!post.is_recalled && crashed_.is_uncounted(deliveries_.front().sender, post)) {
         return crash_receipt();
     }
     // The receiver decides to give up, because the sender cannot know whether a late copy of the
@@ -202,7 +202,7 @@ AttemptVerdict PostReceiver::request_attempt()
         return delivery.attempt.verdict();
     }
     end_with_turn(grain_, delivery.attempt);
-    Duration const due = wall_time_of(chosen_->number);
+    Duration const due = chosen_->made_at - Timestamp();
     if (!is_recovered(grain_, due)) {
         return AttemptVerdict::run; // even if the ledger lists earlier posts of the sequence
     }
@@ -210,7 +210,7 @@ AttemptVerdict PostReceiver::request_attempt()
     auto const first = std::ranges::lower_bound(posts, chosen_->number, {}, &DeliveredPost::number);
     auto const end =
         std::ranges::next(first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
-    GrainId const& sender = delivery.origin;
+    GrainId const& sender = delivery.sender;
     std::string const name = fmt::format("{} {}", sender.type.view(), sender.key.view());
     TurnWork const work{TurnCause::post, name, due, chosen_->number, std::prev(end)->number};
     return ask_quarantine(grain_, delivery.attempt, work, [&] {
@@ -259,7 +259,7 @@ void PostReceiver::forget_first_delivery()
 
 String PostReceiver::id_of_turn() const
 {
-    GrainId const& sender = deliveries_.front().origin;
+    GrainId const& sender = deliveries_.front().sender;
     std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
     auto const time = static_cast<std::uint64_t>(chosen_->made_at.millis());
     return String(fmt::format("{:x}-{}", hash ^ time, chosen_->number));
@@ -271,9 +271,9 @@ void PostReceiver::finish_turn(TurnOutcome outcome)
     grain_.runtime().get<GrainMetrics>().posts.increment(is_refused ? "returned" : "handled");
     Accepted& delivery = deliveries_.front();
     std::int64_t const marks_before = state_.stored().marks.len();
-    state_.set_mark(delivery.origin, {chosen_->number, std::move(outcome)});
+    state_.set_mark(delivery.sender, {chosen_->number, std::move(outcome)});
     delivery.has_added_mark |= state_.stored().marks.len() > marks_before;
-    crashed_.remove(delivery.origin);
+    crashed_.remove(delivery.sender);
     is_in_turn_ = false;
 }
 
@@ -287,7 +287,7 @@ PostReceipt PostReceiver::crash_receipt() const
 void PostReceiver::report_crash()
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
-    crashed_.add(deliveries_.front().origin, *chosen_);
+    crashed_.add(deliveries_.front().sender, *chosen_);
     deliveries_.front().attempt = {}; // no commit follows
     send_receipt(crash_receipt());
 }

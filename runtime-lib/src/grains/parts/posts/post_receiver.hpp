@@ -53,7 +53,7 @@ private:
     };
     // A sender that has been told to raise its clock, and has yet to come back.
     struct StaleSender {
-        GrainId origin;
+        GrainId sender;
         Duration expected_until;
     };
 
@@ -76,7 +76,7 @@ private:
     CrashedPosts& crashed_;
     std::list<Accepted> deliveries_;
     std::list<Accepted> parked_;
-    HashMap<GrainId, std::list<Accepted>::iterator> parked_by_origin_;
+    HashMap<GrainId, std::list<Accepted>::iterator> parked_by_sender_;
     std::size_t turns_since_unparking_ = 0;
     std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
     DeliveredPost const* chosen_ = nullptr; // a post of the first delivery

@@ -21,7 +21,8 @@ constexpr std::size_t min_sequences_per_interval = 8;
 
 void PostSender::on_post()
 {
-    Duration const gap = wall_time_of(state_.stored().clock) - wall_time_of(state_.written_clock());
+    // The logical clock follows the wall clock in microseconds.
+    Duration const gap = milliseconds((state_.stored().clock - state_.written_clock()) / 1'000);
     expects_post_ = gap < outbox_cleaning_interval;
     last_post_at_ = grain_.now();
 }

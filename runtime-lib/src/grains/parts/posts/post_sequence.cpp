@@ -195,13 +195,12 @@ String PostSequence::on_failure(AskError const& error)
     return String(fmt::format("the delivery fails with {}", error.name().view()));
 }
 
-// The number of a post is about the time at which it was made, in microseconds.
 void PostSequence::report_delay()
 {
     delayed_post_.reset();
     if (backoff_.has_begun() || oldest().crashes != 0) {
         delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
-                              milliseconds(pending().front() / 1'000));
+                              oldest().made_at - Timestamp());
     }
 }
 

@@ -323,7 +323,8 @@ public:
             return std::nullopt;
         }
         auto const& posts = static_cast<PostDelivery*>(request.payload())->posts;
-        return posts.is_empty() ? std::nullopt : std::optional(wall_time_of(posts.begin()->number));
+        return posts.is_empty() ? std::nullopt
+                                : std::optional(posts.begin()->made_at - Timestamp());
     }
     RequestRole role_of(Envelope const& request) const override
     {

@@ -54,10 +54,10 @@ void ReturnedPosts::request_attempt(PostNumber number)
     attempt_ = {};
     if (needs_hook()) {
         std::string const name = std::to_string(number);
-        TurnWork const work{TurnCause::returned, name, wall_time_of(number), number, number};
+        StoredPost const& post = state_.stored().outbox.at(number);
+        TurnWork const work{TurnCause::returned, name, post.made_at - Timestamp(), number, number};
         ask_quarantine(grain_, attempt_, work, [&] {
-            return fmt::format("`on_returned` for the post {} of",
-                               text_of_message(state_.stored().outbox.at(number).message));
+            return fmt::format("`on_returned` for the post {} of", text_of_message(post.message));
         });
     }
 }
