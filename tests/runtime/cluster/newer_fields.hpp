@@ -5,6 +5,7 @@
 #include <janus/grain_ref.hpp>
 
 #include "codec/encoded_fields.hpp"
+#include "delivery/stored_replies.hpp"
 
 namespace newer_fields_test {
 
@@ -24,12 +25,12 @@ inline std::string newer_field(std::string_view text = kept_text)
     return counted_field(field_tag("of a newer Janus"), text);
 }
 
-// Values of the language are not records of the runtime, so their unknown fields are skipped.
+// Keys, tuples and errors have no NewerFields, so their unknown fields are skipped.
 template <class T>
-concept LanguageValue = TupleShape<T> || Among<T, GrainId, janus::Error, janus::AskError>;
+concept ClosedValue = TupleShape<T> || Among<T, GrainId, CallKey, janus::Error, janus::AskError>;
 
 struct FieldAdder {
-    bool includes_language_values = true;
+    bool includes_closed_values = true;
 
     template <class T> std::string field(std::uint32_t tag, T const& value) const
     {
@@ -46,7 +47,7 @@ private:
         } else if constexpr (TextShape<T> || static_kind<T>() != WireKind::bytes) {
             return std::string(encoded.bytes);
         } else {
-            bool const adds_skipped = LanguageValue<T> && includes_language_values;
+            bool const adds_skipped = ClosedValue<T> && includes_closed_values;
             std::string grown(encoded.head);
             append_counted(grown, body(*encoded.content, value) +
                                       (adds_skipped ? newer_field("<skipped>") : ""));
@@ -59,7 +60,7 @@ private:
         std::string grown;
         if constexpr (TupleShape<T>) {
             grown = field(1, std::get<0>(value)) + field(2, std::get<1>(value));
-        } else if constexpr (LanguageValue<T>) {
+        } else if constexpr (ClosedValue<T>) {
             grown = encoded;
         } else if constexpr (SequenceShape<T>) {
             append_varint(grown, ByteCursor(encoded).varint());

@@ -107,6 +107,14 @@ StoredPosts sample_posts()
     return posts;
 }
 
+StoredReplies sample_replies(std::int64_t now)
+{
+    auto const expiry = janus::Timestamp::from_milliseconds(now) + janus::hours(1);
+    StoredReplies replies;
+    replies.by_key.set(CallKey{"key"}, StoredReply{{}, 0, expiry, TurnOutcome::replied({})});
+    return replies;
+}
+
 StoredWorkflow sample_workflow()
 {
     StoredWorkflow workflow;
@@ -123,6 +131,7 @@ janus::StoreRow sample_row(std::size_t padding, std::int64_t now)
     janus::StoreRow row{.has_state = true, .bytes = {}, .etag = 1, .stored_at = now, .revision = 1};
     row.bytes = counted_field(field_tag("padding"), std::string(padding, 'x'));
     row.bytes += newer.field(StoredPosts::tag, sample_posts());
+    row.bytes += newer.field(StoredReplies::tag, sample_replies(now));
     row.bytes += newer.field(StoredWorkflow::tag, sample_workflow());
     row.bytes +=
         newer.field(field_tag("@reminders"), List<Reminder>{Reminder{"tick", now, 600'000}});
@@ -139,7 +148,7 @@ template <class T> T read_from_newer_janus(T const& value)
 template <class T> bool keeps_newer_fields(T const& value)
 {
     return *janus::encode(read_from_newer_janus(value)) ==
-           FieldAdder{.includes_language_values = false}.field(1, value);
+           FieldAdder{.includes_closed_values = false}.field(1, value);
 }
 
 void add_newer_fields(MembershipView& view)
@@ -169,6 +178,7 @@ janus::Behaviour Strict::run(janus::Mailbox<std::int64_t>& inbox)
 TEST_CASE("newer fields survive at every depth of a stored record", "[formats]")
 {
     CHECK(keeps_newer_fields(sample_posts()));
+    CHECK(keeps_newer_fields(sample_replies(0)));
     CHECK(keeps_newer_fields(sample_workflow()));
     CHECK(keeps_newer_fields(LedgerEntry{}));
     CHECK(keeps_newer_fields(CopyLocation{}));
