@@ -69,16 +69,13 @@ struct Catalogue {
         std::string encoded_fields;
     };
 
-    void add_schema(Schema schema)
+    void add_schema(Schema const& schema)
     {
-        schema.facts.as_object().emplace("steps", json::array());
         for (json::value const& former : schema.facts.at("was").as_array()) {
             add_rename(string_of(former), schema.name());
         }
-        Schema of_key = schema;
-        of_key.facts.at("state") = schema.facts.at("key");
-        versions[schema.name()].push_back(
-            {schema, detail::StateTypes(of_key).fields, detail::StateTypes(schema).encoded_fields});
+        versions[schema.name()].push_back({schema, detail::layout_in_schema(schema.key()),
+                                           detail::StateTypes(schema).encoded_fields});
     }
 
     void add_rename(std::string const& former, std::string const& later)
@@ -229,7 +226,7 @@ private:
             return number * micros_per_milli;
         }
         if (form != LayoutForm::unknown) {
-            bool const is_enum = form == LayoutForm::enumeration || form == LayoutForm::flags;
+            bool const is_enum = detail::is_enum_or_flags(form);
             require_intact((form >= LayoutForm::int8 && form <= LayoutForm::int128) ||
                            form == LayoutForm::duration || (is_enum && is_in_key_));
         } else if (number != 0) {
@@ -270,6 +267,7 @@ private:
             }
             return convert_fields(content, type);
         case LayoutForm::unknown:
+        case LayoutForm::opaque:
         case LayoutForm::opaque:
             if (!is_plain_text(content)) {
                 require_consent_for_untyped();
@@ -442,7 +440,10 @@ private:
     void add_runtime_row(StoreKey const& key, StoreRow row)
     {
         if (key.type == detail::schema_type) {
-            catalogue_.add_schema({parse(row.bytes)});
+            Schema schema{parse(row.bytes)};
+            schema.facts.as_object().emplace("steps", json::array()); // the oldest schemas lack it
+            catalogue_.add_schema(schema);
+            row.bytes = text_of(schema.facts);
             converted_[key] = std::move(row);
         } else if (key.type == "@renamed") {
             std::size_t const end = key.key.find('\n');
