@@ -26,10 +26,6 @@ public:
     {
         store_->due(from, until, limit, done);
     }
-    void list_type(StoreKey from, std::size_t limit, Listed done) override
-    {
-        store_->list_type(from, limit, done);
-    }
     void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
                       Listed done) override
     {

@@ -133,14 +133,6 @@ void RecoveringStore::list(StoreKey from, std::size_t limit, Listed done)
     store_->list(std::move(from), limit, std::move(done));
 }
 
-void RecoveringStore::list_type(StoreKey from, std::size_t limit, Listed done)
-{
-    if (may_be_former_primary()) {
-        return done({.failure = {unconfirmed_primary}});
-    }
-    store_->list_type(std::move(from), limit, std::move(done));
-}
-
 void RecoveringStore::list_candidates(CandidateQuery query, CandidatesListed done)
 {
     store_->features().purging->list_candidates(std::move(query), std::move(done));

@@ -39,7 +39,6 @@ public:
     void commit(StoreWrite write, Committed done) override;
     void release(StoreKey key) override;
     void list(StoreKey from, std::size_t limit, Listed done) override;
-    void list_type(StoreKey from, std::size_t limit, Listed done) override;
     StoreFeatures features() override;
     // Fails until all members have written back, because the rows may lack commits until then.
     void use_view(ViewRequest const& request, ViewUsed done) override;

@@ -188,13 +188,6 @@ void ModelSession::due(std::int64_t from, std::int64_t until, std::size_t limit,
            [=](Store& rows, Listed const& report) { rows.due(from, until, limit, report); });
 }
 
-void ModelSession::list_type(StoreKey from, std::size_t limit, Listed done)
-{
-    bool const needs_shards = model_.shards_.part_of(from) != ModelShards::coordinator;
-    submit({needs_shards ? ModelShards::all_shards : ModelShards::coordinator}, std::move(done),
-           [=](Store& rows, Listed const& report) { rows.list(from, limit, report); });
-}
-
 void ModelSession::due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until,
                                 std::size_t limit, Listed done)
 {

@@ -38,7 +38,6 @@ public:
     void release(StoreKey key) override;
     void list(StoreKey from, std::size_t limit, Listed done) override;
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override;
-    void list_type(StoreKey from, std::size_t limit, Listed done) override;
     void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
                       Listed done) override;
     void probe(std::size_t shard, Listed done) override;
