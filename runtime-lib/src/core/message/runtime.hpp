@@ -110,6 +110,11 @@ public:
     {
         return has_planted_bugs && planted_bugs_ != nullptr && planted_bugs_->should_inject(bug);
     }
+    /// Excuses an assertion that would end a test before its checks have found a planted bug.
+    bool has_planted_bug() const noexcept
+    {
+        return planted_bugs_ != nullptr && planted_bugs_->has_bug();
+    }
     ActorLife& life() noexcept { return life_; }
     Output& output() noexcept { return output_; }
     FileSystem& files() noexcept { return files_; }

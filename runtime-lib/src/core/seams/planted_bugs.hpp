@@ -31,6 +31,7 @@ class PlantedBugs {
 public:
     // Returns whether the bug should take effect now.
     virtual bool should_inject(PlantedBug bug) noexcept = 0;
+    virtual bool has_bug() const noexcept = 0;
 
 protected:
     ~PlantedBugs() = default;

@@ -4,6 +4,7 @@
 
 #include "commit/grain_session.hpp"
 #include "store/checksum.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -24,7 +25,9 @@ std::int64_t expiry_time(GrainType const& type, std::string_view key, std::int64
     std::int64_t const step = std::max<std::int64_t>(idle_time / expiry_steps, 1);
     std::int64_t const earliest = stored_at + idle_time;
     auto const shift = static_cast<std::int64_t>(checksum_of(key));
-    return earliest + step - (earliest + shift) % step;
+    std::int64_t const time = earliest + step - (earliest + shift) % step;
+    JANUS_DEBUG_ASSERT(time > earliest); // No grain expires early.
+    return time;
 }
 
 std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
@@ -52,6 +55,8 @@ RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times,
 
 std::int64_t Expiry::deadline() const
 {
+    // A grain that has no stored fields has nothing that could expire.
+    JANUS_ASSERT(state_.row.stored_at.is_some());
     return expiry_time(grain_, state_.row.stored_at->millis());
 }
 

@@ -73,6 +73,9 @@ void PostState::add(StoredPost post, Duration wall_time)
     // The time changes only once a second, because a change also updates an index of the store.
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
     outbox_bytes_ += size_of(post);
+    // `roll_back` recognises the posts of a turn by their numbers.
+    JANUS_ASSERT(stored_.clock > written_clock_);
+    JANUS_DEBUG_ASSERT(!stored_.outbox.contains(stored_.clock));
     stored_.outbox.set(stored_.clock, std::move(post));
     is_changed_ = true;
 }
@@ -97,6 +100,8 @@ void PostState::remove(PostNumber number)
     Option<StoredPost> const removed = stored_.outbox.remove(number);
     JANUS_ASSERT(removed.is_some());
     outbox_bytes_ -= size_of(*removed);
+    // An empty outbox must not count as full.
+    JANUS_ASSERT(!stored_.outbox.is_empty() || outbox_bytes_ == 0);
     is_changed_ = true;
 }
 
@@ -112,6 +117,8 @@ Option<StoredPost> PostState::take_dead_letter(PostNumber number)
     Option<StoredPost> taken = stored_.dead_letters.remove(number);
     if (taken.is_some()) {
         dead_letter_bytes_ -= size_of(*taken);
+        // A wrong sum would discard dead letters too early.
+        JANUS_ASSERT(!stored_.dead_letters.is_empty() || dead_letter_bytes_ == 0);
         is_changed_ = true;
     }
     return taken;

@@ -4,6 +4,7 @@
 
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -150,6 +151,8 @@ AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
 AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
                                    Times const& now)
 {
+    // Nothing starts beside a suspect, so that the end of the process blames no innocent work.
+    JANUS_ASSERT(!load.is_blocked);
     LedgerEntry& work = request.entry;
     if (std::optional<LedgerEntry> const found = match_entry(ledger, work)) {
         if (found->state >= LedgerEntry::dropped) {
@@ -214,6 +217,9 @@ void AttemptQueue::confirm()
         }
     }
     for (AttemptRequest& request : requests_) {
+        // Work that may already be running stays in the ledger.
+        JANUS_ASSERT(request.verdict != AttemptVerdict::run ||
+                     request.planned == AttemptVerdict::run);
         announce_verdict(request, request.planned);
         waiting_count_ += request.planned < AttemptVerdict::run ? 1 : 0;
     }

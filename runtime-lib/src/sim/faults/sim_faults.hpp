@@ -55,6 +55,7 @@ public:
     FaultKinds const& kinds() const noexcept { return kinds_; }
     bool should_inject(Site site) noexcept override;
     bool should_inject(PlantedBug bug) noexcept override;
+    bool has_bug() const noexcept override { return kinds_.planted.has_value(); }
     void later(std::function<void()> call) override;
 
 private:

@@ -14,6 +14,7 @@
 #include "message/runtime.hpp"
 #include "parts/keys/request_record.hpp"
 #include "turn/turn_runner.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -300,6 +301,11 @@ void CallQueue::record(TurnOutcome outcome)
 {
     QueuedCall& call = calls_.front();
     if (call.key.is_some()) {
+        // A key commits one turn, and its reply is a part of that commit.
+        JANUS_ASSERT(grain_.incarnation().committer().is_atomic());
+        JANUS_DEBUG_ASSERT(!replies().replies().contains(*call.key) ||
+                           replies().replies().at(*call.key).sequence < call.sequence ||
+                           grain_.runtime().has_planted_bug());
         auto const expiry =
             Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
         call.pending->store(replies(), *call.key,

@@ -3,6 +3,8 @@
 #include <janus/codec.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 
+#include "values/assertion.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -70,12 +72,19 @@ void ReplyState::remove(CallKey const& key)
     if (Option<StoredReply> const removed = stored_.by_key.remove(key)) {
         bytes_ -= size_of_entry(key, *removed);
     }
+    // The limit on replies relies on these sums.
+    JANUS_ASSERT(!replies().is_empty() || (bytes_ == 0 && bytes_by_caller_.is_empty()));
     is_changed_ = true;
 }
 
 // A replaced reply moves to the end, because the replies expire in their order.
 void ReplyState::set(CallKey const& key, StoredReply reply)
 {
+    // A caller may repeat a call that was not executed, which must then run. `Unhandled` is
+    // stored for a client, which does not repeat it.
+    JANUS_ASSERT(reply.outcome.is_none() || reply.outcome->refusal() == nullptr ||
+                 reply.outcome->refusal()->maybe_executed() ||
+                 holds<AskError::Unhandled>(*reply.outcome->refusal()));
     remove(key);
     count(key, reply);
     stored_.by_key.set(key, std::move(reply));

@@ -9,6 +9,7 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/mailbox_admission.hpp"
 #include "seams/backoff.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -128,6 +129,8 @@ void OutboxBackpressure::serve_asks_behind_send()
 
 void OutboxBackpressure::resolve_stall()
 {
+    // Only a full outbox holds messages back, and so may have to exceed its limit.
+    JANUS_ASSERT(state_.is_full(grain_.type()));
     Congestion& congestion = *congestion_;
     if (std::exchange(congestion.acknowledged, progress_.acknowledged) != progress_.acknowledged) {
         congestion.progress_at = grain_.now();

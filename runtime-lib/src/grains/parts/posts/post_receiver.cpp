@@ -16,6 +16,7 @@
 #include "store/checksum.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/purge_period.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -270,6 +271,10 @@ void PostReceiver::finish_turn(TurnOutcome outcome)
     bool const is_refused = outcome.refusal() != nullptr;
     grain_.runtime().get<GrainMetrics>().posts.increment(is_refused ? "returned" : "handled");
     Accepted& delivery = deliveries_.front();
+    // Each post takes effect once, and in the order of its sequence.
+    JANUS_DEBUG_ASSERT(!state_.stored().marks.contains(delivery.sender) ||
+                       state_.stored().marks.at(delivery.sender).number < chosen_->number ||
+                       grain_.runtime().has_planted_bug());
     std::int64_t const marks_before = state_.stored().marks.len();
     state_.set_mark(delivery.sender, {chosen_->number, std::move(outcome)});
     delivery.has_added_mark |= state_.stored().marks.len() > marks_before;

@@ -11,6 +11,7 @@
 #include "parts/posts/grain_ids.hpp"
 #include "parts/posts/runtime_ask.hpp"
 #include "store/grain_thresholds.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -139,6 +140,9 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
         if (!fits && !delivery.posts.is_empty()) {
             break;
         }
+        // The receiver's mark covers all lower numbers, and a returned post is not delivered again.
+        JANUS_ASSERT(delivery.posts.is_empty() || std::prev(delivery.posts.end())->number < number);
+        JANUS_DEBUG_ASSERT(post.outcome.is_none());
         delivery.posts.push(DeliveredPost::of(number, post));
     }
     if (delivery.posts.len() > 1 && grain_.runtime().should_inject(bugs::skips_post)) {

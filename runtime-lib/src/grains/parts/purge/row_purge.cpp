@@ -9,6 +9,7 @@
 #include "commit/grain_metrics.hpp"
 #include "message/signal.hpp"
 #include "task/completion.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -117,8 +118,13 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
     } else {
+        auto const times = std::pair(plan_.row.stored_at, plan_.row.next_reminder);
         PolledTask<> planning = plan_for_grain();
         co_await planning;
+        // Bookkeeping does not postpone an expiry, and only remains are deleted.
+        JANUS_ASSERT(times == std::pair(plan_.row.stored_at, plan_.row.next_reminder));
+        JANUS_ASSERT(plan_.kind != RowEdit::Kind::remove ||
+                     (!plan_.row.has_fields() && plan_.row.next_reminder == 0));
     }
     if (plan_.kind == RowEdit::Kind::postpone && plan_.row.purge_at != 0 &&
         plan_.row.purge_at <= now_ + min_row_lifetime.millis()) {
@@ -185,6 +191,8 @@ PolledTask<> RowPurge::plan_for_grain()
             co_return;
         }
     }
+    // A row stays while a sender may still repeat a post.
+    JANUS_ASSERT(posts.marks.is_empty() || time > now_);
     remove_at(time);
 }
 

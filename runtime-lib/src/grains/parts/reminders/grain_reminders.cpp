@@ -19,6 +19,7 @@
 #include "message/runtime.hpp"
 #include "parts/reminders/reminder_timer.hpp"
 #include "turn/turn_runner.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -272,6 +273,8 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
     if (has_yet_to_run(grain_.cell())) { // this step is repeated once the grain is at its receive
         grain_.cell().messages_left.store(1, std::memory_order_relaxed);
     } else {
+        // A failed commit could not be blamed on one of two reminders.
+        JANUS_DEBUG_ASSERT(!timer_.is_firing());
         timer_.begin_firing(std::move(due));
     }
     return Step::begin_turn;

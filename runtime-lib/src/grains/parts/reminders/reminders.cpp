@@ -9,6 +9,7 @@
 
 #include "calendar/schedule.hpp"
 #include "commit/hidden_field.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -208,7 +209,9 @@ bool Reminders::complete(Reminder const& fired, std::int64_t now)
     for (ReminderList* const list : {&scheduled_, &timed_}) {
         for (ReminderList::Position const position : list->find(fired.name)) {
             if (Reminder const& each = (*list)[position]; each.due == fired.due) {
-                list->replace(position, next_occurrence(each, now));
+                auto next = next_occurrence(each, now);
+                JANUS_DEBUG_ASSERT(!next || next->due > fired.due); // An occurrence fires once.
+                list->replace(position, std::move(next));
             }
         }
     }

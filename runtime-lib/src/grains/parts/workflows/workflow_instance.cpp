@@ -13,6 +13,7 @@
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
 #include "spans/span_recorder.hpp"
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -258,6 +259,9 @@ void WorkflowInstance::on_join(JoinNotice const& join, bool is_repeated)
 bool WorkflowInstance::enter(StoredStep step)
 {
     StoredWorkflow& workflow = field_.edit();
+    // A step begins in the commit that records what the code before it has done.
+    JANUS_ASSERT(grain_.incarnation().committer().is_atomic());
+    JANUS_ASSERT(!workflow.has_ended());
     step.entered_at = now();
     workflow.leave_step(step.entered_at);
     workflow.step = std::move(step);
@@ -357,6 +361,8 @@ void WorkflowInstance::check_repetition()
 
 void WorkflowInstance::finish(Option<Error> error)
 {
+    // A workflow has one result.
+    JANUS_ASSERT(!stored().has_ended());
     limit_size(error);
     StoredWorkflow& workflow = field_.edit();
     workflow.ended_at = now();
@@ -406,6 +412,9 @@ void WorkflowInstance::count_attempt()
 {
     constexpr std::int64_t second_ms = 1'000;
     StoredStep& step = field_.edit().step;
+    // An effect needs no quarantine, because each attempt is counted before it runs.
+    JANUS_ASSERT(stored().is_at(StepKind::run, StepPhase::waiting) ||
+                 grain_.runtime().has_planted_bug());
     ++step.attempts;
     step.phase = StepPhase::in_flight;
     step.due_at = (now() / second_ms + 1) * second_ms;
@@ -415,6 +424,9 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
 {
     limit_size(outcome.error);
     StoredStep& step = field_.edit().step;
+    // Only an attempt that was counted can have an outcome.
+    JANUS_DEBUG_ASSERT(step.kind == StepKind::run && step.phase == StepPhase::in_flight &&
+                       step.attempts > 0);
     step.losses = 0;
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
         return end_step(std::move(outcome));
