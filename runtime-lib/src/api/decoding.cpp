@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <janus/encoding.hpp>
+
 #include "delivery/stored_message.hpp"
 
 namespace janus::detail {
@@ -12,6 +14,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t max_key_bytes = 256;
+// A collision could only give a caller the reply to its own earlier call.
+constexpr std::size_t client_digest_bytes = 16;
 constexpr int max_levels = 64;
 
 // Returns the position of the quote that closes a JSON string, or a position after the text.
@@ -251,6 +255,12 @@ void decode_call_headers(HttpRequest const& request, ApiCall& call)
         }
     }
     call.is_repeated = request.headers.contains("janus-retry");
+    if (!call.key.is_empty()) {
+        std::string const text =
+            fmt::format("{} {}", call.message.case_name.view(), request.body.view());
+        Bytes const digest = crypto_sha256(Bytes(std::string_view(text)));
+        call.client_digest = Bytes(digest.view().substr(0, client_digest_bytes));
+    }
 }
 
 ClientFrame decode_client_frame(String const& text)

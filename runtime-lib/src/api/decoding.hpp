@@ -31,7 +31,7 @@ struct ApiRoute {
 /// `path` is what follows the prefix and its slash.
 ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& request);
 ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request);
-/// Sets the members of `call` that the headers determine.
+/// Sets the members of `call` that identify a repetition. Its message must be set.
 void decode_call_headers(HttpRequest const& request, ApiCall& call);
 
 /// Names the value that a client has from an earlier subscription.

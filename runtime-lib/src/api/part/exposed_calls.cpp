@@ -65,6 +65,7 @@ CallTerms PendingExposedCall::terms() const
             .message = &call_.message,
             .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
             .sequence = call_.sequence,
+            .client_digest = call_.client_digest,
             .retention = call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
             .repeated_since = repeated_since,
             .is_exposed = true,

@@ -41,6 +41,7 @@ struct ApiCall {
     std::uint64_t sequence = 0; ///< 0 unless `key` is a client's id.
     bool is_repeated = false;   ///< An earlier attempt may have ended the process of the grain.
     Reply<ApiReply> reply = {};
+    Bytes client_digest = {}; ///< See `StoredReply`. It is empty for a call without a key.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -50,6 +51,7 @@ struct ApiCall {
         archive& stored_field("sequence", sequence, "#4");
         archive& stored_field("is_repeated", is_repeated, "#5");
         archive& stored_field("reply", reply, "#6");
+        archive& stored_field("client_digest", client_digest, "#7");
     }
 };
 

@@ -33,6 +33,9 @@ struct StoredReply {
     std::uint64_t sequence = 0; ///< The number of a client's call, or 0.
     Timestamp expires_at;
     Option<TurnOutcome> outcome; ///< Is null if the reply was too large to be kept.
+    /// The digest of an exposed call as its client has written it, or empty. Unlike `request`, it
+    /// covers the arguments that an older front end has dropped.
+    Bytes client_digest = {};
     NewerFields newer = {};
 
     std::size_t value_bytes() const
@@ -46,6 +49,7 @@ struct StoredReply {
         archive& stored_field("sequence", sequence, "#2");
         archive& stored_field("expires_at", expires_at, "#3");
         archive& stored_field("outcome", outcome, "#4");
+        archive& stored_field("client_digest", client_digest, "#5");
         newer.serialize_with(archive);
     }
 };

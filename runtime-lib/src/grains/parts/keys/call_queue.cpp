@@ -222,7 +222,9 @@ bool CallQueue::try_repeat_reply(QueuedCall& call, Envelope* message)
         call.pending->refuse(CallRefusal::stale_sequence);
         return true;
     }
-    bool const is_repetition = is_same_request(known->request.view(), message, *call.message);
+    bool const is_repetition =
+        (!call.client_digest.is_empty() && call.client_digest == known->client_digest) ||
+        is_same_request(known->request.view(), message, *call.message);
     auto const describe = [&] {
         return fmt::format("{} the key \"{}\"",
                            is_repetition ? "repeats its stored reply for"
@@ -308,8 +310,9 @@ void CallQueue::record(TurnOutcome outcome)
                            grain_.runtime().has_planted_bug());
         auto const expiry =
             Timestamp::from_milliseconds((wall_time(grain_) + call.retention).millis());
-        call.pending->store(replies(), *call.key,
-                            {std::move(call.record), call.sequence, expiry, outcome});
+        call.pending->store(
+            replies(), *call.key,
+            {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
     }
     call.pending->reply(std::move(outcome));
     has_just_run_ = call.is_exposed;

@@ -26,7 +26,8 @@ struct CallTerms {
     StoredMessage const* message;
     Option<CallKey> key;
     std::uint64_t sequence = 0;
-    Duration retention; ///< How long the reply stays stored.
+    Bytes client_digest = {}; ///< See `StoredReply`.
+    Duration retention;       ///< How long the reply stays stored.
     /// The wall time since which an earlier attempt may have ended a process, if one may have.
     std::optional<Duration> repeated_since;
     bool is_exposed = false;

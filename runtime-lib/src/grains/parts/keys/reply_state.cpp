@@ -18,7 +18,8 @@ std::size_t size_of_entry(CallKey const& key, StoredReply const& reply)
 {
     constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
     return key.text.view().size() + (key.caller.is_some() ? key.caller->view().size() : 0) +
-           reply.request.view().size() + reply.value_bytes() + overhead;
+           reply.request.view().size() + reply.client_digest.view().size() + reply.value_bytes() +
+           overhead;
 }
 
 } // namespace
