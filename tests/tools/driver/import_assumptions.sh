@@ -165,23 +165,21 @@ echo 'trait Tick { func tick(&mut self); func tock(&mut self) do self.tick() end
 printf 'import library\nfunc advance[T: Tick](clock: &mut T) do clock.tock() end\n' >main.jan
 expect_repair ''
 
-finish
-
-# An importer's impl cannot hand the stored field of an imported grain to a task.
+# An importer's function cannot hand the stored field of an imported grain to a task.
 cat >library.jan <<'JAN'
-trait Runner { func run(self, work: fn() -> void) }
-message CountMsg { Add { runner: &dyn Runner } }
+message CountMsg { Add { runner: fn(fn() -> void) -> void } }
 grain Counter implements CountMsg do
     var count := 0
-    receive do | Add { runner } => runner.run(|| do count += 1 end) end
+    receive do | Add { runner } => runner(|| do count += 1 end) end
 end
 JAN
 cat >main.jan <<'JAN'
 import library
-struct Detached {}
-impl Runner for Detached { func run(self, work: fn() -> void) do _ = async work() end }
-func main() do Counter().send(.Add { runner: Detached {} }) end
+func detach(work: fn() -> void) do _ = async work() end
+func main() do Counter().send(.Add { runner: detach }) end
 JAN
 run compile main.jan --out-dir out
 expect_code 1 'error[S3004]' 'the stored field `count`'
 expect_repair 's/_ = async work/work/'
+
+finish
