@@ -281,6 +281,13 @@ bool ViewTracer::apply(Expr const& operation)
         }
         return true;
     }
+    case ExprKind::construct_case:
+        // An error converts to `Error`, whose type does not show what it holds.
+        if (Variants const* const type = operation.type->variants;
+            type && type->kind == VariantsKind::error) {
+            note_escape(operation.span);
+        }
+        return true;
     case ExprKind::select:
         for (SelectCase const& one : as<Select>(operation).cases) {
             if (carries(one.value)) {

@@ -92,6 +92,23 @@ bool may_refer_to_field(TypeRef type)
     });
 }
 
+/// Any `Error` may hold a value of such an error type, without showing that in its own type.
+bool is_error_that_may_refer(Variants const& type)
+{
+    return type.kind == VariantsKind::error && std::ranges::any_of(type.cases, [](Case const& one) {
+               return std::ranges::any_of(
+                   one.fields, [](Field const& field) { return may_refer_to_field(field.type); });
+           });
+}
+
+/// Foreign code may call any function that it has ever been given.
+bool calls_foreign_code(Expr const& node)
+{
+    Function const* const named =
+        node.kind == ExprKind::call ? as<Call>(node).function : named_function(node);
+    return named && is_native(*named) && named->declared_effects.has({EffectKind::unknown});
+}
+
 /// Returns whether the node may yield a value that other code has stored or sent.
 bool is_shared_source(Expr const& node)
 {
@@ -384,6 +401,7 @@ std::vector<Expr const*> OutlivingTaskCheck::find_outliving_tasks()
 bool OutlivingTaskCheck::may_get_referrer(Expr const& code)
 {
     if (!is_function_literal(code) ||
+        std::ranges::any_of(program_.variants, is_error_that_may_refer) ||
         (code.kind == ExprKind::closure &&
          std::ranges::any_of(as<Closure>(code).captures, may_refer_to_field, &Local::type))) {
         return true;
@@ -391,7 +409,8 @@ bool OutlivingTaskCheck::may_get_referrer(Expr const& code)
     ListedNodes nodes;
     reach({const_cast<Expr*>(&code)}, nodes);
     return std::ranges::any_of(nodes.all, [](Expr const* node) {
-        return is_shared_source(*node) && may_refer_to_field(node->type);
+        return calls_foreign_code(*node) ||
+               (is_shared_source(*node) && may_refer_to_field(node->type));
     });
 }
 
