@@ -268,7 +268,6 @@ private:
             return convert_fields(content, type);
         case LayoutForm::unknown:
         case LayoutForm::opaque:
-        case LayoutForm::opaque:
             if (!is_plain_text(content)) {
                 require_consent_for_untyped();
             }
