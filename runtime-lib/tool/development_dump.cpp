@@ -61,6 +61,22 @@ Layout decode_layout(std::string_view bytes)
     return *std::move(layout);
 }
 
+// The layout of an error has called a set a list, and a tuple a record. Every list becomes a set,
+// which can be read as either. A record that may be a tuple becomes unknown.
+Layout with_present_forms(Layout layout)
+{
+    for (Layout::Node& node : layout.nodes) {
+        node.form = node.form == LayoutForm::list ? LayoutForm::set : node.form;
+        for (Layout::Member& member : node.members) {
+            if (LayoutType const type(layout, member.type);
+                type.form() == LayoutForm::record && type.has_member(1)) {
+                member.type = layout.add(LayoutForm::unknown);
+            }
+        }
+    }
+    return layout;
+}
+
 // What the dump says about its grain types.
 struct Catalogue {
     struct Version {
@@ -291,18 +307,15 @@ private:
         std::string out(error.substr(0, error.size() - from.rest().size()));
         std::string_view const record = from.counted();
         require_intact(!from.failed() && from.at_end());
-        Layout layout = decode_layout(content_of(record, layout_tag));
-        // This layout has called a set a list. A set can be read as either, but a list cannot.
-        for (Layout::Node& node : layout.nodes) {
-            node.form = node.form == LayoutForm::list ? LayoutForm::set : node.form;
-        }
+        Layout const layout = decode_layout(content_of(record, layout_tag));
         std::string fields;
         for (FieldCursor cursor(record); auto const field = cursor.next();) {
             if (field->tag == value_tag && field->content) {
                 detail::append_counted_field(fields, value_tag,
                                              nested().convert_content(*field->content, layout));
             } else if (field->tag == layout_tag) {
-                detail::append_counted_field(fields, layout_tag, layout.encoded());
+                detail::append_counted_field(fields, layout_tag,
+                                             with_present_forms(layout).encoded());
             } else {
                 fields += field->bytes;
             }

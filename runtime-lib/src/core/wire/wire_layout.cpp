@@ -129,6 +129,11 @@ private:
     {
         if (type.form == WireForm::record) {
             type.show(value, *this);
+            // In a stored value, an empty record may be a struct that will gain fields.
+            if (Layout::Node& node = layout_.node_of(id);
+                node.members.empty() ? makes_parts_ : node.members[0].name == "#1") {
+                node.form = LayoutForm::tuple;
+            }
         } else if (type.form == WireForm::sum && !makes_parts_) {
             enter_case(id, type, type.count(value));
             type.show(value, *this);
@@ -183,11 +188,6 @@ private:
                 layout_.members_of(id).push_back({.tag = tag,
                                                   .name = std::string(type.case_name(value)),
                                                   .number = static_cast<std::int64_t>(bits)});
-            }
-        } else if (type.form == WireForm::record) {
-            if (Layout::Node& node = layout_.node_of(id);
-                node.members.empty() || node.members[0].name == "#1") {
-                node.form = LayoutForm::tuple;
             }
         } else if (type.form == WireForm::array) {
             layout_.node_of(id).length = type.count(value);
