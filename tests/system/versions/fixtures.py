@@ -15,7 +15,8 @@ for engine, change_log in ("sqlite", "pieces"), ("postgresql", "janus_changes"):
         run("janusc", "state", *command.split())
     attempt("janusc", "cluster", "status")
     expect(store.contents() == untouched, "a command that only reads has changed the store")
-    expect(store.count("true", change_log) > 1, "the fixture has no change log")
+    snapshots = 0 if store.server else 1  # SQLite keeps the snapshot in a piece too
+    expect(store.count("true", change_log) > snapshots, "the fixture has no change log")
     expect_equal(store.count("type = 'bank.Account' AND bytes IS NULL"), 1)
     expect_equal(store.count("type = 'bank.Visit' AND next_reminder > 0"), 1)
     pending = run("janusc", "state", "outbox", "ls")
