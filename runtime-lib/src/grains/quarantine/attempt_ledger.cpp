@@ -55,6 +55,8 @@ std::string LedgerEntry::advice() const
                            command("release"));
     case WorkKind::keyed_call:
         return fmt::format("Calls with its key fail until {}", command("release"));
+    case WorkKind::view:
+        return fmt::format("The view fails until {}", command("release"));
     case WorkKind::segment:
         return fmt::format("The workflow is stuck until {}", command("release"));
     case WorkKind::activation:

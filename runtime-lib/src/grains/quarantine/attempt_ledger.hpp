@@ -21,7 +21,8 @@ enum class WorkKind : std::uint8_t {
     reminder,
     keyed_call,
     activation,
-    segment
+    segment,
+    view
 };
 
 struct LedgerEntry {

@@ -126,8 +126,10 @@ WorkKind work_kind_of(TurnCause cause)
         return WorkKind::reminder;
     case TurnCause::segment:
         return WorkKind::segment;
+    case TurnCause::view:
+        return WorkKind::view;
     default:
-        JANUS_ASSERT(cause == TurnCause::call || cause == TurnCause::view);
+        JANUS_ASSERT(cause == TurnCause::call);
         return WorkKind::keyed_call;
     }
 }
@@ -166,7 +168,8 @@ AttemptVerdict ask_quarantine(GrainContext const& grain, Attempt& attempt, TurnW
     std::optional<LedgerEntry::State> const listed = listed_state(grain, kind, work.name);
     // Callers may repeat a request at any rate, which must not cost a round of the ledger each
     // time.
-    if (kind == WorkKind::keyed_call && listed == LedgerEntry::quarantined) {
+    if ((kind == WorkKind::keyed_call || kind == WorkKind::view) &&
+        listed == LedgerEntry::quarantined) {
         return AttemptVerdict::quarantined;
     }
     if ((work.due && is_recovered(grain, *work.due)) || (listed && !work.is_covered)) {
