@@ -306,8 +306,10 @@ void AnnotationReader::of_grain(ast::Annotation const& annotation)
             Diagnostic{Code::S2001, annotation.span, "a grain type cannot have a former name"}
                 .note("a grain type has one stored name, which may differ from its name in the "
                       "source")
-                .suggest(fmt::format("write `@name(\"{}\")` to keep the states of that name",
-                                     annotation_text(&annotation))));
+                .suggest(
+                    fmt::format("write `@name(\"{}\")` if the states still have that name, and "
+                                "remove `@was` if it has already moved them",
+                                annotation_text(&annotation))));
     }
 }
 
