@@ -28,8 +28,8 @@ namespace {
 // Every firing costs a commit, so anything more frequent is a job for `send_after`.
 constexpr Duration min_reminder_time = seconds(1);
 // A row has no reminder if its due time is 0. The upper limit is the end of the year 9999.
-constexpr std::int64_t min_due_time = 1;
-constexpr std::int64_t max_due_time = 253'402'300'799'999;
+constexpr Timestamp min_due_time = Timestamp::from_milliseconds(1);
+constexpr Timestamp max_due_time = Timestamp::from_milliseconds(253'402'300'799'999);
 // A quarantined reminder fires within this time after an operator has released it.
 constexpr Duration quarantined_reminder_pause = seconds(10);
 // A schedule that is further ahead than this has fired while the clock was wrong. Setting it again
@@ -310,7 +310,9 @@ Task<> RemindersPart::hook_for(Reminder const& reminder)
     if (attempt_.verdict() == AttemptVerdict::skip) {
         return {};
     }
-    return state().object->on_reminder(reminder.name, Timestamp::from_milliseconds(reminder.due));
+    Timestamp const scheduled_at =
+        Timestamp::from_milliseconds(reminder.due) - microseconds(reminder.rounding_micros);
+    return state().object->on_reminder(reminder.name, scheduled_at);
 }
 
 // Removes or advances the reminder whose hook has just returned.
@@ -417,15 +419,16 @@ namespace janus {
 
 void grain_remind(String const& name, Duration after, Duration every)
 {
-    std::int64_t const delay = std::max(after, detail::min_reminder_time).millis();
+    std::int64_t const delay =
+        detail::millis_rounded_up(Timestamp() + std::max(after, detail::min_reminder_time));
     detail::own_reminders().set_after(name, delay, detail::period_of(every));
 }
 
 void grain_remind(String const& name, Timestamp at, Duration every)
 {
-    std::int64_t const due =
-        std::clamp(detail::millis_rounded_up(at), detail::min_due_time, detail::max_due_time);
-    detail::Reminder const first{name, due, detail::period_of(every)};
+    Timestamp const time = std::clamp(at, detail::min_due_time, detail::max_due_time);
+    detail::Reminder first{name, detail::millis_rounded_up(time), detail::period_of(every)};
+    first.rounding_micros = (Timestamp::from_milliseconds(first.due) - time).micros();
     if (auto& part = detail::own_reminders(); !part.reminders().has_series(first, part.now())) {
         part.set(first);
     }

@@ -25,9 +25,14 @@ struct Reminder {
     std::int64_t due = 0;
     std::int64_t period = 0; // milliseconds, or 0 if the reminder has no fixed period
     std::optional<CronRule> rule = {};
-    std::int64_t local_seconds = 0; // with a rule, the local time that `due` stands for
+    std::int64_t local_seconds = 0;   // with a rule, the local time that `due` stands for
+    std::int64_t rounding_micros = 0; // by which `due` is later than the time that was given
     NewerFields newer = {};
 
+    bool has_time_of(Reminder const& other) const
+    {
+        return due == other.due && rounding_micros == other.rounding_micros;
+    }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("name", name, "#1");
@@ -38,6 +43,7 @@ struct Reminder {
             archive& stored_field("local_seconds", local_seconds, "#5");
         } else {
             archive& stored_field("period", period, "#3");
+            archive& stored_field("rounding_micros", rounding_micros, "#6");
         }
         newer.serialize_with(archive);
     }

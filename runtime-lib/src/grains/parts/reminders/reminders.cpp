@@ -95,7 +95,8 @@ std::vector<Reminder> Reminders::find(String const& name) const
 
 bool Reminders::contains(Reminder const& reminder) const
 {
-    return std::ranges::count(find(reminder.name), reminder.due, &Reminder::due) != 0;
+    return std::ranges::any_of(find(reminder.name),
+                               [&](Reminder const& each) { return each.has_time_of(reminder); });
 }
 
 bool Reminders::has_rule(String const& name, CronRule const& rule) const
@@ -119,7 +120,8 @@ bool Reminders::has_series(Reminder const& first, std::int64_t now) const
     bool const has_advanced = last.period > 0 && last.due > first.due &&
                               last.due - last.period <= now &&
                               (last.due - first.due) % last.period == 0;
-    return !last.rule && last.period == first.period && (last.due == first.due || has_advanced);
+    return !last.rule && last.period == first.period &&
+           last.rounding_micros == first.rounding_micros && (last.due == first.due || has_advanced);
 }
 
 void Reminders::before_change(String const& name)
@@ -158,13 +160,16 @@ void Reminders::set(Reminder const& reminder, std::int64_t now)
 {
     // Only the earliest firing is kept. Otherwise a hook that sets its reminder and then fails
     // would leave one more behind at each attempt.
-    std::int64_t overdue = INT64_MAX;
+    Reminder overdue{reminder.name, INT64_MAX};
     for (Reminder const& each : find(reminder.name)) {
-        overdue = std::min(overdue, each.due);
+        if (each.due < overdue.due) {
+            overdue.due = each.due;
+            overdue.rounding_micros = each.rounding_micros;
+        }
     }
     forget(reminder.name);
-    if (overdue <= now) {
-        add({reminder.name, overdue});
+    if (overdue.due <= now) {
+        add(overdue);
     }
     add(reminder);
     if (reminder.period > 0) {
@@ -208,7 +213,7 @@ bool Reminders::complete(Reminder const& fired, std::int64_t now)
     before_change(fired.name);
     for (ReminderList* const list : {&scheduled_, &timed_}) {
         for (ReminderList::Position const position : list->find(fired.name)) {
-            if (Reminder const& each = (*list)[position]; each.due == fired.due) {
+            if (Reminder const& each = (*list)[position]; each.has_time_of(fired)) {
                 auto next = next_occurrence(each, now);
                 JANUS_DEBUG_ASSERT(!next || next->due > fired.due); // An occurrence fires once.
                 list->replace(position, std::move(next));
