@@ -70,14 +70,16 @@ std::string report_of(grain_workload::Plan const& plan, bool is_verbose)
     return result.value.value_or(fmt::format("seed {}: {}\n", plan.seed, result.abnormal_end));
 }
 
-bool reveals(grain_workload::Plan plan, janus::detail::PlantedBug bug)
+// Returns whether the plan, with the bug planted, breaks a rule whose name has this text.
+bool reveals(grain_workload::Plan plan, janus::detail::PlantedBug bug, std::string_view rule = {})
 {
     plan.faults.planted = bug;
     std::string const report = report_of(plan, false);
-    if (!report.empty()) {
+    bool const is_found = !report.empty() && report.find(rule) != report.npos;
+    if (is_found) {
         fmt::print("{} is found by {}", bug.name, report);
     }
-    return !report.empty();
+    return is_found;
 }
 
 // Only a lost attempt needs a cluster, and other features would merely make the search slower.
@@ -101,13 +103,15 @@ bool finds(janus::detail::PlantedBug bug, Arguments const& arguments)
     return false;
 }
 
-// The plans stay as they are drawn. Skipping those without an upgrade and refusals only saves time.
+// The simulator's own checks must find these bugs, as they would in any program. The plans stay as
+// they are drawn, and skipping some only saves time.
 bool finds_in_turns(janus::detail::PlantedBug bug, Arguments const& arguments)
 {
     for (std::uint64_t i = 0; i < arguments.seeds; ++i) {
         grain_workload::Plan const plan(arguments.first + i, false);
         if (plan.has(grain_workload::Feature::upgrade) &&
-            plan.has(grain_workload::Feature::refusals) && reveals(plan, bug)) {
+            plan.has(grain_workload::Feature::refusals) &&
+            plan.has(grain_workload::Feature::keys) && reveals(plan, bug, "invariants")) {
             return report_of(plan, false).empty();
         }
     }

@@ -233,6 +233,16 @@ private:
                 world_.run_for(seconds(1));
             }
         }
+        // The first turn on a row of another version would otherwise seldom be a refusal.
+        for (std::int64_t grain = 0; grain < first_lazy_grain; ++grain) {
+            if (ledger_.chance(Feature::refusals, 2)) {
+                start(deactivate(grain));
+                world_.run_for(milliseconds(100));
+                start(call_in_burst(
+                    ledger_.add({grain, way_of_calls(), Action::none, Ending::is_busy_once})));
+            }
+        }
+        world_.run_for(milliseconds(300));
     }
 
     void apply_load()

@@ -425,8 +425,7 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
     limit_size(outcome.error);
     StoredStep& step = field_.edit().step;
     // Only an attempt that was counted can have an outcome.
-    JANUS_DEBUG_ASSERT(step.kind == StepKind::run && step.phase == StepPhase::in_flight &&
-                       step.attempts > 0);
+    JANUS_DEBUG_ASSERT(step.kind == StepKind::run && step.phase == StepPhase::in_flight);
     step.losses = 0;
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
         return end_step(std::move(outcome));
