@@ -77,6 +77,22 @@ Layout with_present_forms(Layout layout)
     return layout;
 }
 
+// Returns the field that a case of AskError has gained, without which it cannot be read inside an
+// error. The layout of an error names no types, but another type with such a case skips the field.
+std::string new_field_of_case(std::uint32_t tag, LayoutType fields)
+{
+    constexpr std::uint32_t maybe_executed = field_tag("maybe_executed");
+    StateWriter writer;
+    for (char const* const refusal :
+         {"ActorDead", "Restarting", "Unhandled", "MailboxFull", "Deadlock", "NoCapableNode",
+          "ActiveElsewhere", "StorageFailed", "Overloaded"}) {
+        if (tag == field_tag(refusal) && !fields.has_member(maybe_executed)) {
+            writer.write_field(maybe_executed, true); // nothing has recorded otherwise
+        }
+    }
+    return writer.take();
+}
+
 // What the dump says about its grain types.
 struct Catalogue {
     struct Version {
@@ -272,7 +288,9 @@ private:
         case LayoutForm::sum: {
             auto const tag = static_cast<std::uint32_t>(from.varint());
             detail::append_varint(out, tag);
-            return out + convert_fields(from.rest(), type.member(tag));
+            out += convert_fields(from.rest(), type.member(tag));
+            return is_in_error_ && !is_in_key_ ? out + new_field_of_case(tag, type.member(tag))
+                                               : out;
         }
         case LayoutForm::record:
         case LayoutForm::empty_record:
@@ -308,11 +326,13 @@ private:
         std::string_view const record = from.counted();
         require_intact(!from.failed() && from.at_end());
         Layout const layout = decode_layout(content_of(record, layout_tag));
+        ValueConverter in_error = nested();
+        in_error.is_in_error_ = true;
         std::string fields;
         for (FieldCursor cursor(record); auto const field = cursor.next();) {
             if (field->tag == value_tag && field->content) {
                 detail::append_counted_field(fields, value_tag,
-                                             nested().convert_content(*field->content, layout));
+                                             in_error.convert_content(*field->content, layout));
             } else if (field->tag == layout_tag) {
                 detail::append_counted_field(fields, layout_tag,
                                              with_present_forms(layout).encoded());
@@ -326,6 +346,7 @@ private:
 
     Catalogue& catalogue_;
     bool is_in_key_ = false;
+    bool is_in_error_ = false;
     int depth_ = 0;
 };
 

@@ -56,6 +56,11 @@ def check_restore(store):
     expect_equal(run(program, "show"), (SAVED / "shown.txt").read_text().strip())
     fired = re.search("fired: (.*)", run("janusc", "state", "get", "diary.Diary", "ann"))[1]
     expect_equal(sorted(re.findall(r"\w+", fired)), ["often", "once", "yearly"])
+    expect_output("1 restored", *RESTORE, SAVED / "errors.dump")
+    expect_equal(
+        run(program, "show_errors"),
+        "5\nActorDead true\n(1, 1700000000123) {1700000000123} Page(1700000000123, Calm)",
+    )
     expect_output(" 0 damaged", "janusc", "state", "verify")
 
 
