@@ -14,12 +14,19 @@ constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
 // A client whose last reply is this small keeps working, even if others have filled the space.
 constexpr std::size_t max_small_reply_bytes = 1'024;
 
+// The fields of a handler's error can be as large as any value.
+std::size_t size_of_outcome(StoredReply const& reply)
+{
+    AskError const* const error = reply.outcome.is_some() ? reply.outcome->refusal() : nullptr;
+    return error != nullptr ? encode(*error).unwrap_or(std::string()).size() : reply.value_bytes();
+}
+
 std::size_t size_of_entry(CallKey const& key, StoredReply const& reply)
 {
     constexpr std::size_t overhead = 32; // about what the encoding adds to each reply
     return key.text.view().size() + (key.caller.is_some() ? key.caller->view().size() : 0) +
-           reply.request.view().size() + reply.client_digest.view().size() + reply.value_bytes() +
-           overhead;
+           reply.request.view().size() + reply.client_digest.view().size() +
+           size_of_outcome(reply) + overhead;
 }
 
 } // namespace
