@@ -9,6 +9,7 @@
 #include "delivery/row_posts.hpp"
 #include "delivery_ask.hpp"
 #include "message/program_types.hpp"
+#include "store/copy_location.hpp"
 
 namespace purge_test {
 
@@ -205,12 +206,13 @@ TEST_CASE("a failover that undoes a deletion loses no later write", "[cluster][p
 TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]")
 {
     Depots depots(1, "none");
+    using janus::detail::CopyLocation;
     constexpr std::uint64_t stranger = 99;
     janus::StoreKey const session{"@session", "purge.Depot " + row_key(sink).key};
     janus::detail::ModelStore& store = depots.world.store();
     store.rows()[row_key(sink)] = {.bytes = {}, .epoch = 1, .owner = stranger};
     store.rows()[session] = {.has_state = true,
-                             .bytes = "copies",
+                             .bytes = janus::encode(CopyLocation{7, stranger}).unwrap(),
                              .etag = 1,
                              .revision = 1,
                              .owner = stranger,
@@ -218,8 +220,11 @@ TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]"
     depots.world.run_for(seconds(5));
     CHECK(!depots.has_row(sink));
     janus::StoreRow& row = store.rows().at(session);
-    CHECK(row.bytes == "copies"); // a node with a copy still has time to take the session over
-    row.stored_at -= janus::minutes(30).millis();
+    CopyLocation location = CopyLocation::in(row);
+    CHECK(location.copy == 7); // a node with a copy still has time to take the session over
+    REQUIRE(location.orphaned_at != 0);
+    location.orphaned_at -= janus::minutes(30).millis();
+    row.bytes = janus::encode(location).unwrap();
     row.purge_at = 1;
     depots.world.run_for(seconds(5));
     CHECK(!store.rows().contains(session));

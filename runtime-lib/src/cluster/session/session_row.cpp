@@ -17,12 +17,6 @@ constexpr Duration failed_claim_delay = milliseconds(50);
 
 } // namespace
 
-CopyLocation CopyLocation::in(StoreRow const& row)
-{
-    Option<CopyLocation> const decoded = decode_record<CopyLocation>(row.bytes);
-    return row.has_state && decoded ? *decoded : CopyLocation();
-}
-
 StoreKey SessionRow::store_key(SessionKey key)
 {
     return {std::string(session_row_type), std::move(key)};

@@ -4,30 +4,10 @@
 // former primaries (decision 146). Requests are repeated after transient errors. Use it only in the
 // turns of the SessionService.
 
-#include <janus/detail/codec/newer_fields.hpp>
-
 #include "session/session_context.hpp"
+#include "store/copy_location.hpp"
 
 namespace janus::detail {
-
-/// The content of a session's row. All members are 0 if there is no session.
-struct CopyLocation {
-    CopyId copy = 0;
-    NodeId primary = 0;
-    NodeId backup = 0; ///< 0 if the primary has the only copy
-    NewerFields newer = {};
-
-    /// Returns an empty location if the row has no valid content.
-    static CopyLocation in(StoreRow const& row);
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("copy", copy);
-        archive& boost::serialization::make_nvp("primary", primary);
-        archive& boost::serialization::make_nvp("backup", backup);
-        newer.serialize_with(archive);
-    }
-};
 
 class SessionRow {
 public:

@@ -8,6 +8,8 @@
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/signal.hpp"
+#include "store/checksum.hpp"
+#include "store/copy_location.hpp"
 #include "task/completion.hpp"
 #include "values/assertion.hpp"
 
@@ -135,8 +137,8 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     co_return is_applied ? Outcome::edited : Outcome::skipped;
 }
 
-// A row whose owner is dead first gets `no_fields_revision`, which sessions ignore. A takeover
-// writes the row again, so a row that keeps this revision for long has no copies.
+// A row whose owner is dead first gets `orphaned_at`. A takeover writes a new location, so a row
+// that keeps this field for long has no copies.
 void RowPurge::plan_for_session()
 {
     StoreRow& row = plan_.row;
@@ -148,12 +150,14 @@ void RowPurge::plan_for_session()
         row.purge_at = now_ + wait_ms;
         return;
     }
-    if (row.has_fields()) {
+    CopyLocation location = CopyLocation::in(row);
+    if (location.orphaned_at == 0) {
+        location.orphaned_at = now_;
         plan_.kind = RowEdit::Kind::rewrite;
-        row.revision = no_fields_revision;
-        row.stored_at = now_;
+        row.bytes = encode(location).unwrap();
+        row.checksum = checksum_of(row.bytes);
     }
-    remove_at(row.stored_at + wait_ms);
+    remove_at(location.orphaned_at + wait_ms);
 }
 
 // A rewrite keeps `stored_at` and `next_reminder`, and so does not renew the grain's expiry.
