@@ -52,6 +52,12 @@ struct Version {
     }
 };
 
+// Keeps what all checks of one version need, because computing that is slow.
+struct BuiltVersion : Version {
+    janus::schema::Schema described = schema();
+    janus::detail::StateTypes types{described};
+};
+
 // Does what the generated code of a grain does.
 struct Object {
     explicit Object(Version const& of) : version(of) { state.reset(of.fields); }
@@ -112,22 +118,20 @@ struct Outcome {
     }
 };
 
-Outcome load_samples(Version const& writer, Version const& reader)
+Outcome load_samples(BuiltVersion const& writer, BuiltVersion const& reader)
 {
     using namespace janus::detail;
-    StateTypes const written(writer.schema());
-    StateTypes const wanted(reader.schema());
     GrainType type{};
     type.revision = reader.revision;
     Outcome outcome;
     for (auto const& sample : sample_records(writer.fields)) {
         janus::StateWriter encoder;
         encoder.write_record(sample);
-        janus::StoreRow row{.bytes = encoder.take() + written.row_trailer,
+        janus::StoreRow row{.bytes = encoder.take() + writer.types.row_trailer,
                             .revision = writer.revision};
         REQUIRE(fold_changes(row.bytes, &row.layout) == Folded::nothing);
         try {
-            RowDecoder decoder(type, &wanted, row);
+            RowDecoder decoder(type, &reader.types, row);
             Object object(reader);
             bool const is_migrated = decoder.migrate(object);
             if (janus::StateReader fields{std::string_view(row.bytes)}; !is_migrated) {
@@ -240,10 +244,10 @@ std::string report_of(std::vector<janus::tool::Difference> const& found)
 }
 
 // These return the kind of verdict.
-std::string check_message_verdict(Version const& older, Version const& newer)
+std::string check_message_verdict(BuiltVersion const& older, BuiltVersion const& newer)
 {
     std::vector<janus::tool::Difference> found;
-    janus::tool::compare_messages("M", older.schema().state(), newer.schema().state(), found);
+    janus::tool::compare_messages("M", older.described.state(), newer.described.state(), found);
     janus::String const report = report_of(found);
     CAPTURE(schema_of(older.fields), schema_of(newer.fields), report.to_std());
     Exchange const forward = exchange_samples(older, newer);
@@ -263,10 +267,10 @@ std::string check_message_verdict(Version const& older, Version const& newer)
     return refuses_some ? "limited exchange" : "free exchange";
 }
 
-std::string check_verdict(Version const& older, Version const& newer)
+std::string check_verdict(BuiltVersion const& older, BuiltVersion const& newer)
 {
     std::vector<janus::tool::Difference> found;
-    janus::tool::compare_fields(older.schema(), newer.schema(), found);
+    janus::tool::compare_fields(older.described, newer.described, found);
     std::string const report = report_of(found);
     CAPTURE(schema_of(older.fields), schema_of(newer.fields), newer.revision, report);
     Outcome const upgrade = load_samples(older, newer);
@@ -297,8 +301,8 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
     for (unsigned seed = 0; seed < 3'000; ++seed) {
         CAPTURE(seed);
         VersionGenerator generator(seed);
-        Version const older{generator.record(2)};
-        Version const newer = generator.successor(older);
+        BuiltVersion const older{{generator.record(2)}};
+        BuiltVersion const newer{generator.successor(older)};
         ++verdicts[check_verdict(older, newer)];
         if (newer.revision == older.revision) {
             ++verdicts[check_verdict(newer, older)];
