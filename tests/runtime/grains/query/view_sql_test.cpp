@@ -31,7 +31,8 @@ struct SqliteClient {
     }
     std::string indexes()
     {
-        return sql("SELECT name FROM sqlite_master WHERE name GLOB 'janus_*' ORDER BY 1");
+        return sql("SELECT name FROM sqlite_master WHERE type = 'index'"
+                   " AND name GLOB 'janus_*' ORDER BY 1");
     }
     std::string run(ViewStatement const& query, int column, bool has_parameters)
     {
@@ -185,7 +186,7 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
          {serial, std::uint64_t{UINT64_MAX}},
          {ratio, 0.5},
          {is_open, true},
-         {since, std::int64_t{86'400'123}},
+         {since, std::int64_t{86'400'123'456}},
          {visits, std::int64_t{5}}});
     put(*store, "bob", {{serial, std::uint64_t{0}}, {since, std::int64_t{INT64_MAX}}});
     janus::StoreWrite erasure = next_write(*store, "erased", columns_with("erased", {}));
@@ -210,7 +211,8 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
     CHECK(shown("balance * ratio + visits") == "2.5\n-\n");
     CHECK(shown("serial") == "18446744073709551615\n0\n");
     CHECK(shown("open") == (is_sqlite ? "1\n-\n" : "true\n-\n"));
-    CHECK(shown("since") == fmt::format("1970-01-02 00:00:00.123{}\n-\n", is_sqlite ? "" : "+00"));
+    CHECK(shown("since") ==
+          fmt::format("1970-01-02 00:00:00.123456{}\n-\n", is_sqlite ? "" : "+00"));
     CHECK(client.sql("SELECT owner FROM accounts WHERE visits = '5' AND balance < 0") == "ann\n");
     CHECK_THROWS(client.sql("DELETE FROM accounts"));
     CHECK(shown("owner") == "ann\nbob\n");

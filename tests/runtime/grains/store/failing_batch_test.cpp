@@ -36,10 +36,13 @@ void fill(std::string const& path)
     }
 }
 
-void damage_page(std::string const& path, int number)
+void damage_page_with_rows(std::string const& path)
 {
     std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
-    file.seekp((number - 1) * 4096);
+    std::string const bytes(std::istreambuf_iterator<char>(file), {});
+    std::size_t const state = bytes.find(std::string(500, 'x'), bytes.size() / 2);
+    REQUIRE(state != std::string::npos);
+    file.seekp(static_cast<std::streamoff>(state / 4096 * 4096));
     file << std::string(4096, '\0');
 }
 
@@ -50,7 +53,7 @@ TEST_CASE("a damaged page fails the requests for its rows only", "[store][sqlite
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
     fill(path);
-    damage_page(path, 12);
+    damage_page_with_rows(path);
     auto const store = janus::open_sqlite_store(path);
     std::set<int> damaged;
     for (int i = 0; i < rows; ++i) {
