@@ -42,7 +42,7 @@ void Gauge::handle(GaugeMsg& message)
 // | Set { low: 0 } =>
 void Gauge::on_Set_when_low_0()
 {
-    changes = janus::add(changes, 1); // Describes the increment.
+    changes = janus::add(changes, 1);  // Describes the increment.
 }
 
 // Describes the second arm.
@@ -76,7 +76,7 @@ janus::List<std::int64_t> rate(std::tuple<GaugeMsg, std::int64_t> const& entry)
     return janus::List<std::int64_t>{first, limit};
 }
 
-} // namespace comments
+}  // namespace comments
 
 janus::WireMessage const janus::type_info<comments::GaugeMsg>::wire =
     janus::wire_message<comments::GaugeMsg>();
@@ -95,4 +95,4 @@ janus::GrainSchema const Gauge{"comments.Gauge", R"json(
 }
 )json"};
 
-} // namespace comments::janus_schemas
+}  // namespace comments::janus_schemas
