@@ -66,6 +66,7 @@ struct Job {
     int calls = 0;        ///< counts the calls of `request`
     int denied_calls = 0; ///< counts the calls that were reported as not executed
     Duration last_attempt{};
+    bool has_saved = false;          // An attempt has called `save()`.
     std::vector<Turn*> turns{};      ///< includes the turns of `on_returned`
     std::vector<Job const*> asked{}; ///< what its handlers have asked other grains for
 };

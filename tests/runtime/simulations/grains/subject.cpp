@@ -153,7 +153,9 @@ janus::Task<> Subject::on_reminder(janus::String name, janus::Timestamp schedule
         co_return;
     }
     Job& job = ledger->job(std::stoll(name.to_std()));
-    expect(reminders_.contains(job.id) || !stores_reminders() || job.ending == Ending::ends_process,
+    // `save()` commits the fields before the hook ends, and so before its reminder is removed.
+    expect(reminders_.contains(job.id) || !stores_reminders() || job.has_saved ||
+               job.ending == Ending::ends_process,
            Rule::atomicity, "a reminder fires that is not set");
     auto handling = handle(job);
     (void)co_await handling;
@@ -282,6 +284,7 @@ janus::Task<janus::Result<std::int64_t>> Subject::handle(Job& job)
     }
     if (plan().persist_of(key_) == Persist::interval && ledger->below(4) == 0) {
         janus::grain_save();
+        job.has_saved = true;
         turn.is_durable = true;
     }
     if (is_busy) {
