@@ -11,6 +11,7 @@
 #include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
+#include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/small_posts.hpp"
 #include "message/program_types.hpp"
@@ -229,3 +230,11 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
 #endif
 
 } // namespace world_test
+
+TEST_CASE("a post panics if the clock of its sender is exhausted", "[cluster][posts]")
+{
+    janus::detail::PostState state;
+    state.raise_clock(INT64_MAX);
+    CHECK_THROWS(state.add({}, janus::seconds(1)));
+    CHECK(state.stored().outbox.is_empty());
+}

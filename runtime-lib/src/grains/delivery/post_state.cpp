@@ -68,7 +68,7 @@ void PostState::add(StoredPost post, Duration wall_time)
 {
     // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
     std::int64_t const now = wall_time.nanoseconds() / 1'000;
-    stored_.clock = std::max(stored_.clock + 1, now);
+    stored_.clock = std::max(janus::add(stored_.clock, 1), now);
     post.made_at = Timestamp::from_milliseconds(wall_time.millis());
     // The time changes only once a second, because a change also updates an index of the store.
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
