@@ -177,10 +177,8 @@ void RemindersPart::on_restore(StoreRow const&)
 {
     if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
         reminders() = std::move(timer_.stored);
-    } else {
-        if (has_hook() && reminders().apply_current_zone_rules()) {
-            state().require_write();
-        }
+    } else if (has_hook() && reminders().apply_current_zone_rules()) {
+        state().require_write();
     }
     timer_.stored = {};
     reminders().note_stored();
@@ -319,10 +317,8 @@ Task<> RemindersPart::hook_for(Reminder const& reminder)
 void RemindersPart::complete()
 {
     JANUS_ASSERT(timer_.is_firing());
-    if (!is_firing_forgotten_) {
-        if (reminders().complete(timer_.firing(), now())) {
-            state().require_write();
-        }
+    if (!is_firing_forgotten_ && reminders().complete(timer_.firing(), now())) {
+        state().require_write();
     }
     timer_.complete_firing();
 }
