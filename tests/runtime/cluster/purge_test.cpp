@@ -212,15 +212,15 @@ TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]"
 {
     Depots depots(1, "none");
     using janus::detail::CopyLocation;
-    constexpr std::uint64_t stranger = 99;
+    constexpr std::uint64_t dead_node = 99;
     janus::StoreKey const session{"@session", "purge.Depot " + row_key(sink).key};
     janus::detail::ModelStore& store = depots.world.store();
-    store.rows()[row_key(sink)] = {.bytes = {}, .epoch = 1, .owner = stranger};
+    store.rows()[row_key(sink)] = {.bytes = {}, .epoch = 1, .owner = dead_node};
     store.rows()[session] = {.has_state = true,
-                             .bytes = janus::encode(CopyLocation{7, stranger}).unwrap(),
+                             .bytes = janus::encode(CopyLocation{7, dead_node}).unwrap(),
                              .etag = 1,
                              .revision = 1,
-                             .owner = stranger,
+                             .owner = dead_node,
                              .purge_at = 1};
     depots.world.run_for(seconds(5));
     CHECK(!depots.has_row(sink));

@@ -151,7 +151,8 @@ template <class T> Reply<T> Reply<T>::create()
 {
     Reply reply;
     auto* slot = new Slot;
-    slot->maybe_executed.store(true, std::memory_order_relaxed); // Its copies may go anywhere.
+    // Any code may get a copy of this reply, so no error can promise that nothing has happened.
+    slot->maybe_executed.store(true, std::memory_order_relaxed);
     slot->waiter = &detail::current_cell();
     slot->waiter_generation = slot->waiter->generation.load(std::memory_order_relaxed);
     reply.bits_ =
