@@ -6,9 +6,9 @@ import { Snapshot } from "../snapshot.js";
 
 export const postList = new Snapshot("posts");
 
-function status({ error, crashes }) {
+function status({ error, crashes, is_recalled }) {
   if (error) return badge("bad", `returned with ${error}`);
-  if (crashes === 2 ** 32 - 1) return badge("warning", "being returned"); // by `janusc state outbox return`
+  if (is_recalled) return badge("warning", "being returned"); // by `janusc state outbox return`
   return crashes > 0 ? badge("warning", `crashed ${format.plural(crashes, "time")}`) : badge("plain", "waiting");
 }
 

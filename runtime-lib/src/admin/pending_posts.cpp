@@ -23,6 +23,7 @@ schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& se
                        {"receiver", grain_json(host, receiver)},
                        {"message", text_of_message(post.message)},
                        {"crashes", post.crashes},
+                       {"is_recalled", post.is_recalled},
                        {"error", shown_error_of(post)}});
     }
     return all;

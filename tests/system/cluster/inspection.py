@@ -97,6 +97,7 @@ wait_until(lambda: api("posts")["pending_posts"][0]["crashes"] > 0, "the post ha
 for path in "posts", "grain?type=Parcel&key=first&key=1":
     [post] = api(path)["pending_posts"]
     expect_equal((post["message"], post["receiver"]["name"]), ("DepotMsg.Take", "Depot(<secret>)"))
+    expect_equal(post["is_recalled"], False)
 for node in b, a:
     node.drain()
     masked(node.log())
