@@ -60,7 +60,7 @@ export function deadLetterTable(letters, sender) {
       h("span", { class: "name" }, letter.message),
       h("span", { class: "line" }, grainLink(letter.sender), " → ", h("span", { class: "name" }, letter.receiver))] },
     { title: "Returned with", cell: (letter) => badge("bad", letter.error) },
-    { title: "Posted", class: "minor", cell: (letter) => new Date(letter.number / 1000).toLocaleString() },
+    { title: "Posted", class: "minor", cell: (letter) => new Date(letter.made_at_ms).toLocaleString() },
     { title: h("span", { class: "unseen" }, "Actions"), class: "number", cell: buttons },
   ], "No dead letters have been found.");
 }

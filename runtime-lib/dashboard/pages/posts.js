@@ -18,7 +18,7 @@ export const postTable = (cluster, pending) => table(pending, (post) => `${post.
     h("span", { class: "line" }, grainLink(post.sender), " → ", grainLink(post.receiver))] },
   { title: "Status", cell: status },
   { title: "Sender's outbox", class: "number minor", cell: (post) => format.count(post.outbox) },
-  { title: "Posted", class: "number", cell: (post) => ago(cluster, post.number / 1000) },
+  { title: "Posted", class: "number", cell: (post) => ago(cluster, post.made_at_ms) },
 ], "No pending post has been found.");
 
 export const posts = (cluster) =>

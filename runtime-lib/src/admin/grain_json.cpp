@@ -49,6 +49,7 @@ schema::json::object dead_letter_json(GrainHost const& host, DeadPostEvent const
 {
     return {{"sender", grain_json(host, {post.sender_type, post.sender_key})},
             {"number", post.number},
+            {"made_at_ms", post.made_at_ms},
             {"receiver", post.receiver},
             {"message", post.message},
             {"error", post.error}};

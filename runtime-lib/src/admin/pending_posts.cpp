@@ -20,6 +20,7 @@ schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& se
         all.push_back({{"sender", grain_json(host, sender)},
                        {"outbox", posts.outbox.len()},
                        {"number", number},
+                       {"made_at_ms", post.made_at.millis()},
                        {"receiver", grain_json(host, receiver)},
                        {"message", text_of_message(post.message)},
                        {"crashes", post.crashes},

@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, join, request
@@ -98,6 +99,7 @@ for path in "posts", "grain?type=Parcel&key=first&key=1":
     [post] = api(path)["pending_posts"]
     expect_equal((post["message"], post["receiver"]["name"]), ("DepotMsg.Take", "Depot(<secret>)"))
     expect_equal(post["is_recalled"], False)
+    expect(abs(post["made_at_ms"] / 1000 - time.time()) < 3600, f"a wrong time in {post}")
 for node in b, a:
     node.drain()
     masked(node.log())

@@ -45,6 +45,7 @@ struct DeadPostEvent {
     std::string sender_type;
     std::string sender_key; ///< The encoded key.
     std::int64_t number;
+    std::int64_t made_at_ms = 0; ///< When the post was made, in milliseconds since 1970.
     std::string receiver = {};
     std::string message = {};
     std::string error = {};

@@ -18,6 +18,7 @@ DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, 
     return {sender.type,
             sender.key,
             number,
+            post.made_at.millis(),
             text_of_id(host, post.receiver),
             text_of_message(post.message),
             shown_error_of(post)};
