@@ -41,7 +41,10 @@ void prepare_failure(ReplySlot& slot, AskError& error)
         !(sim_observer != nullptr && cell->runtime->should_inject(bugs::denies_execution))) {
         error.set_maybe_executed();
     }
-    if (sim_observer != nullptr && !error.maybe_executed()) {
+    if (error.maybe_executed()) {
+        // A failed commit replaces a held error, and its own error must not deny the effect.
+        slot.maybe_executed.store(true, std::memory_order_relaxed);
+    } else if (sim_observer != nullptr) {
         sim_observer->denies_execution(*cell, slot);
     }
     trace_failure(slot, error);

@@ -27,8 +27,38 @@ struct HeadOffice : janus::Supervisor {
     }
 };
 
+// Passes on the timeout of an ask as generated code does. Its counter stands for the bookkeeping
+// that makes such a turn commit.
+class Relay {
+public:
+    explicit Relay(janus::String) {}
+
+    janus::Behaviour run(janus::Mailbox<sample::AccountMsg>& inbox)
+    {
+        for (;;) {
+            sample::AccountMsg& message = co_await inbox.next();
+            ++turns_;
+            janus::as<sample::AccountMsg::Balance>(message).reply.refuse(
+                janus::AskError{janus::AskError::Timeout{}});
+        }
+    }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("turns", turns_);
+    }
+
+private:
+    std::int64_t turns_ = 0;
+};
+
 } // namespace store_retry_test
 
+template <> struct janus::actor_traits<store_retry_test::Relay> {
+    using message = sample::AccountMsg;
+    using key = std::tuple<janus::String>;
+    static constexpr std::string_view name = "test.Relay";
+    static constexpr bool grain = true;
+};
 template <> struct janus::actor_traits<store_retry_test::Branch> {
     static constexpr std::string_view name = "test.Branch";
 };
@@ -184,6 +214,19 @@ TEST_CASE("a permanent failure reaches the caller in the middle of a handler", "
     bank.rejected_commit = 1;
     CHECK(bank.ask("ann", AccountMsg::AskOther{"bob", {}}) == "StorageFailed?"); // it has begun
     CHECK(bank.balance("ann") == "0");
+}
+
+TEST_CASE("a failed commit does not deny the effect of an ask that was passed on", "[grain]")
+{
+    Bank bank;
+    bank.rejected_commit = 1;
+    janus::AskError const error = bank.system.run([&]() -> janus::Task<janus::AskError> {
+        auto asking = bank.system.grain<Relay>(janus::String("ann")).ask(AccountMsg::Balance{});
+        janus::Result<std::int64_t> const reply = co_await asking;
+        co_return reply.error();
+    });
+    CHECK(error.name() == "StorageFailed");
+    CHECK(error.maybe_executed());
 }
 
 TEST_CASE("a send whose write fails permanently is a dead letter", "[grain]")
