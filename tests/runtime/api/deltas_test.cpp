@@ -37,6 +37,7 @@ TEST_CASE("each type has one form", "[api]")
     CHECK(json_for(parsed("18446744073709551616")) == "unsafe");
     CHECK(json_for(parsed("1e300")) != "unsafe");
     CHECK(json_for(janus::days(200) + janus::nanoseconds(1)) == "unsafe");
+    CHECK(json_for(janus::days(200) + janus::microseconds(1)) == "17280000000.001");
 }
 
 TEST_CASE("a delta has only what has changed", "[api]")

@@ -13,10 +13,11 @@ namespace {
 constexpr std::int64_t nanoseconds_per_millisecond = 1'000'000;
 constexpr std::size_t millisecond_decimals = 6;
 
-/// An `f64` keeps every decimal number of up to 15 digits.
-constexpr std::int64_t exact_in_double = 1'000'000'000'000'000;
-/// Below this many milliseconds, which is the year 2248, an `f64` tells all microseconds apart.
-constexpr std::int64_t exact_milliseconds = std::int64_t{1} << 43;
+/// Below this many milliseconds, which is 11 days, an `f64` keeps all six decimals, because it
+/// keeps every decimal number of up to 15 digits.
+constexpr std::int64_t max_exact_for_nanos = 1'000'000'000;
+/// Below this many milliseconds, which is 278 years, an `f64` tells all microseconds apart.
+constexpr std::int64_t max_exact_for_micros = std::int64_t{1} << 43;
 
 /// Parses an optional `-` and decimal digits into the bits of a 128-bit integer. Returns none if
 /// the text is anything else, or if the number is out of range.
@@ -52,9 +53,35 @@ Option<i128> parse_milliseconds(std::string_view text)
     return parse_wide_integer(digits, true).map([](u128 bits) { return static_cast<i128>(bits); });
 }
 
-/// A number with a fraction is written in a string unless it `fits_double`.
-void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanoseconds,
-                        bool fits_double)
+/// Rounds milliseconds to the finest unit that an `f64` of their size keeps, and returns the result
+/// in nanoseconds. Returns none if the number is too large to keep microseconds.
+Option<i128> round_milliseconds(double number)
+{
+    double const whole = std::trunc(number);
+    if (!(std::abs(whole) < double{max_exact_for_micros})) {
+        return none;
+    }
+    // Scaling the whole number at once would round it a second time.
+    std::int64_t const unit = std::abs(whole) < double{max_exact_for_nanos} ? 1 : 1'000;
+    double const units = (number - whole) * static_cast<double>(nanoseconds_per_millisecond / unit);
+    return static_cast<i128>(whole) * nanoseconds_per_millisecond + std::llround(units) * unit;
+}
+
+/// Returns the nanoseconds in a JSON value that counts milliseconds.
+Option<i128> read_milliseconds(JsonValue const& value)
+{
+    if (Option<std::int64_t> const whole = value.as_int()) {
+        return i128{*whole} * nanoseconds_per_millisecond;
+    }
+    if (Option<double> const number = value.as_number()) {
+        return round_milliseconds(*number);
+    }
+    Option<String> const text = value.as_string();
+    return text.is_some() ? parse_milliseconds(text->view()) : Option<i128>();
+}
+
+/// A number with a fraction is written in a string unless `round_milliseconds` can restore it.
+void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanoseconds)
 {
     if (nanoseconds == 0) {
         write_number(out, whole);
@@ -63,7 +90,7 @@ void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanos
     std::string text = fmt::format("{}{}.{:0{}}", nanoseconds < 0 ? "-" : "", std::abs(whole),
                                    std::abs(nanoseconds), millisecond_decimals);
     text.erase(text.find_last_not_of('0') + 1);
-    if (fits_double) {
+    if (std::abs(whole) < (nanoseconds % 1'000 == 0 ? max_exact_for_micros : max_exact_for_nanos)) {
         out += text;
     } else {
         write_json_text(out, text);
@@ -74,35 +101,22 @@ void write_milliseconds(std::string& out, std::int64_t whole, std::int64_t nanos
 
 void write_json_duration(std::string& out, Duration duration)
 {
-    std::int64_t const count = duration.nanoseconds();
-    write_milliseconds(out, duration.millis(), count % nanoseconds_per_millisecond,
-                       count > -exact_in_double && count < exact_in_double);
+    write_milliseconds(out, duration.millis(),
+                       duration.nanoseconds() % nanoseconds_per_millisecond);
 }
 
 void write_json_timestamp(std::string& out, Timestamp time)
 {
-    std::int64_t const whole = time.micros() / 1'000;
-    write_milliseconds(out, whole, time.micros() % 1'000 * 1'000,
-                       std::abs(whole) < exact_milliseconds);
+    write_milliseconds(out, time.micros() / 1'000, time.micros() % 1'000 * 1'000);
 }
 
 Option<Timestamp> read_json_timestamp(JsonValue const& value)
 {
-    Option<i128> count;
-    if (Option<std::int64_t> const whole = value.as_int()) {
-        count = i128{*whole} * 1'000;
-    } else if (Option<double> const number = value.as_number()) {
-        // Scaling the whole number at once would round it a second time.
-        if (double const part = std::trunc(*number); std::abs(part) < double{exact_milliseconds}) {
-            count = static_cast<i128>(part) * 1'000 + std::llround((*number - part) * 1'000);
-        }
-    } else if (Option<String> const text = value.as_string()) {
-        count = parse_milliseconds(text->view()).map([](i128 nanos) { return nanos / 1'000; });
-    }
-    if (count.is_none() || !fits<std::int64_t>(*count)) {
+    Option<i128> const count = read_milliseconds(value);
+    if (count.is_none() || !fits<std::int64_t>(*count / 1'000)) {
         return none;
     }
-    return Timestamp::from_microseconds(static_cast<std::int64_t>(*count));
+    return Timestamp::from_microseconds(static_cast<std::int64_t>(*count / 1'000));
 }
 
 Timestamp JsonPlace::timestamp() const
@@ -132,17 +146,7 @@ u128 JsonPlace::wide_integer(bool is_signed) const
 
 Duration JsonPlace::duration() const
 {
-    Option<i128> count;
-    if (Option<std::int64_t> const whole = value.as_int()) {
-        count = i128{*whole} * nanoseconds_per_millisecond;
-    } else if (Option<double> const number = value.as_number()) {
-        double const rounded = std::round(*number * nanoseconds_per_millisecond);
-        if (fits<std::int64_t>(rounded)) {
-            count = static_cast<i128>(rounded);
-        }
-    } else if (Option<String> const text = value.as_string()) {
-        count = parse_milliseconds(text->view());
-    }
+    Option<i128> const count = read_milliseconds(value);
     if (count.is_none() || !fits<std::int64_t>(*count)) {
         is_not("a number of milliseconds, at most 292 years");
     }

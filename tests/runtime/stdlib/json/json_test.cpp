@@ -102,6 +102,18 @@ TEST_CASE("a float is written to JSON as it prints", "[json]")
           "[0.1,1.0,16777216.0]");
 }
 
+TEST_CASE("the time between two timestamps is an exact JSON number", "[json]")
+{
+    for (auto const& [duration, text] :
+         {std::pair(janus::days(12) + janus::microseconds(1), "1036800000.001"),
+          std::pair(janus::days(-100'000) - janus::microseconds(999), "-8640000000000.999"),
+          std::pair(janus::days(11) + janus::nanoseconds(1), "950400000.000001"),
+          std::pair(janus::days(12) + janus::nanoseconds(1), R"("1036800000.000001")")}) {
+        CHECK(janus::json_stringify(duration) == text);
+        CHECK(janus::json_decode<janus::Duration>(text).unwrap() == duration);
+    }
+}
+
 TEST_CASE("a JSON syntax error reports its position", "[json]")
 {
     CHECK(again("") == "error at 0");
