@@ -146,8 +146,7 @@ private:
         Defects defects;
         for (GrainPair const& pair : pair_up(before_, version, grains)) {
             std::string const type = pair.schema.name();
-            bool const is_renamed = pair.other_schema && pair.other_schema->name() != type;
-            if (pair.other == nullptr && (is_renamed || !may_know_less)) {
+            if (pair.other == nullptr && !may_know_less) {
                 defects.push_back({DefectKind::missing_grain, type,
                                    fmt::format("{} does not find the stored state of {}",
                                                version.title(), pair.grain.title),
