@@ -25,8 +25,12 @@ public:
         : search_(search), test_(test)
     {}
 
-    std::optional<ReachedNode> run(std::vector<Expr*> const& roots)
+    std::optional<ReachedNode> run(std::vector<Expr*> const& roots, TypeRef initialised = nullptr)
     {
+        if (initialised && !roots.empty()) {
+            node_ = roots.front();
+            note_type(initialised);
+        }
         // A work list keeps the stack shallow, however long a chain of calls is.
         enqueue(roots);
         while (!found_ && !open_.empty()) {
@@ -73,8 +77,8 @@ public:
             enqueue(defaults_in_zero(type));
             if (type->open) {
                 so_far_.add_flags(effects_of_node(*slot));
-                note_type(type);
             }
+            note_type(type);
         }
         for_each_child(*slot, *this);
     }
@@ -248,6 +252,13 @@ std::optional<ReachedNode> find_reached(CodeSearch search, std::vector<Expr*> co
                                         std::function<bool(ReachedNode)> const& test)
 {
     return ReachedCodeWalker(search, test).run(roots);
+}
+
+std::optional<ReachedNode> find_in_initial_value(CodeSearch search, Field const& field,
+                                                 std::function<bool(ReachedNode)> const& test)
+{
+    return ReachedCodeWalker(search, test)
+        .run(initialising_code(field.initial, field.type), field.type);
 }
 
 std::vector<Expr*> initialising_code(Expr* initial, TypeRef type)

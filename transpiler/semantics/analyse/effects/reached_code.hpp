@@ -40,6 +40,11 @@ struct CodeSearch {
 std::optional<ReachedNode> find_reached(CodeSearch search, std::vector<Expr*> const& roots,
                                         std::function<bool(ReachedNode)> const& test);
 
+/// Works like `find_reached` for the `initialising_code` of a field. The default of a generic
+/// struct's field names only type parameters, so the field's type says which impls it may call.
+std::optional<ReachedNode> find_in_initial_value(CodeSearch search, Field const& field,
+                                                 std::function<bool(ReachedNode)> const& test);
+
 /// Returns the code that initialises a variable: `initial`, or if that is null, the field defaults
 /// in the zero value of `type`.
 std::vector<Expr*> initialising_code(Expr* initial, TypeRef type);

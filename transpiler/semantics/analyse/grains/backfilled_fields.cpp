@@ -26,11 +26,9 @@ std::string_view effect_on_actors(ReachedNode operation)
     return operation.effects.has({EffectKind::uses_self}) ? "uses `self`" : "";
 }
 
-std::optional<ReachedNode> find_effect_on_actors(Program const& program, Actor const& grain,
-                                                 std::vector<Expr*> const& code)
+bool has_effect_on_actors(ReachedNode operation)
 {
-    return find_reached({program, Reach::possible_calls, &grain}, code,
-                        [](ReachedNode operation) { return !effect_on_actors(operation).empty(); });
+    return !effect_on_actors(operation).empty();
 }
 
 void check_backfilled_field(Program const& program, Actor& grain, Field& field,
@@ -46,8 +44,8 @@ void check_backfilled_field(Program const& program, Actor& grain, Field& field,
                                   grain.name))
                 .suggest(hint));
     };
-    if (auto const effect =
-            find_effect_on_actors(program, grain, initialising_code(field.initial, field.type))) {
+    if (auto const effect = find_in_initial_value({program, Reach::possible_calls, &grain}, field,
+                                                  has_effect_on_actors)) {
         reject(effect->node->span, effect_on_actors(*effect),
                "make the field a `@transient` option, and set it in `on_activate`");
         return;
@@ -64,7 +62,8 @@ void check_backfilled_field(Program const& program, Actor& grain, Field& field,
 void check_backfilled_migration(Program const& program, Actor& grain, Migration& step,
                                 diagnostics::Diagnostics& diagnostics)
 {
-    if (auto const effect = find_effect_on_actors(program, grain, {step.body})) {
+    if (auto const effect = find_reached({program, Reach::possible_calls, &grain}, {step.body},
+                                         has_effect_on_actors)) {
         diagnostics.add(
             diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
                                     fmt::format("the schema migration from revision {} {}",

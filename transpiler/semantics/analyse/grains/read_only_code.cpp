@@ -358,12 +358,12 @@ bool authorizes_after_activation(Program const& program, Actor const& grain)
     using enum EffectKind;
     // Otherwise any thread may construct the object and run the hook, for any caller.
     auto const needs_own_actor = [&](Field const& field) {
-        return find_reached({program, Reach::possible_calls, &grain},
-                            initialising_code(field.initial, field.type),
-                            [](ReachedNode reached) {
-                                return reached.effects.may_have(
-                                    {sends, starts_actor, starts_task, creates_reply, uses_self});
-                            })
+        return find_in_initial_value(
+                   {program, Reach::possible_calls, &grain}, field,
+                   [](ReachedNode reached) {
+                       return reached.effects.may_have(
+                           {sends, starts_actor, starts_task, creates_reply, uses_self});
+                   })
             .has_value();
     };
     return grain.shares_variables || std::ranges::any_of(grain.state, needs_own_actor) ||

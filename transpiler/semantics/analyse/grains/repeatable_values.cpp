@@ -48,8 +48,9 @@ std::optional<Variation> find_variation(Program const& program, Actor const& gra
                                         Field const& field)
 {
     auto const found =
-        find_reached({program, Reach::inputs, &grain}, initialising_code(field.initial, field.type),
-                     [](ReachedNode reached) { return !reason_for_variation(reached).empty(); });
+        find_in_initial_value({program, Reach::inputs, &grain}, field, [](ReachedNode reached) {
+            return !reason_for_variation(reached).empty();
+        });
     if (!found) {
         return std::nullopt;
     }

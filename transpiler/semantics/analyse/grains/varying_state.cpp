@@ -37,10 +37,11 @@ public:
     }
 
 private:
-    bool varies(Expr* code) const
+    /// `initialised` is the type that has the code as the default of one of its parts, or null.
+    bool varies(Expr* code, TypeRef initialised = nullptr) const
     {
         return code && !has_repeatable_initial_value(program_, grain_,
-                                                     Field{{}, code->span, code->type, code});
+                                                     Field{{}, code->span, initialised, code});
     }
 
     /// Returns whether the zero value runs a C++ constructor, or a varying default of a type
@@ -66,7 +67,7 @@ private:
                 : part->variants ? field_defaults_of(*part->variants)
                                  : std::vector<Expr*>();
             return part->kind == TypeKind::extern_type ||
-                   std::ranges::any_of(defaults, [&](Expr* value) { return varies(value); });
+                   std::ranges::any_of(defaults, [&](Expr* value) { return varies(value, type); });
         });
     }
 
