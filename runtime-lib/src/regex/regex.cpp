@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <janus/regex.hpp>
+#include <janus/values/value_memory.hpp>
 
 #include "values/utf8.hpp"
 
@@ -199,7 +200,10 @@ String Regex::replace(String const& text, String const& replacement,
         replaced += search.gap();
         for (ReplacementPart const& part : parts) {
             std::size_t const* const number = std::get_if<std::size_t>(&part);
-            replaced += number ? search.group(*number) : std::get<std::string_view>(part);
+            std::string_view const piece =
+                number ? search.group(*number) : std::get<std::string_view>(part);
+            detail::reserve_text(replaced, piece.size());
+            replaced += piece;
         }
     }
     return replaced.append(search.rest());

@@ -39,6 +39,9 @@ func grow(how: String) -> i64 do
               end
             | "huge" => do text = page().repeat(1000000) end
             | "join" => do text = "x".repeat(100000).split("").join(page().repeat(20)) end
+            | "regex" => do
+                text = regex.compile("x").unwrap().replace(page(), page().repeat(20))
+              end
             | _ => return 0
         end
     end
@@ -70,6 +73,8 @@ grain Table(id: i64) implements Msg do
         | Run("task") => do nursery do spawn grow("list") end end
         | Run("field") => println((spawn Helper("text", "")).ask(.Count, timeout: 200000)?)
         | Run("hook") => println((spawn Helper("", "text")).ask(.Count, timeout: 200000)?)
+        | Run("file") => println(fs.read("/dev/zero")?.len)
+        | Run("process") => println(os.run("yes", [])?.code)
         | Run("churn") => do for _ in 1..2000 do assert(page().len > 0) end end
         | Run("pass") => do for _ in 1..2000 do Table(-1).ask(.Drop(page()))? end end
         | Run(how) => println(grow(how))
@@ -126,7 +131,7 @@ expect_code 0 "stuck: "
 expect_output true
 
 limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
-for how in list text map sorted deque nodes closures huge join waits task field hook; do
+for how in list text map sorted deque nodes closures huge join regex file process waits task field hook; do
     run "${limited[@]}" nothing "$how"
     expect_code 0 "panic P006: out of memory: this turn needs"
     expect_output $'0\n6'

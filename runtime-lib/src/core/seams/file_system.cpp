@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <janus/values/value_memory.hpp>
+
 #include "platform/platform.hpp"
 
 namespace janus::detail {
@@ -78,8 +80,16 @@ public:
         }
         constexpr std::size_t step = 65'536;
         std::string content;
+        // A file that is too large for the turn panics before it is read. A device or a pipe has no
+        // size, so it panics while the content grows.
+        if (struct stat status = {}; ::fstat(file.fd(), &status) == 0 && status.st_size > 0) {
+            reserve_text(content, static_cast<std::size_t>(status.st_size) + step);
+        }
         for (;;) {
             std::size_t const before = content.size();
+            if (content.capacity() - before < step) {
+                reserve_text(content, step);
+            }
             content.resize(before + step);
             ssize_t const count = ::read(file.fd(), content.data() + before, step);
             if (count < 0 && errno != EINTR) {

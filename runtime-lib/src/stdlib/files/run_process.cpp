@@ -1,11 +1,13 @@
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <string>
 #include <system_error>
 #include <vector>
 
 #include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/files.hpp>
+#include <janus/values/value_memory.hpp>
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,6 +25,7 @@ bool read_available(int fd, std::string& text)
     std::array<char, 16'384> buffer;
     ssize_t const count = ::read(fd, buffer.data(), buffer.size());
     if (count > 0) {
+        detail::reserve_text(text, static_cast<std::size_t>(count));
         text.append(buffer.data(), static_cast<std::size_t>(count));
     }
     return count > 0 || (count < 0 && errno == EINTR);
@@ -46,6 +49,15 @@ void collect(int output, int errors, std::string& text, std::string& error_text)
     }
 }
 
+// Waits until the child has ended, and returns its exit code as a shell reports it.
+int wait_for_child(int pid)
+{
+    int status = 0;
+    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+}
+
 Result<ProcessOutput, IoError> run_to_end(std::string const& program,
                                           std::vector<std::string> const& arguments)
 try {
@@ -57,11 +69,14 @@ try {
     errors.close(1);
     std::string text;
     std::string error_text;
-    collect(output.fd(0), errors.fd(0), text, error_text);
-    int status = 0;
-    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    try {
+        collect(output.fd(0), errors.fd(0), text, error_text);
+    } catch (...) { // The output is too large for the turn.
+        ::kill(pid, SIGKILL);
+        wait_for_child(pid);
+        throw;
     }
-    int const code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    int const code = wait_for_child(pid);
     return ProcessOutput{code, String(text), String(error_text)};
 } catch (std::system_error const& error) {
     return IoError::from_errno(error.code().value());
