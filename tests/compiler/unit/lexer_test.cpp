@@ -71,6 +71,7 @@ TEST_CASE("numbers end where they should", "[lexer]")
     CHECK(Tokens("1.foo").texts() == Texts{"1", ".", "foo"});
     CHECK(Tokens("1.5e-3+2").texts() == Texts{"1.5e-3", "+", "2"});
     CHECK(Tokens("t.1.0").texts() == Texts{"t", ".", "1", ".", "0"});
+    CHECK(Tokens("t?.1.0").texts() == Texts{"t", "?.", "1", ".", "0"});
     CHECK(Tokens("0xFF_FF 0b10 0O7 10u32").texts() == Texts{"0xFF_FF", "0b10", "0O7", "10u32"});
     CHECK(Tokens("3f64").lexed.list.kinds[0] == TokenKind::floating);
     CHECK(Tokens("0x1f").lexed.list.kinds[0] == TokenKind::integer);

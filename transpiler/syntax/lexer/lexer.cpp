@@ -182,7 +182,8 @@ void Lexer::lex_number()
         }
     };
     auto const& list = result_.list;
-    if (!list.kinds.empty() && list.kinds.back() == TokenKind::dot &&
+    if (!list.kinds.empty() &&
+        (list.kinds.back() == TokenKind::dot || list.kinds.back() == TokenKind::question_dot) &&
         list.tokens.back().end == begin) {
         skip_digits(); // `t.1.0`: two tuple accesses, not a fraction
         append(TokenKind::integer, begin);
