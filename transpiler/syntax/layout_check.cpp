@@ -242,7 +242,8 @@ private:
     void check_line_breaks(NodeView node, std::uint32_t head, bool joins)
     {
         bool const is_item = is_entry(node.kind()) || node.is(K::field_init, K::field, K::variant);
-        if (is_item && list_.first_on_line(node.first())) {
+        if (is_item &&
+            (list_.first_on_line(node.first()) || list_.kinds[node.first() - 1] == T::semicolon)) {
             head = node.first();
             joins = true;
         }

@@ -187,7 +187,7 @@ TEST_CASE("no token at the end of a line swallows the next statement", "[layout]
     for (std::string const& token : all_token_texts()) {
         for (char const* const start :
              {"", "a()", "a ", "let a ", "var a = b ", "return a ", "fail a ", "a = |x| x ",
-              "a catch |e| b ", "defer a ", "print a ", "spawn A ", "a() when b "}) {
+              "a catch |e| b ", "defer a ", "print a ", "spawn A ", "a() when b ", "a(); b "}) {
             CAPTURE(start, token);
             CHECK_FALSE(joins_silently(start + token, "next()"));
         }
