@@ -117,7 +117,6 @@ void MigrationSource::transfer_state()
     do {
         std::string_view const piece = rest.substr(0, ClusterThresholds::state_piece_bytes());
         context_.send(offer_, {.kind = GrainControl::state,
-
                                .revision = context_.state->revision,
                                .bytes = Bytes(piece),
                                .layout = layout});
