@@ -6,6 +6,7 @@
 #include "semantics/analyse/effects/global_order.hpp"
 #include "semantics/analyse/effects/recursion.hpp"
 #include "semantics/analyse/effects/refusals.hpp"
+#include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/replaced_state.hpp"
 #include "semantics/analyse/grains/unchanged_state.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
@@ -67,6 +68,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
         translate_workflows(environment);
+        check_tasks_of_workflows(*program, diagnostics);
         check_stack_use(*program, find_recursion(*program), diagnostics);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);

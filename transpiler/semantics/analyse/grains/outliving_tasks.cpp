@@ -128,10 +128,14 @@ bool may_keep_nursery(Expr const* node)
     return !is_plain_variable && !is_function_literal(*node) && any_part(node->type, is_nursery);
 }
 
+/// The variables of a workflow are members of the field `frame` once it has been translated.
+enum class GuardedState : std::uint8_t { fields, workflow_variables };
+
 class OutlivingTaskCheck {
 public:
-    OutlivingTaskCheck(Program& program, Actor& grain, diagnostics::Diagnostics& diagnostics)
-        : program_(program), grain_(grain), diagnostics_(diagnostics),
+    OutlivingTaskCheck(Program& program, Actor& grain, GuardedState guarded,
+                       diagnostics::Diagnostics& diagnostics)
+        : program_(program), grain_(grain), guarded_(guarded), diagnostics_(diagnostics),
           bodies_(bodies_of_grain(grain))
     {}
 
@@ -162,10 +166,12 @@ private:
     void add_possible_callees(Expr const& value, ListedNodes& nodes);
     std::vector<Expr const*> find_outliving_tasks();
     bool may_get_referrer(Expr const& code);
+    std::string_view name_in_source(LocalRef const& use) const;
     void report(Expr const& task, LocalRef const& use, Expr const* through);
 
     Program& program_;
     Actor& grain_;
+    GuardedState const guarded_;
     diagnostics::Diagnostics& diagnostics_;
     std::vector<Expr*> const bodies_;
     std::vector<Referrer> referrers_;
@@ -183,8 +189,10 @@ Field const* OutlivingTaskCheck::guarded_field(Expr const& node) const
         Field const& field = grain_.state[at];
         bool const is_stored =
             field.mutable_ && !field.transient && grain_.options.persist != Persist::never;
-        if (grain_.state_locals[at] == as<LocalRef>(node).local &&
-            (is_stored || is_session_field(field))) {
+        bool const is_guarded = guarded_ == GuardedState::fields
+                                    ? is_stored || is_session_field(field)
+                                    : field.name == "frame";
+        if (grain_.state_locals[at] == as<LocalRef>(node).local && is_guarded) {
             return &field;
         }
     }
@@ -414,6 +422,20 @@ bool OutlivingTaskCheck::may_get_referrer(Expr const& code)
     });
 }
 
+std::string_view OutlivingTaskCheck::name_in_source(LocalRef const& use) const
+{
+    if (guarded_ == GuardedState::workflow_variables) {
+        ListedNodes nodes;
+        std::ranges::for_each(bodies_, [&](Expr const* body) { nodes.add(body); });
+        for (Expr const* const node : nodes.all) {
+            if (node->kind == ExprKind::field && as<FieldAccess>(*node).base == &use) {
+                return as<FieldAccess>(*node).field->name;
+            }
+        }
+    }
+    return use.local->name;
+}
+
 void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr const* through)
 {
     Span const place = through ? through->span : task.span;
@@ -423,9 +445,10 @@ void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr cons
     reported_.push_back(place);
     bool const is_task = task.kind == ExprKind::spawn_task;
     std::string_view const what = is_task ? "task" : "callback";
+    std::string_view const name = name_in_source(use);
     std::string const field =
-        fmt::format("the {} field `{}`",
-                    is_session_field(*guarded_field(use)) ? "session" : "stored", use.local->name);
+        fmt::format("the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
+                    guarded_ == GuardedState::fields ? "field" : "variable", name);
     diagnostics::Diagnostic problem{
         diagnostics::Code::S3004, place,
         through
@@ -433,7 +456,7 @@ void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr cons
                           field, what)
             : fmt::format("this {} uses {}, but may outlive its handler", what, field)};
     if (!place.contains(use.span)) {
-        problem.at(use.span, fmt::format("`{}` is used here", use.local->name));
+        problem.at(use.span, fmt::format("`{}` is used here", name));
     }
     if (through) {
         problem.at(task.span, fmt::format("this {} may get hold of the value", what));
@@ -445,7 +468,7 @@ void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr cons
     diagnostics_.add(std::move(problem).suggest(
         fmt::format("give the {} a copy, as in `let copy = {}`, and have it send its result to the "
                     "grain: `self.send(.Done {{ … }})`",
-                    what, use.local->name)));
+                    what, name)));
 }
 
 void OutlivingTaskCheck::run()
@@ -483,7 +506,16 @@ void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnosti
 {
     for (Actor& actor : program.actors) {
         if (actor.grain) {
-            OutlivingTaskCheck(program, actor, diagnostics).run();
+            OutlivingTaskCheck(program, actor, GuardedState::fields, diagnostics).run();
+        }
+    }
+}
+
+void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    for (Actor& actor : program.actors) {
+        if (actor.grain && actor.workflow) {
+            OutlivingTaskCheck(program, actor, GuardedState::workflow_variables, diagnostics).run();
         }
     }
 }

@@ -15,5 +15,8 @@ namespace janus::semantics {
 
 /// Reports S3004. Captures must be known.
 void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnostics);
+/// Reports S3004 for the stored variables of workflows. Call it after `translate_workflows`, which
+/// decides which variables are stored.
+void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics
