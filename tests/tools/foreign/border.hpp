@@ -21,6 +21,7 @@ extern "C" int c_count;
 namespace border {
 
 enum class Mode { on, off, unnamed, active = on };
+enum Level { low, high = 300 };
 struct Box {
     int size = 3;
 };
@@ -83,6 +84,14 @@ inline int width(int)
 inline int width(long)
 {
     return 64;
+}
+inline int byte(char value)
+{
+    return value;
+}
+inline Level same_level(Level level)
+{
+    return level;
 }
 inline int narrow(int number)
 {

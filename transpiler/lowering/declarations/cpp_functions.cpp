@@ -16,7 +16,8 @@ namespace {
 /// Returns whether C++ has an implicit conversion that changes values of the type.
 bool can_be_narrowed(TypeRef type)
 {
-    return is_numeric(type) || type->kind == TypeKind::character ||
+    bool const is_extern_enum = type->variants && !type->variants->cpp_name.empty();
+    return is_numeric(type) || is_extern_enum || type->kind == TypeKind::character ||
            type->kind == TypeKind::option || type->kind == TypeKind::tuple ||
            type->kind == TypeKind::function || type->kind == TypeKind::parameter;
 }

@@ -33,12 +33,12 @@ template <class Call, class T>
 concept TakesOnly = std::is_invocable_v<Call, OnlyProbe<T>>;
 
 template <class Call, class T, class Parameter>
-concept NarrowsTo = !is_lossless<T, Parameter>() && TakesOnly<Call, Parameter>;
+concept NarrowsTo = !converts_intact<T, Parameter>() && TakesOnly<Call, Parameter>;
 
 template <class Call, class T, class... Parameters>
 concept NarrowsToAny = (NarrowsTo<Call, T, Parameters> || ...);
 
-// Holds if some overload has a parameter that lacks a value of the number type `T`.
+// Holds if some overload has a parameter that lacks a value of the number or enum type `T`.
 template <class Call, class T>
 concept MayNarrow =
     NarrowsToAny<Call, T, bool, char, signed char, unsigned char, wchar_t, char8_t, char16_t,
@@ -82,7 +82,8 @@ concept TakesReference = !std::is_invocable_v<Bare, typename Referent<T>::type> 
 /// `JANUS_PROBE` passes `{probe}` in its place, and the second one passes `probe`.
 template <class T, class Braced, class Bare> constexpr bool passes_intact(Braced, Bare)
 {
-    if constexpr (detail::CppNumber<T>) {
+    constexpr bool is_unscoped_enum = std::is_enum_v<T> && std::is_convertible_v<T, int>;
+    if constexpr (detail::CppNumber<T> || is_unscoped_enum) {
         return detail::TakesWholeNumber<T, Braced, Bare>;
     } else {
         return detail::TakesWholeParts<T, Braced>;
