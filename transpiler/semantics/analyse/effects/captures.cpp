@@ -291,8 +291,8 @@ bool is_borrowed(Call const& call, std::size_t at)
         return false;
     }
     std::string_view const role = callee.parameters[at]->name;
-    if (callee.name == "on_cancel" || callee.name == "monitor" || role == "accept" ||
-        role == "produce") {
+    if (callee.role == LibraryRole::calls_in_background || callee.name == "monitor" ||
+        role == "accept" || role == "produce") {
         return false;
     }
     TypeRef const taken = callee.parameters[at]->type;

@@ -73,8 +73,9 @@ Expr const* unconverted(Expr const* value)
 /// Returns the function that the node has run apart from its caller, or null if there is none.
 Expr const* background_code_of(Expr const& node)
 {
-    if (node.kind == ExprKind::call &&
-        as<Call>(node).function->role == LibraryRole::calls_in_background) {
+    LibraryRole const role =
+        node.kind == ExprKind::call ? as<Call>(node).function->role : LibraryRole::none;
+    if (role == LibraryRole::calls_in_background || role == LibraryRole::runs_on_node) {
         return unconverted(as<Call>(node).arguments[1]);
     }
     return node.kind == ExprKind::spawn_task ? as<SpawnTask>(node).closure : nullptr;
