@@ -177,7 +177,8 @@ private:
     Field const* guarded_field(Expr const& node) const;
     LocalRef const* find_use(Expr const& code) const;
     void find_referrers(Expr* body);
-    void note_loan(Call const& call, std::size_t at, LocalRef const& use);
+    std::vector<Function const*> possible_callees(Expr const& call);
+    void note_loan(Expr const& call, std::size_t at, LocalRef const& use);
     void follow_loans();
     void reach(std::vector<Expr*> const& roots, ListedNodes& nodes);
     std::vector<Expr*> list_function_values() const;
@@ -258,11 +259,14 @@ void OutlivingTaskCheck::find_referrers(Expr* body)
                     call.function->declared_effects.has({EffectKind::watches})) {
                     consumed.insert(unconverted(call.arguments[at]));
                 }
-                Expr const& root = changed_root(*call.arguments[at]);
-                if (LocalRef const* const use =
-                        root.kind == ExprKind::local ? find_use(root) : nullptr) {
-                    note_loan(call, at, *use);
-                }
+            }
+        }
+        auto const arguments = arguments_of(*node);
+        for (std::size_t at = 0; !background_code_of(*node) && at < arguments.size(); ++at) {
+            Expr const& root = changed_root(*arguments[at]);
+            if (LocalRef const* const use =
+                    root.kind == ExprKind::local ? find_use(root) : nullptr) {
+                note_loan(*node, at, *use);
             }
         }
         // S3011 already makes a view of a list end with the code that makes it.
@@ -277,9 +281,30 @@ void OutlivingTaskCheck::find_referrers(Expr* body)
     }
 }
 
-void OutlivingTaskCheck::note_loan(Call const& call, std::size_t at, LocalRef const& use)
+std::vector<Function const*> OutlivingTaskCheck::possible_callees(Expr const& call)
 {
-    for (Function const* const callee : bodies_behind(program_, *call.function)) {
+    if (call.kind == ExprKind::call) {
+        return bodies_behind(program_, *as<Call>(call).function);
+    }
+    Expr const& value = *as<CallValue>(call).callee;
+    if (Function const* const named = named_function(value)) {
+        return bodies_behind(program_, *named);
+    }
+    ListedNodes values;
+    add_possible_callees(value, values);
+    std::vector<Function const*> callees;
+    for (Expr const* const node : values.all) {
+        if (is_function_literal(*node)) {
+            std::ranges::copy(bodies_behind(program_, *named_function(*node)),
+                              std::back_inserter(callees));
+        }
+    }
+    return callees;
+}
+
+void OutlivingTaskCheck::note_loan(Expr const& call, std::size_t at, LocalRef const& use)
+{
+    for (Function const* const callee : possible_callees(call)) {
         if (!callee->body || at >= callee->parameters.size()) {
             continue;
         }
@@ -308,9 +333,9 @@ void OutlivingTaskCheck::follow_loans()
                 referrers_.push_back({loan.body, node, loan.use});
             }
             auto const arguments = arguments_of(*node);
-            for (std::size_t at = 0; node->kind == ExprKind::call && at < arguments.size(); ++at) {
+            for (std::size_t at = 0; at < arguments.size(); ++at) {
                 if (is_lent(*arguments[at])) {
-                    note_loan(as<Call>(*node), at, *loan.use);
+                    note_loan(*node, at, *loan.use);
                 }
             }
         }
