@@ -73,6 +73,7 @@ grain Table(id: i64) implements Msg do
         | Run("task") => do nursery do spawn grow("list") end end
         | Run("field") => println((spawn Helper("text", "")).ask(.Count, timeout: 200000)?)
         | Run("hook") => println((spawn Helper("", "text")).ask(.Count, timeout: 200000)?)
+        | Run("held") => flood_without_yield(spawn Sink())
         | Run("file") => println(fs.read("/dev/zero")?.len)
         | Run("process") => println(os.run("yes", [])?.code)
         | Run("churn") => do for _ in 1..2000 do assert(page().len > 0) end end
@@ -84,7 +85,89 @@ grain Table(id: i64) implements Msg do
     end
 end
 
+message NoteMsg { Note, Quit(Reply[i64]), Block, Wait(Channel[i64]) }
+
+@mailbox(policy: .unbounded)
+actor Sink implements NoteMsg do
+    receive do
+        | Note => do end
+        | Quit(reply) => do
+            reply.send(0)
+            self.stop()
+          end
+        | Block => sleep(200000)
+        | Wait(gate) => do for _ in gate do end end
+    end
+end
+
+func notify(sink: ActorRef[NoteMsg]) do sink.send(.Note) end
+func flood_without_yield(sink: ActorRef[NoteMsg]) do while true do sink.send(.Note) end end
+
+// Creates objects of the runtime, and no values.
+actor Creator implements Msg do
+    receive do
+        | Run("spawn") => do while true do _ = spawn Sink() end end
+        | Run("async") => do while true do _ = async sleep(200000) end end
+        | Run("nursery") => do nursery do while true do spawn sleep(200000) end end end
+        | Run("timer") => do while true do _ = self.send_after(200000, .Drop("")) end end
+        | Run("self") => do while true do self.send(.Drop("")) end end
+        | Run("monitor") => do
+            let sink = spawn Sink()
+            while true do monitor(sink) end
+          end
+        | Run("unbounded") => do
+            let sink = spawn Sink()
+            sink.send(.Block)
+            while true do notify(sink) end
+          end
+        | Run("no_yield") => do
+            let sink = spawn Sink()
+            sink.send(.Block)
+            flood_without_yield(sink)
+          end
+        | Run("try_send") => do
+            let sink = spawn Sink()
+            sink.send(.Block)
+            while true do _ = sink.try_send(.Note) end
+          end
+        | Run("in_task") => do
+            let sink = spawn Sink()
+            sink.send(.Block)
+            await async flood(sink)
+          end
+        | Run("harmless") => do
+            // Each kind of object would exceed the limit if its charges did not end.
+            for _ in 1..12000 do
+                let sink = spawn Sink()
+                _ = await async sink.ask(.Quit, timeout: 200000)
+            end
+            let sink = spawn Sink()
+            for _ in 1..40000 do
+                sink.send_after(200000, .Note).cancel()
+                monitor(sink)
+                demonitor(sink)
+            end
+            for _ in 1..4 do
+                let blocked = spawn Sink()
+                let gate = Channel[i64].new(1)
+                blocked.send(.Wait(gate))
+                for _ in 1..55000 do blocked.send(.Note) end
+                gate.close()
+                blocked.ask(.Quit, timeout: 200000)?
+            end
+          end
+        | _ => do end
+    end
+end
+
+async func flood(sink: ActorRef[NoteMsg]) do while true do sink.send(.Note) end end
+
 func main() -> !void do
+    if args()[0] == "create" do
+        println((spawn Creator()).ask(.Run(args()[1]), timeout: 200000).is_ok)
+        println(Table(0).ask(.Count, timeout: 200000)?)
+        return
+    end
     if args()[0] == "spin" do
         for id in 1..args()[1].to_int()? do
             Table(id).send(.Run("spin"))
@@ -131,7 +214,8 @@ expect_code 0 "stuck: "
 expect_output true
 
 limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
-for how in list text map sorted deque nodes closures huge join regex file process waits task field hook; do
+for how in list text map sorted deque nodes closures huge join regex file process waits task \
+    field hook held; do
     run "${limited[@]}" nothing "$how"
     expect_code 0 "panic P006: out of memory: this turn needs"
     expect_output $'0\n6'
@@ -145,6 +229,19 @@ run "${limited[@]}" churn pass
 expect_code 0
 expect_output 6
 ! grep P006 error || fail "memory that has been freed counts against a turn"
+
+for how in spawn async nursery timer self monitor unbounded no_yield try_send in_task; do
+    run "${limited[@]}" --shutdown 100ms create "$how"
+    expect_code 0 "panic P006: out of memory: this turn needs"
+    expect_output $'false\n0'
+done
+
+run "${limited[@]}" create harmless
+expect_code 0
+expect_output $'true\n0'
+
+run run runaway.jan -- --sim --seed 7 --turn-memory-mb 4 create self
+grep -q P006 output error || fail "a simulated turn may send without a limit"
 
 run run runaway.jan -- --sim --seed 7 --turn-memory-mb 4 nothing nodes
 grep -q P006 output error || fail "a simulated turn may grow without a limit"

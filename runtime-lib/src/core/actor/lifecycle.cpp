@@ -11,6 +11,7 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "actor/activation.hpp"
+#include "actor/cell_memory.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/failure.hpp"
@@ -463,6 +464,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     }
     now.drop_reason = outer;
     delete std::exchange(cell.cold_state, nullptr);
+    end_cell_charge(cell);
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }

@@ -1,5 +1,6 @@
 #include <janus/spawn.hpp>
 
+#include "actor/cell_memory.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/pledge.hpp"
@@ -13,11 +14,13 @@ namespace janus::detail {
 namespace {
 
 constexpr MemoryUser actor_constructor{MemoryUser::Role::handler};
+// The cell, the body and the coroutine frame of a small actor.
+constexpr std::size_t typical_actor_bytes = 512;
 
 Cell& open_if_allowed(Runtime& runtime)
 {
     require(Pledge::actor_spawn);
-    return open_cell(runtime);
+    return open_charged_cell(runtime, typical_actor_bytes);
 }
 
 } // namespace

@@ -18,6 +18,7 @@
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
+#include "message/message_memory.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/remote_actors.hpp"
@@ -70,24 +71,39 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
 // The envelopes that this thread has last sent to long mailboxes, by a hash of the receiver. The
 // table is on the heap, because it is too large for the thread-local storage of a plug-in.
 using SentEnvelopes = std::array<RecentEnvelopes, 64>;
-thread_local constinit SentEnvelopes* sent_envelopes = nullptr;
 
-// Creates `sent_envelopes` on a thread's first call. It is null again once the thread is exiting.
+// From this level on, a send takes the slow path, which charges its sender for the message. A
+// mailbox with the default limits never gets there while backpressure works.
+constexpr Level flooded_inbox = 32'768 * one_message;
+
+struct LongSends {
+    SentEnvelopes* envelopes = nullptr;
+    // The level from which a send to a long mailbox leaves the fast path. It is 0 while `envelopes`
+    // is null, so that the fast path needs only one comparison.
+    Level slow_level = 0;
+};
+thread_local constinit LongSends long_sends;
+
+// Creates the table on a thread's first call. It is null again once the thread is exiting.
 [[gnu::noinline]] void create_sent_envelopes() noexcept
 {
     struct Owner {
-        Owner() noexcept { sent_envelopes = new (std::nothrow) SentEnvelopes{}; }
-        ~Owner() { delete std::exchange(sent_envelopes, nullptr); }
+        Owner() noexcept
+        {
+            long_sends.envelopes = new (std::nothrow) SentEnvelopes{};
+            long_sends.slow_level = long_sends.envelopes != nullptr ? flooded_inbox : 0;
+        }
+        ~Owner() { delete std::exchange(long_sends, {}).envelopes; }
     };
     thread_local Owner const owner;
 }
 
 // Sets the jump pointer for prefetching. By the time an envelope in a long mailbox is read, it has
-// left the caches or is in another core's cache. `sent_envelopes` must exist.
+// left the caches or is in another core's cache. `long_sends.envelopes` must exist.
 [[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope,
                                                    Level level) noexcept
 {
-    SentEnvelopes& sent = *sent_envelopes;
+    SentEnvelopes& sent = *long_sends.envelopes;
     auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
     envelope.ahead = std::exchange(recent[messages_of(level) % recent.size()], &envelope);
 }
@@ -119,7 +135,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 return outcome;
             }
         }
-        if (total >= long_inbox && sent_envelopes == nullptr) {
+        if (total >= long_inbox && long_sends.envelopes == nullptr) {
             create_sent_envelopes();
         } else if (total >= long_inbox) {
             point_far_ahead(cell, *envelope, level);
@@ -238,7 +254,8 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
         (request == nullptr || total < MailboxAdmission::min_checked_level ||
          cell.runtime->mailbox_admission.was_quick_for(cell, request->deadline));
     if (can_accept && total >= long_inbox) [[unlikely]] {
-        if (sent_envelopes == nullptr) {
+        // Read the backlog again, because keeping `total` would cost every message an instruction.
+        if (level + cell.backlog.load(std::memory_order_relaxed) >= long_sends.slow_level) {
             return FastPath::not_taken;
         }
         point_far_ahead(cell, *envelope, level);
@@ -353,9 +370,10 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return post_slow(to, envelope, limit);
 }
 
-[[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full) noexcept
+[[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full)
 {
     trace_send(*envelope);
+    charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     // A grain finishes its handler first, because its messages leave only after its commit.
@@ -374,9 +392,10 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return ends;
 }
 
-[[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope) noexcept
+[[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope)
 {
     trace_send(*envelope);
+    charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     if (awaited.cell != nullptr) {
         pause_before_next_message(awaited);
@@ -407,7 +426,7 @@ Delivery post(Address to, Envelope* envelope) noexcept
     return post_within(to, envelope, Limit::policy);
 }
 
-bool post_in_loop(Address to, Envelope* envelope, Address& full) noexcept
+bool post_in_loop(Address to, Envelope* envelope, Address& full)
 {
     switch (deliver_fast(to, envelope)) {
     case FastPath::delivered:
@@ -423,7 +442,7 @@ bool post_in_loop(Address to, Envelope* envelope, Address& full) noexcept
     return post_in_loop_slow(to, envelope, full);
 }
 
-void post_from_turn(Address to, Envelope* envelope) noexcept
+void post_from_turn(Address to, Envelope* envelope)
 {
     switch (deliver_fast(to, envelope)) {
     case FastPath::delivered:
@@ -437,9 +456,10 @@ void post_from_turn(Address to, Envelope* envelope) noexcept
     post_from_turn_slow(to, envelope);
 }
 
-Delivery post_if_capacity(Address to, Envelope* envelope) noexcept
+Delivery post_if_capacity(Address to, Envelope* envelope)
 {
     trace_send(*envelope);
+    charge_message(envelope);
     if (to.is_grain() && to.cell->runtime->remote_actors != nullptr) {
         return post_to_grain_if_capacity(to, envelope);
     }

@@ -24,6 +24,10 @@ using ChargeMemory = std::unique_ptr<MemoryCharge> (*)(std::size_t bytes);
 /// Sets the function that all threads call for their samples.
 void charge_samples_with(ChargeMemory charge) noexcept;
 
+/// Counts an object that is not a value, such as an actor or a timer. Returns null unless the
+/// object is sampled, and otherwise a charge that must end with the object. Panics like a value.
+std::unique_ptr<MemoryCharge> charge_object(std::size_t bytes);
+
 /// Makes the calling thread's samples depend only on `seed` and on what it allocates from now on.
 void restart_memory_sampling(std::uint64_t seed) noexcept;
 

@@ -63,6 +63,19 @@ void charge_samples_with(ChargeMemory charge) noexcept
     charge_memory.store(charge, std::memory_order_release);
 }
 
+std::unique_ptr<MemoryCharge> charge_object(std::size_t bytes)
+{
+    std::size_t const sampled = memory_sampler.count(bytes);
+    if (sampled == 0) [[likely]] {
+        return nullptr;
+    }
+    std::unique_ptr<MemoryCharge> charge = charge_for(sampled);
+    if (charge != nullptr) {
+        charge->on_allocated(nullptr, 0);
+    }
+    return charge;
+}
+
 void restart_memory_sampling(std::uint64_t seed) noexcept
 {
     memory_sampler.random = seed;

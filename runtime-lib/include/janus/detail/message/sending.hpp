@@ -15,14 +15,14 @@ namespace janus {
 namespace detail {
 
 // Sends the message and returns whether the sender should pause. Only in that case is `full` set:
-// to the target if it is full, and otherwise to an empty address.
-bool post_in_loop(Address to, Envelope* envelope, Address& full) noexcept;
+// to the target if it is full, and otherwise to an empty address. Panics like `post_from_turn`.
+bool post_in_loop(Address to, Envelope* envelope, Address& full);
 
 } // namespace detail
 
 class [[nodiscard]] Sending {
 public:
-    Sending(detail::Address to, detail::Envelope* envelope) noexcept
+    Sending(detail::Address to, detail::Envelope* envelope)
         : pauses_(detail::post_in_loop(to, envelope, full_))
     {}
     Sending(Sending const&) = delete;

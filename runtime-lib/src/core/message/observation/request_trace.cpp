@@ -13,6 +13,8 @@
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"
 #include "spans/span_recorder.hpp"
+#include "values/assertion.hpp"
+#include "values/memory_sampling.hpp"
 
 namespace janus::detail {
 
@@ -43,8 +45,15 @@ namespace {
 // An actor that keeps sending to itself would otherwise extend one trace forever.
 constexpr std::uint8_t max_trace_hops = 100;
 
+struct TraceMark : ReplySlot {
+    using ReplySlot::ReplySlot;
+
+    std::unique_ptr<MemoryCharge> charge; // for the memory of the message, if that was sampled
+};
+
 constexpr ReplyOperations trace_mark_operations{
-    [](ReplySlot&, AskError) {}, [](ReplySlot* slot) noexcept { delete slot; }, false};
+    [](ReplySlot&, AskError) {},
+    [](ReplySlot* slot) noexcept { delete static_cast<TraceMark*>(slot); }, false};
 
 OwnedTrace make_trace(SpanContext context)
 {
@@ -69,9 +78,19 @@ RequestTrace* current_trace() noexcept
 
 ReplySlot* new_trace_mark()
 {
-    auto* const mark = new ReplySlot(trace_mark_operations);
+    auto* const mark = new TraceMark(trace_mark_operations);
     mark->deadline = TimerWheel::never;
     return mark;
+}
+
+ReplySlot& slot_or_new_mark(Envelope& envelope)
+{
+    if (envelope.slot == 0) {
+        ReplySlot* const mark = new_trace_mark();
+        mark->state.store(ReplySlot::answered, std::memory_order_relaxed); // no caller waits
+        envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
+    }
+    return *request_slot(envelope.slot);
 }
 
 SpanContext current_span_of(RequestTrace const& trace)
@@ -254,12 +273,13 @@ SpanContext const* sender_span(Envelope const& envelope) noexcept
 
 void set_sender_span(Envelope& envelope, SpanContext context)
 {
-    if (envelope.slot == 0) {
-        ReplySlot* const mark = new_trace_mark();
-        mark->state.store(ReplySlot::answered, std::memory_order_relaxed); // no caller waits
-        envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
-    }
-    request_slot(envelope.slot)->trace = make_trace(std::move(context));
+    slot_or_new_mark(envelope).trace = make_trace(std::move(context));
+}
+
+void attach_charge(Envelope& envelope, std::unique_ptr<MemoryCharge> charge)
+{
+    JANUS_ASSERT(is_plain_send(envelope));
+    static_cast<TraceMark&>(slot_or_new_mark(envelope)).charge = std::move(charge);
 }
 
 OwnedTrace continue_trace(ReplySlot const& request)
