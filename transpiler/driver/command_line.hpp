@@ -32,7 +32,8 @@ enum class Command {
     api,
     lsp,
     new_project,
-    doctor
+    doctor,
+    verify
 };
 
 struct CommandLine {
@@ -44,7 +45,7 @@ struct CommandLine {
     bool reveals = false;                 // state --reveal
     std::string project_kind = "service"; // new: a folder of templates/project
     std::string out_folder;               // compile --out-dir
-    std::string executable;               // build -o
+    std::string executable;               // build -o, and verify
     bool includes_private = false;        // doc --private
     bool only_builds = false;             // run and test: --no-run
     std::string project_folder;           // fetch, and compile --project
@@ -64,7 +65,7 @@ struct CommandLine {
     bool watches = false;                       // run and test: --watch
     std::optional<std::uintmax_t> cache_size;   // bytes
     std::string action;                         // cache, state, schema and api
-    std::vector<std::string> operands;          // the arguments after the action
+    std::vector<std::string> operands;          // the arguments after the action or the name
     std::vector<std::string> call_options;      // call: the options that janus-state reads
     std::string call_timeout = "5s";            // call --timeout
 };

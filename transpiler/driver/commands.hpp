@@ -9,6 +9,8 @@ namespace janus::driver {
 
 int compile_command(CommandLine const& line);
 int check_command(CommandLine const& line);
+/// Verifies what the separately translated modules of one program have assumed about each other.
+int verify_command(CommandLine const& line);
 int emit_command(CommandLine const& line);
 /// Formats the files in place. With --check, only lists the files that would change.
 int fmt_command(CommandLine const& line);

@@ -39,6 +39,8 @@ static int run(CommandLine& line)
         return compile_command(line);
     case Command::check:
         return check_command(line);
+    case Command::verify:
+        return verify_command(line);
     case Command::emit:
         return emit_command(line);
     case Command::fmt:

@@ -303,6 +303,20 @@ void add_package_options(CLI::App& app, CommandLine& line, std::string& format)
         ->type_name("FILE");
 }
 
+void add_verify(CLI::App& app, CommandLine& line)
+{
+    CLI::App& command =
+        *app.add_subcommand("verify", "Check modules that are compiled apart and then linked");
+    command.callback([&line] { line.command = Command::verify; });
+    command.add_option("NAME", line.executable, "The name of the program, for diagnostics")
+        ->required()
+        ->type_name("");
+    command
+        .add_option("FILE", line.operands,
+                    "For each library, its sources and options of compile, separated by `;`")
+        ->type_name("");
+}
+
 void add_lsp(CLI::App& app, CommandLine& line)
 {
     std::string const stdio = "Use standard input and output, which is the default";
@@ -355,6 +369,7 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_components_option(*app.get_subcommand("compile"), line,
                           {{}, "the COMPONENTS of janus_add_sources(), or to --components"},
                           "Report any use of the runtime beyond these components");
+    add_verify(app, line);
     add_explain(app, line);
     add_lsp(app, line);
     add_new(app, line);

@@ -119,6 +119,13 @@ std::set<Function const*> functions_used_as_values(Program& program)
     return std::move(finder.found);
 }
 
+/// Returns whether this run of `janusc` translates the module or one of its siblings.
+bool is_ours(Module const* module)
+{
+    return module->to_emit ||
+           (module->siblings && std::ranges::any_of(*module->siblings, &Module::to_emit));
+}
+
 /// Collects the properties of the modules that other runs of `janusc` translate.
 class PropertyCollector final : public Visitor {
 public:
@@ -145,7 +152,7 @@ private:
             module_ = entity.module;
             function_ = owner_as<Function>(&entity);
             // A default method is translated only as a method of each impl.
-            if (!module_ || module_->to_emit || module_->siblings ||
+            if (!module_ || is_ours(module_) ||
                 (function_ &&
                  (function_->kind == FunctionKind::closure || is_trait_method(*function_)))) {
                 continue;
@@ -356,7 +363,6 @@ private:
 /// Returns the imports that no other import leads to. Each has verified its own imports.
 std::vector<Module const*> outermost_imports(Program const& program)
 {
-    auto const is_ours = [](Module const* module) { return module->to_emit || module->siblings; };
     std::vector<Module const*> found;
     std::ranges::remove_copy_if(program.modules, std::back_inserter(found), is_ours);
     for (Module const* const module : program.modules) {
@@ -391,12 +397,17 @@ void check_import_assumptions(Program& program, AnalyzeAlone const& analyze_alon
         });
         if (missed != unverified.end()) {
             auto const& [module, span, fact, hint] = missed->second;
+            Module const& importer = program.module_storage.front();
+            // The importer of `janusc verify` has no file, and is named after the program.
+            std::string const unseen =
+                importer.syntax->items.empty()
+                    ? fmt::format("the other modules that `{}` links", importer.path)
+                    : fmt::format("the code that `{}` and its other imports add", importer.path);
             diagnostics.add(
                 diagnostics::Diagnostic{diagnostics::Code::S2031, span,
                                         fmt::format("`{}` cannot know that {}", module->path, fact)}
-                    .note(fmt::format("`{}` is translated on its own, without the code that `{}` "
-                                      "and its other imports add",
-                                      module->path, program.module_storage.front().path))
+                    .note(fmt::format("`{}` is translated on its own, without {}", module->path,
+                                      unseen))
                     .suggest(hint));
         }
         std::erase_if(unverified, is_covered);

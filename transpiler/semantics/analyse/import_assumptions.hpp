@@ -4,6 +4,7 @@
 //! decisions that is impossible, because it would change a C++ signature, run all actors on one
 //! strand, or make loops quadratic. An importer therefore makes these decisions for its imports a
 //! second time, with its own code in view, and is refused if one of them turns out differently.
+//! `janusc verify` acts as the importer of modules that only C++ joins.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
