@@ -14,6 +14,7 @@
 include_guard(GLOBAL)
 include("${CMAKE_CURRENT_LIST_DIR}/JanusAddGrafts.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake")
+include("${CMAKE_CURRENT_LIST_DIR}/JanusCheckLinks.cmake")
 
 # A function uses the policies that are set where it is defined. This policy allows CODEGEN.
 if(POLICY CMP0171)
@@ -178,6 +179,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   # janusc reports a graft that is not in this list, because its rule is missing.
   file(CONFIGURE OUTPUT "${out_dir}/.grafts" CONTENT "@files@" @ONLY)
 
+  set(search_path "-I$<JOIN:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,;-I>")
   foreach(path IN LISTS files)
     list(FIND package_files "${path}" position)
     set(inputs "${path}")
@@ -212,8 +214,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
       BYPRODUCTS "${stem}.hpp" "${stem}.cpp" ${object}
       COMMAND ${janusc} compile --module-root "${arg_MODULE_ROOT}" --out-dir "${out_dir}"
               --depfile "${stem}.d" --depfile-target "${stem}.stamp"
-              "-I$<JOIN:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,;-I>"
-              ${options} "${path}"
+              "${search_path}" ${options} "${path}"
       COMMAND ${CMAKE_COMMAND} -E touch "${stem}.stamp"
       ${forget}
       DEPENDS ${inputs} janus::janusc
@@ -224,6 +225,18 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     list(APPEND units "${stem}.cpp")
     list(APPEND stamps "${stem}.stamp")
   endforeach()
+
+  set(arguments --module-root "${arg_MODULE_ROOT}" "${search_path}" ${arg_OPTIONS})
+  if(arg_NO_MAIN)
+    list(APPEND arguments --no-main)
+  endif()
+  list(LENGTH own_files translations)
+  if(arg_PROGRAM)
+    set(translations 1)
+    list(JOIN own_files ";--with;" own_files)
+  endif()
+  janus_note_translations("${target}" "${janusc}" "${arguments};${own_files}" "${stamps}"
+    ${translations})
 
   target_sources("${target}"
     PRIVATE ${arg_SOURCES} ${units} ${stamps}

@@ -87,6 +87,7 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddGrafts.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusAddSources.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/JanusCheckLinks.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusCheckSymbols.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusCompilers.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusHostTranspiler.cmake"
