@@ -69,9 +69,6 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mask_logged_secrets(*program);
         translate_workflows(environment);
         check_tasks_of_workflows(*program, diagnostics);
-        if (options.separate_modules && !diagnostics.has_errors()) {
-            check_tasks_of_unseen_code(*program, diagnostics);
-        }
         check_stack_use(*program, find_recursion(*program), diagnostics);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);

@@ -165,69 +165,21 @@ echo 'trait Tick { func tick(&mut self); func tock(&mut self) do self.tick() end
 printf 'import library\nfunc advance[T: Tick](clock: &mut T) do clock.tock() end\n' >main.jan
 expect_repair ''
 
-# An importer's type argument cannot hand the stored field of an imported grain to a task.
+# An importer's function cannot hand the stored field of an imported grain to a task.
 cat >library.jan <<'JAN'
-trait Runner { func run(self, work: fn() -> void) }
-grain Counter[R: Runner](key: i64) do
+message CountMsg { Add { runner: fn(fn() -> void) -> void } }
+grain Counter implements CountMsg do
     var count := 0
-    var runner: R
-    receive do | _ => runner.run(|| do count += 1 end) end
+    receive do | Add { runner } => runner(|| do count += 1 end) end
 end
 JAN
 cat >main.jan <<'JAN'
 import library
-struct Detached {}
-impl Runner for Detached { func run(self, work: fn() -> void) do _ = async work() end }
-func main() do Counter[Detached](1).send(1) end
+func detach(work: fn() -> void) do _ = async work() end
+func main() do Counter().send(.Add { runner: detach }) end
 JAN
 run compile main.jan --out-dir out
 expect_code 1 'error[S3004]' 'the stored field `count`'
 expect_repair 's/_ = async work/work/'
-
-# A function value or a `&dyn` may come from a module that only C++ joins with that of the grain.
-# translate_arm CODE ARM: the grain is valid in a whole program, and `compile` exits with CODE.
-translate_arm() {
-    cat >main.jan <<JAN
-type Work = fn() -> void
-trait Runner { func run(self, work: Work) }
-struct Outer[R] { inner: R }
-impl[R: Runner] Runner for Outer[R] { func run(self, work: Work) do self.inner.run(work) end }
-message CountMsg { Add { runner: fn(Work) -> void, notify: fn(i64) -> void } }
-var plugins: [&dyn Runner]
-var pending: [Work]
-func call(work: Work) do work() end
-func pass(runner: fn(Work) -> void, work: Work) do runner(work) end
-func run_with[R: Runner](runner: R, work: Work) do runner.run(work) end
-grain Counter implements CountMsg do
-    var count := 0
-    @transient var kept: Work := || do end
-    func add() do count += 1 end
-    receive do | Add { runner, notify } => do $2 end end
-end
-func main() do end
-JAN
-    run check main.jan
-    expect_code 0
-    run compile main.jan --out-dir out
-    called="$called($2)"
-    if [ "$1" = 0 ]; then
-        expect_code 0
-    else
-        expect_code 1 'error[S3004]' 'stored field `count`, and may reach code of another module'
-    fi
-}
-translate_arm 1 'runner(|| do count += 1 end)'
-translate_arm 1 'pass(runner, add)'
-translate_arm 1 'let all: [Work] = [add]; all.each(runner)'
-translate_arm 1 'plugins[0].run(add)'
-translate_arm 1 'run_with(plugins[0], add)'
-translate_arm 1 'Outer { inner: plugins[0] }.run(add)'
-translate_arm 1 'kept = add; runner(kept)'
-translate_arm 1 'kept = add; runner(|| kept())'
-translate_arm 1 'pending.push(add); notify(1)'
-translate_arm 0 'let copy = count; runner(|| println(copy))'
-translate_arm 0 'call(add); runner(|| println("done"))'
-translate_arm 0 '[1, 2].each(|n| notify(count + n))'
-translate_arm 0 'kept = add; kept(); notify(count); runner(|| println("done"))'
 
 finish

@@ -21,7 +21,7 @@ func fill() do let store = stores[0]; store.put() end
 grain Counter do
     var numbers := [0]
     var count := 0
-    receive do | _ => do hooks[0].on(numbers) end end
+    receive do | _ => do hooks[0].on(numbers); runners[0](|| do count += 1 end) end end
 end
 func main() do end
 JAN
@@ -148,6 +148,8 @@ for target in one_target indirect object_files with_program packages late plugin
 done
 build slice_janus_check
 expect_code 1 'error[S3011]'
+build closure_janus_check
+expect_code 1 'error[S3004]' 'the stored field `count`'
 build one_target
 expect_code 1 'error[S2031]'
 

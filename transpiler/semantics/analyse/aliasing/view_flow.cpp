@@ -249,11 +249,6 @@ void ViewTracer::visit(Expr*& slot)
 
 bool ViewTracer::apply(Expr const& operation)
 {
-    if (!flow_.given_to_unseen_at &&
-        std::ranges::any_of(arguments_for_unseen_code(summaries_.program, operation),
-                            [this](Expr const* argument) { return carries(argument); })) {
-        flow_.given_to_unseen_at = operation.span;
-    }
     switch (operation.kind) {
     case ExprKind::call:
         return apply_call(operation, *as<Call>(operation).function);
@@ -326,9 +321,6 @@ ViewFlow const& ViewTracer::enter(ViewReceiver const& receiver)
 {
     ViewFlow const& inside = summaries_.of(receiver);
     flow_.is_stored = flow_.is_stored || inside.is_stored;
-    if (!flow_.given_to_unseen_at) {
-        flow_.given_to_unseen_at = inside.given_to_unseen_at;
-    }
     if (inside.escapes_at) {
         note_escape(*inside.escapes_at);
     }

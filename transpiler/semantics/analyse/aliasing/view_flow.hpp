@@ -18,8 +18,6 @@ struct ViewFlow {
     std::optional<Span> returned_at; ///< Where the view becomes part of the result.
     /// Where the view is stored in something whose lifetime is unknown, such as a task or state.
     std::optional<Span> escapes_at;
-    /// Where the view is an argument of code that no translation may see; see unseen_code.hpp.
-    std::optional<Span> given_to_unseen_at;
     bool is_stored = false; ///< Some code does more than index the view and pass it on.
 
     friend bool operator==(ViewFlow const&, ViewFlow const&) = default;

@@ -8,18 +8,12 @@
 #include "semantics/program/program.hpp"
 
 #include <functional>
-#include <vector>
 
 namespace janus::semantics {
 
 /// Returns whether the code may call a function value, an impl or a field's default that the
 /// program does not contain. Such a call has the effect `unknown`.
 bool may_run_unseen_code(Program const& program, Accesses const& code);
-
-/// Returns the arguments that the node may hand to a function value or to the impl of a `&dyn`.
-/// No translation may ever see both sides of such a call, because C++ can join two modules. The
-/// impl of a type argument does not count, because the module that names the type sees both sides.
-std::vector<Expr const*> arguments_for_unseen_code(Program const& program, Expr const& node);
 
 /// Returns what an unseen impl of the trait's method may do to its arguments and to variables. The
 /// result is empty for a whole program.

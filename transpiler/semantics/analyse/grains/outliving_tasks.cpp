@@ -3,9 +3,7 @@
 #include "semantics/analyse/aliasing/task_sharing.hpp"
 #include "semantics/analyse/aliasing/view_flow.hpp"
 #include "semantics/analyse/effects/captures.hpp"
-#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/analyse/grains/awaited_tasks.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
@@ -122,20 +120,6 @@ bool is_shared_source(Expr const& node)
     return node.kind == ExprKind::global || node.kind == ExprKind::intrinsic;
 }
 
-/// Returns whether the node may put a value where code can find it without being handed it: in a
-/// module-level variable, in a channel or in foreign code.
-bool may_publish_referrer(Expr const& node)
-{
-    if (node.kind == ExprKind::global) {
-        return as<GlobalRef>(node).global->mutable_ && may_refer_to_field(node.type);
-    }
-    auto const arguments = arguments_of(node);
-    bool const uses_channel =
-        arguments.size() > 1 && is_library_type(arguments[0]->type, {"Channel"});
-    return (uses_channel || calls_foreign_code(node)) &&
-           std::ranges::any_of(arguments, may_refer_to_field, &Expr::type);
-}
-
 /// A nursery that is only passed down as an argument ends within the turn, or within another task.
 bool may_keep_nursery(Expr const* node)
 {
@@ -157,7 +141,6 @@ public:
     {}
 
     void run();
-    void run_for_unseen_code();
 
 private:
     /// A function, a view or a `&dyn` that refers to a field.
@@ -185,10 +168,7 @@ private:
     void add_possible_callees(Expr const& value, ListedNodes& nodes);
     std::vector<Expr const*> find_outliving_tasks();
     bool may_get_referrer(Expr const& code);
-    std::optional<Span> find_unseen_receiver();
     std::string_view name_in_source(LocalRef const& use) const;
-    std::string describe_field(LocalRef const& use) const;
-    void report_unseen(Referrer const& referrer, Span call);
     void report(Expr const& task, LocalRef const& use, Expr const* through);
 
     Program& program_;
@@ -468,36 +448,6 @@ bool OutlivingTaskCheck::may_get_referrer(Expr const& code)
     });
 }
 
-/// Returns a call of unseen code that may get hold of a referrer which the grain has kept
-/// somewhere.
-std::optional<Span> OutlivingTaskCheck::find_unseen_receiver()
-{
-    ListedNodes nodes;
-    reach(bodies_, nodes);
-    bool const errors_may_refer = std::ranges::any_of(program_.variants, is_error_that_may_refer);
-    auto const may_be_referrer = [&](Expr const* argument) {
-        auto const is_error = [](TypeRef part) { return part->kind == TypeKind::open_error; };
-        return (may_refer_to_field(argument->type) && may_get_referrer(*unconverted(argument))) ||
-               (errors_may_refer && any_part(argument->type, is_error));
-    };
-    std::set<Expr const*> callees; // Calling a module-level variable puts nothing into it.
-    bool publishes = false;
-    std::optional<Span> unseen_call;
-    for (Expr const* const node : nodes.all) {
-        if (std::ranges::any_of(arguments_for_unseen_code(program_, *node), may_be_referrer)) {
-            return node->span;
-        }
-        if (node->kind == ExprKind::call_value) {
-            callees.insert(as<CallValue>(*node).callee);
-        }
-        publishes = publishes || (!callees.contains(node) && may_publish_referrer(*node));
-        if (!unseen_call && may_run_unseen_code(program_, effects_of_node(*node))) {
-            unseen_call = node->span;
-        }
-    }
-    return publishes ? unseen_call : std::nullopt;
-}
-
 std::string_view OutlivingTaskCheck::name_in_source(LocalRef const& use) const
 {
     if (guarded_ == GuardedState::workflow_variables) {
@@ -512,34 +462,6 @@ std::string_view OutlivingTaskCheck::name_in_source(LocalRef const& use) const
     return use.local->name;
 }
 
-std::string OutlivingTaskCheck::describe_field(LocalRef const& use) const
-{
-    return fmt::format(
-        "the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
-        guarded_ == GuardedState::fields ? "field" : "variable", name_in_source(use));
-}
-
-void OutlivingTaskCheck::report_unseen(Referrer const& referrer, Span call)
-{
-    Span const place = referrer.value->span;
-    if (std::ranges::count(reported_, place) != 0) {
-        return;
-    }
-    reported_.push_back(place);
-    diagnostics_.add(
-        diagnostics::Diagnostic{
-            diagnostics::Code::S3004, place,
-            fmt::format("this value refers to {}, and may reach code of another module",
-                        describe_field(*referrer.use))}
-            .at(call, "this may run a function or an impl that this translation cannot see")
-            .note("each module is translated on its own, and unseen code may give the value to a "
-                  "task that outlives its handler")
-            .suggest(fmt::format("use a copy, as in `let copy = {}`, and send changes to the "
-                                 "grain; or pass the value only to named functions, or to methods "
-                                 "of a type parameter instead of a `&dyn`",
-                                 name_in_source(*referrer.use))));
-}
-
 void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr const* through)
 {
     Span const place = through ? through->span : task.span;
@@ -550,7 +472,9 @@ void OutlivingTaskCheck::report(Expr const& task, LocalRef const& use, Expr cons
     bool const is_task = task.kind == ExprKind::spawn_task;
     std::string_view const what = is_task ? "task" : "callback";
     std::string_view const name = name_in_source(use);
-    std::string const field = describe_field(use);
+    std::string const field =
+        fmt::format("the {} {} `{}`", is_session_field(*guarded_field(use)) ? "session" : "stored",
+                    guarded_ == GuardedState::fields ? "field" : "variable", name);
     diagnostics::Diagnostic problem{
         diagnostics::Code::S3004, place,
         through
@@ -602,24 +526,6 @@ void OutlivingTaskCheck::run()
     }
 }
 
-void OutlivingTaskCheck::run_for_unseen_code()
-{
-    std::ranges::for_each(bodies_, [this](Expr* body) { find_referrers(body); });
-    follow_loans();
-    std::vector<Referrer> kept;
-    for (Referrer const& one : referrers_) {
-        ViewFlow const flow = trace_view(program_, *one.body, *one.value);
-        if (flow.given_to_unseen_at) {
-            report_unseen(one, *flow.given_to_unseen_at);
-        } else if (flow.escapes_at || flow.returned_at) {
-            kept.push_back(one);
-        }
-    }
-    if (std::optional<Span> const call = kept.empty() ? std::nullopt : find_unseen_receiver()) {
-        std::ranges::for_each(kept, [&](Referrer const& one) { report_unseen(one, *call); });
-    }
-}
-
 } // namespace
 
 void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnostics)
@@ -636,17 +542,6 @@ void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagno
     for (Actor& actor : program.actors) {
         if (actor.grain && actor.workflow) {
             OutlivingTaskCheck(program, actor, GuardedState::workflow_variables, diagnostics).run();
-        }
-    }
-}
-
-void check_tasks_of_unseen_code(Program& program, diagnostics::Diagnostics& diagnostics)
-{
-    for (Actor& actor : program.actors) {
-        if (actor.grain) {
-            GuardedState const guarded =
-                actor.workflow ? GuardedState::workflow_variables : GuardedState::fields;
-            OutlivingTaskCheck(program, actor, guarded, diagnostics).run_for_unseen_code();
         }
     }
 }

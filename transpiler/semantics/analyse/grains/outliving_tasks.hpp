@@ -4,8 +4,8 @@
 //! Only a grain's own code can name its fields. A task thus reaches one either by naming it,
 //! perhaps in a function of the grain, or through a value that refers to it: a function, a view or
 //! a `&dyn`. Such a value is harmless if it provably ends with the code that makes it, or if no
-//! outliving task of the grain can get hold of any such value. Under separate translation, unseen
-//! code counts as such a task. An importer repeats the check with its own type arguments in view.
+//! outliving task of the grain can get hold of any such value. An importer repeats the check with
+//! its own impls and function values in view.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -18,8 +18,5 @@ void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnosti
 /// Reports S3004 for the stored variables of workflows. Call it after `translate_workflows`, which
 /// decides which variables are stored.
 void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
-/// Reports S3004 for the values that code of another translation may get hold of, and so may give
-/// to a task. Call it after `translate_workflows`.
-void check_tasks_of_unseen_code(Program& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics
