@@ -4,6 +4,7 @@
 set -uo pipefail
 # shellcheck source=expect.sh
 . "$(dirname "$0")/expect.sh"
+limit=300 # An unoptimised runtime scans for due grains through a week of simulated time.
 
 for nodes in 1 3; do
     run test --sim --seeds 2 --nodes $nodes --time 72h "$here/expiry.jan"
