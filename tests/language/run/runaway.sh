@@ -74,6 +74,10 @@ grain Table(id: i64) implements Msg do
         | Run("field") => println((spawn Helper("text", "")).ask(.Count, timeout: 200000)?)
         | Run("hook") => println((spawn Helper("", "text")).ask(.Count, timeout: 200000)?)
         | Run("held") => flood_without_yield(spawn Sink())
+        | Run("link") => do
+            let sink = spawn Sink()
+            while true do link(sink) end
+          end
         | Run("file") => println(fs.read("/dev/zero")?.len)
         | Run("process") => println(os.run("yes", [])?.code)
         | Run("churn") => do for _ in 1..2000 do assert(page().len > 0) end end
@@ -215,7 +219,7 @@ expect_output true
 
 limited=(run runaway.jan -- --store memory --turn-memory-mb 4)
 for how in list text map sorted deque nodes closures huge join regex file process waits task \
-    field hook held; do
+    field hook held link; do
     run "${limited[@]}" nothing "$how"
     expect_code 0 "panic P006: out of memory: this turn needs"
     expect_output $'0\n6'

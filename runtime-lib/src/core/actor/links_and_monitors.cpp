@@ -31,6 +31,8 @@ public:
 private:
     Cell& grain_;
     Address const other_;
+    // Each call of `link` adds an object, even for the same actor. This may panic with P006.
+    std::unique_ptr<MemoryCharge> const charge_ = charge_object(sizeof(OwnLink));
 };
 
 // The entries of a monitor in both actors, or the notification that replaces them.
@@ -83,12 +85,15 @@ void trap_exits_here(bool on)
 
 void link_address(Address address)
 {
+    // The resource is made first, so that a panic leaves no link behind.
+    auto resource =
+        own_address().is_grain() ? std::make_unique<OwnLink>(own_address(), address) : nullptr;
     auto own = std::make_unique<Signal>(Signal::Kind::link);
     own->from = address;
     post_signal(own_address(), std::move(own));
     post_signal_about(address, Signal::Kind::link, own_address());
-    if (own_address().is_grain()) {
-        post_resource(own_address(), std::make_unique<OwnLink>(own_address(), address));
+    if (resource != nullptr) {
+        post_resource(own_address(), std::move(resource));
     }
 }
 
