@@ -11,6 +11,7 @@
 #include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/view.hpp"
+#include "semantics/program/workflow.hpp"
 
 #include <algorithm>
 
@@ -400,7 +401,7 @@ private:
             auto const field = std::ranges::find(actor_.state_locals, name, &Local::name);
             made_.workflow_members.push_back(module_.names.member(*field));
         }
-        for (WorkflowPlace const& step : actor_.workflow->steps) {
+        for (WorkflowPlace const& step : actor_.workflow->translated->steps) {
             if (step.kind == "until") {
                 made_.condition_steps.push_back(step.name);
             }

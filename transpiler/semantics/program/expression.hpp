@@ -158,8 +158,9 @@ struct Call : Expr {
     TypeRef static_owner = nullptr; // the `Type` of a static call `Type.method(…)`
     TypeRef trait = nullptr;        // for a trait's method, that trait with its type arguments
     bool in_parallel = false; // for `serve`: the handler shares nothing, so it may run in parallel
-    NodeList<Actor*> grains = {}; // for `http.api`, whose second argument is then a unit
-    bool is_refusal = false;      // for `Reply.send`: an error may keep saying "not executed"
+    NodeList<Actor*> grains = {};    // for `http.api`, whose second argument is then a unit
+    bool is_refusal = false;         // for `Reply.send`: an error may keep saying "not executed"
+    std::string_view stored_as = {}; // for a step: its name from `@was`, or empty
 };
 struct CallValue : Expr {
     Expr* callee = nullptr;

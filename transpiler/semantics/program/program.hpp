@@ -13,7 +13,6 @@
 #include "semantics/program/pattern.hpp"
 #include "semantics/program/recursion.hpp"
 #include "semantics/program/type.hpp"
-#include "semantics/program/workflow.hpp"
 #include "source/source_file.hpp"
 #include "source/span.hpp"
 #include "syntax/ast.hpp"
@@ -186,6 +185,8 @@ struct Function : Entity {
     LibraryRole role = LibraryRole::none;
     /// The parameters that a built-in takes in a struct of options; see `@options` in prelude.hpp.
     std::string_view cpp_options;
+    /// The name from `@was`, under which a workflow stores its variables; otherwise empty.
+    std::string_view stored_as;
     std::shared_ptr<ForeignFunction> foreign; ///< Null unless `kind` is `extern_`.
 };
 
@@ -311,6 +312,13 @@ struct ExposedField {
     Span span;
     TypeRef type = nullptr;
     bool is_indexed = false;
+};
+
+struct WorkflowSteps;
+struct Workflow {
+    TypeRef protocol = nullptr; ///< The instance of `Workflow[In, Out]`.
+    /// Is null until the workflow has been translated; see workflow.hpp.
+    std::shared_ptr<WorkflowSteps const> translated = {};
 };
 
 struct Actor : Entity {

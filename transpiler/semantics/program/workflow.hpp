@@ -37,10 +37,7 @@ struct WorkflowPlace {
     std::vector<std::size_t> changes = {};
 };
 
-struct Workflow {
-    TypeRef protocol = nullptr; ///< The instance of `Workflow[In, Out]`.
-
-    // The translation of the workflow fills in these members.
+struct WorkflowSteps {
     std::vector<WorkflowPlace> steps = {};
     std::vector<WorkflowPlace> deferred = {};
     /// The statements between steps that change or send something, such as "message `Debit`".

@@ -276,7 +276,9 @@ void add_protocol_arms(Nodes& nodes, Actor& grain)
 void install_machine(Machine& machine, Nodes& nodes, Actor& grain, Hook& hook)
 {
     assert(machine.problems.empty());
-    describe_machine(machine, *grain.workflow);
+    auto const steps = std::make_shared<WorkflowSteps>();
+    describe_machine(machine, *steps);
+    grain.workflow->translated = steps;
     Installer(machine, nodes, grain).install(hook);
     add_protocol_arms(nodes, grain);
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <variant>
 
+#include "semantics/program/workflow.hpp"
 #include "semantics/workflow/nodes.hpp"
 
 namespace janus::semantics::workflow {

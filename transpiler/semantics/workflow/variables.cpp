@@ -292,7 +292,7 @@ WorkflowPlace describe_variables(State const& state)
     return place;
 }
 
-void describe_machine(Machine const& machine, Workflow& workflow)
+void describe_machine(Machine const& machine, WorkflowSteps& workflow)
 {
     workflow.changes = machine.changes;
     for (Step const& step : machine.steps) {

@@ -13,6 +13,6 @@ void choose_stored_variables(Machine& machine);
 WorkflowPlace describe_variables(State const& state);
 
 /// Describes the steps and the deferred blocks for the schema.
-void describe_machine(Machine const& machine, Workflow& workflow);
+void describe_machine(Machine const& machine, WorkflowSteps& workflow);
 
 } // namespace janus::semantics::workflow

@@ -472,9 +472,9 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
-    if (actor.workflow) {
-        more +=
-            workflow_member(*actor.workflow, [&](TypeRef type) { return writer.type(type, {}); });
+    if (actor.workflow && actor.workflow->translated) {
+        more += workflow_member(*actor.workflow->translated,
+                                [&](TypeRef type) { return writer.type(type, {}); });
     }
     more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);

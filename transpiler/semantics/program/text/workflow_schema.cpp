@@ -45,7 +45,7 @@ static std::string workflow_places(std::vector<WorkflowPlace> const& places,
     return fmt::format("[{}]", fmt::join(objects, ","));
 }
 
-std::string workflow_member(Workflow const& workflow, DescribeType const& describe)
+std::string workflow_member(WorkflowSteps const& workflow, DescribeType const& describe)
 {
     return fmt::format("\n  \"workflow\": {{\"steps\": {}, \"deferred\": {}{}}},",
                        workflow_places(workflow.steps, describe),

@@ -10,6 +10,6 @@ namespace janus::semantics {
 using DescribeType = std::function<std::string(TypeRef)>;
 
 /// Returns the member `workflow` of a schema, followed by a comma.
-std::string workflow_member(Workflow const& workflow, DescribeType const& describe);
+std::string workflow_member(WorkflowSteps const& workflow, DescribeType const& describe);
 
 } // namespace janus::semantics
