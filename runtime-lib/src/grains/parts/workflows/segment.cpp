@@ -28,7 +28,8 @@ Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
 bool Segment::has_outcome() const
 {
     return !is_probe() && workflow_.stored().is_live() &&
-           workflow_.stored().counter == before_.counter;
+           workflow_.stored().counter == before_.counter &&
+           workflow_.stored().step.phase == StepPhase::ended;
 }
 
 Task<> Segment::run()

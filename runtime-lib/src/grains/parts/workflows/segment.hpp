@@ -30,7 +30,8 @@ public:
     void abort(AskError const& error) { earlier_effects_.drop(error); }
 
     bool is_probe() const { return before_.step.phase != StepPhase::ended; }
-    /// Returns true until a segment that is not a probe has entered a step or ended the workflow.
+    /// Returns true until a segment that is not a probe has entered a step, has returned to
+    /// waiting for its condition, or has ended the workflow.
     bool has_outcome() const;
     WorkflowInstance& workflow() const { return workflow_; }
 

@@ -33,6 +33,9 @@ struct StoredStep {
     std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
     /// When a change was committed that the step's condition has not seen, or 0 if there is none.
     std::int64_t untested_since = 0;
+    /// The `due_at` of a condition that has ended, which applies again if the condition turns
+    /// false.
+    std::int64_t deadline = 0;
     NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -51,6 +54,7 @@ struct StoredStep {
         archive& stored_field("outcome", outcome, "#12");
         archive& stored_field("losses", losses, "#13");
         archive& stored_field("untested_since", untested_since, "#14");
+        archive& stored_field("deadline", deadline, "#15");
         newer.serialize_with(archive);
     }
 };

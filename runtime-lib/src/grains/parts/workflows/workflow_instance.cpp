@@ -323,6 +323,9 @@ void WorkflowInstance::repeat_join()
 void WorkflowInstance::end_step(StepOutcome outcome)
 {
     StoredStep& step = field_.edit().step;
+    if (step.kind == StepKind::until) {
+        step.deadline = step.due_at;
+    }
     bool const is_timed = step.kind == StepKind::sleep || step.kind == StepKind::until;
     step.due_at =
         is_timed ? earliest_due_time(step.due_at, now()) : std::min(step.entered_at, now());
@@ -330,6 +333,18 @@ void WorkflowInstance::end_step(StepOutcome outcome)
     step.outcome = std::move(outcome);
     if (step.kind != StepKind::run) {
         trace_wait();
+    }
+}
+
+void WorkflowInstance::reopen_condition()
+{
+    JANUS_ASSERT(stored().is_at(StepKind::until, StepPhase::ended));
+    StoredStep& step = field_.edit().step;
+    if (stored().is_cancelled && !step.is_deferred) {
+        step.outcome = {cancellation()};
+    } else {
+        step.phase = StepPhase::waiting;
+        step.due_at = step.deadline;
     }
 }
 

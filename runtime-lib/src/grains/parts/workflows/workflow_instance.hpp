@@ -49,6 +49,9 @@ public:
     void call(StoredPost post);
     void join(GrainId const& child);
     void end_step(StepOutcome outcome);
+    /// Takes back the success of a condition that is no longer true. The step waits again, unless
+    /// the workflow has been cancelled meanwhile.
+    void reopen_condition();
     /// Throws WorkflowStuck if the loop that is about to repeat keeps ignoring a cancellation. Call
     /// it at most once in a segment, before the next step is entered.
     void check_repetition();

@@ -22,6 +22,8 @@ constexpr Duration min_wait_outside_memory = seconds(5);
 constexpr Duration workflow_quiet_time = milliseconds(100);
 // This keeps a workflow whose commit always fails from using a whole core.
 constexpr Duration workflow_recovery_delay = milliseconds(500);
+// A loop whose condition is always true keeps messages such as `Cancel` out for this many segments.
+constexpr int max_segments_in_a_row = 32;
 
 // Returns true if the scan for due rows finds the grain's row.
 bool is_scanned(GrainContext const& grain)
@@ -181,6 +183,14 @@ bool WorkflowPart::has_waiting_message() const
            grain_.parts.need(PartNeed::to_reply);
 }
 
+// The segment after a true condition goes first, because a message could make the condition false.
+bool WorkflowPart::precedes_messages() const
+{
+    return stored().is_at(StepKind::until, StepPhase::ended) &&
+           stored().step.outcome.error.is_none() &&
+           active_->segments_in_a_row < max_segments_in_a_row;
+}
+
 // Returns true if a segment can begin now. Otherwise the cell is woken when that may have changed.
 bool WorkflowPart::try_prepare_segment()
 {
@@ -193,7 +203,8 @@ bool WorkflowPart::try_prepare_segment()
         return false;
     }
     // A loop of steps that end at once must neither outrun the store nor keep `Cancel` out.
-    if (active_->yields_to_messages && (committer.has_unstored_turns() || has_waiting_message())) {
+    if (active_->yields_to_messages && !precedes_messages() &&
+        (committer.has_unstored_turns() || has_waiting_message())) {
         return false;
     }
     return try_get_permission();
@@ -261,6 +272,8 @@ GrainPart::Step WorkflowPart::next_step(bool is_committing)
     }
     if (!stored().is_live()) {
         active_->permission = {};
+    } else if (precedes_messages() && active_->permission.verdict() == AttemptVerdict::recording) {
+        return Step::wait;
     }
     if (active_->instance.field().is_changed() ||
         (attempt_ && attempt_->has_permit() && awaits_attempt())) {
@@ -320,6 +333,8 @@ Behaviour WorkflowPart::begin_turn()
         active_->segment->checks_encoding =
             std::exchange(active_->is_recovering, false) || stored().stuck.is_some();
         active_->has_progressed = true;
+        active_->segments_in_a_row =
+            active_->yields_to_messages ? active_->segments_in_a_row + 1 : 0;
     }
     return start_turn(grain_, {.cause = is_probe ? TurnCause::probe : TurnCause::segment,
                                .code = active_->segment->run(),

@@ -30,6 +30,7 @@ struct ActiveWorkflow {
     bool has_just_run = false;
     bool has_probed = false;         ///< This version of the condition has been tested.
     bool yields_to_messages = false; ///< No message has had its chance since the last segment.
+    int segments_in_a_row = 0; ///< So many segments have run although `yields_to_messages` was set.
     /// The last incarnation may have ended because it could not store the next segment.
     bool is_recovering = false;
     bool has_progressed = false; ///< A segment or an attempt has begun in this incarnation.
@@ -68,6 +69,7 @@ private:
     bool may_progress() const;
     bool awaits_condition() const { return stored().awaits_condition(); }
     bool awaits_attempt() const;
+    bool precedes_messages() const;
     bool has_only_own_changes() const;
     bool has_waiting_message() const;
     bool try_prepare_segment();

@@ -332,11 +332,13 @@ bool workflow_slept()
     return detail::has_step_outcome(detail::StepKind::sleep);
 }
 
-// A message can come between the timeout and the segment, which must not see a true condition then.
+// A message or a new version can come between the end of the step and the segment, so the segment
+// evaluates the condition again. Only a cancellation stands whatever the condition says.
 bool workflow_is_waiting()
 {
-    return !detail::has_step_outcome(detail::StepKind::until) ||
-           detail::has_timed_out(detail::own_segment().workflow().stored().step);
+    detail::StoredStep const& step = detail::own_segment().workflow().stored().step;
+    return !detail::has_step_outcome(detail::StepKind::until) || step.outcome.error.is_none() ||
+           detail::has_timed_out(step);
 }
 
 bool workflow_reached(bool condition)
@@ -345,8 +347,10 @@ bool workflow_reached(bool condition)
     if (detail::has_step_outcome(detail::StepKind::until)) {
         if (condition && detail::has_timed_out(workflow.stored().step)) {
             workflow.field().edit().step.outcome = {};
+        } else if (!condition && workflow.stored().step.outcome.error.is_none()) {
+            workflow.reopen_condition();
         }
-        return true;
+        return detail::own_segment().has_outcome();
     }
     if (workflow.stored().step.phase == detail::StepPhase::waiting &&
         (condition || detail::own_workflow_part().active().times_out)) {
