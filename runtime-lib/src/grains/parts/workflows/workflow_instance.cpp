@@ -32,10 +32,11 @@ constexpr std::string_view endless_loop_reason =
 constexpr Duration min_join_interval = minutes(2);
 constexpr Duration max_join_interval = hours(24);
 
-// This is the backoff of posts, with which ten attempts take almost nine minutes.
-Duration delay_after_failures(std::int64_t failures)
+// With these bounds, ten attempts take between four and nine minutes.
+Duration delay_after_failures(std::int64_t failures, Random& random)
 {
-    return exponential_delay(seconds(1), minutes(10), failures - 1);
+    Duration const delay = exponential_delay(seconds(1), minutes(10), failures - 1);
+    return RetryBackoff(delay, delay).next(random);
 }
 
 Error cancellation()
@@ -405,7 +406,8 @@ void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error
     StoredStep const& step = workflow.step;
     StoredFailure const earlier = workflow.stuck.unwrap_or(StoredFailure());
     StoredFailure failure{shorten_error_text(reason), earlier.count + 1};
-    failure.retry_at = now() + delay_after_failures(failure.count).millis();
+    failure.retry_at =
+        now() + delay_after_failures(failure.count, grain_.runtime().random()).millis();
     failure.blames_step = is_deferred_error && step.is_deferred && step.outcome.error.is_some();
     workflow.stuck = failure;
     count("stuck");
@@ -449,23 +451,17 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
         return end_step({cancellation()});
     }
     step.phase = StepPhase::waiting;
-    step.due_at = now() + delay_after_failures(step.attempts).millis();
+    step.due_at = now() + delay_after_failures(step.attempts, grain_.runtime().random()).millis();
     step.outcome = std::move(outcome);
     count("retried");
 }
 
-// One of the effects that were lost together may have ended the process. Without the jitter, all
-// the others would meet it again in each attempt.
 void WorkflowInstance::lose_attempt()
 {
     StoredStep& step = field_.edit().step;
     std::int64_t const losses = step.losses + 1;
     end_attempt({Error(AskError{AskError::NodeLost{}})});
     step.losses = losses;
-    if (step.phase == StepPhase::waiting) {
-        Duration const delay = delay_after_failures(step.attempts);
-        step.due_at = now() + RetryBackoff(delay, delay).next(grain_.runtime().random()).millis();
-    }
 }
 
 // An effect that has used up its attempts gets one more with each try.
