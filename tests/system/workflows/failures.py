@@ -52,6 +52,24 @@ def effect_ends_process():
     expect_equal(survivor_of("fatal_effect", 2).get("result/it"), "NodeLost")
 
 
+def effect_is_quarantined():
+    """An innocent effect runs beside the first two of the three attempts that end a process."""
+    service = Service("poison")
+    service.get("start/it/poison")
+    with suppress(OSError):
+        service.get("start/innocent/bystander")
+    service.expect_exit(70)
+    for _ in range(2):
+        Service("poison").expect_exit(70)
+    service = Service("poison")
+    wait_until(lambda: "quarantine" in service.get("stuck"), "a query finds the stuck workflow")
+    expect(service.get("result/innocent").startswith("attempt"), "the innocent effect has failed")
+    service.drain()
+    entry = json.loads(service.state("--json", "quarantine", "ls"))
+    service.state("quarantine", "release", entry["id"])
+    expect_equal(Service("poison", "fixed").get("result/it"), "ok")
+
+
 def compensation_ends_process():
     service = survivor_of("fatal_undo", 3)
     pattern = r'workflow_events_total\S*event="stuck"'
@@ -211,7 +229,7 @@ def new_start():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
-checks += [numbers_ahead_of_clock]
+checks += [numbers_ahead_of_clock, effect_is_quarantined]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

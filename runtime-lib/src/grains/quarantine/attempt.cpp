@@ -59,6 +59,13 @@ void Attempt::begin(std::int64_t number)
     }
 }
 
+void Attempt::admit_others()
+{
+    if (request_) {
+        request_->admits_others = true;
+    }
+}
+
 void Attempt::abandon()
 {
     if (request_ && std::exchange(request_->has_begun, false)) {

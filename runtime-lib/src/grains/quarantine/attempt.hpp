@@ -50,6 +50,8 @@ public:
     /// Reports that the work begins, which for a post has a number. Destroying the attempt then
     /// clears the work of suspicion.
     void begin(std::int64_t number = 0);
+    /// Reports that the work waits for other work, which must therefore not wait for this attempt.
+    void admit_others();
     /// Empties the attempt, and leaves the work as suspect as it was.
     void abandon();
 

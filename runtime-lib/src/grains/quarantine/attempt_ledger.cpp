@@ -58,6 +58,7 @@ std::string LedgerEntry::advice() const
     case WorkKind::view:
         return fmt::format("The view fails until {}", command("release"));
     case WorkKind::segment:
+    case WorkKind::effect:
         return fmt::format("The workflow is stuck until {}", command("release"));
     case WorkKind::activation:
         break;

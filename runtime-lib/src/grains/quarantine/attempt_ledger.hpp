@@ -22,7 +22,8 @@ enum class WorkKind : std::uint8_t {
     keyed_call,
     activation,
     segment,
-    view
+    view,
+    effect
 };
 
 struct LedgerEntry {

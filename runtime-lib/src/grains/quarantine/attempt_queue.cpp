@@ -23,6 +23,11 @@ constexpr Duration max_isolation_time = minutes(1);
 // Work that was committed just before its process ended never comes back to remove its entry.
 constexpr Duration stale_entry_time = minutes(60);
 
+bool is_effect(AttemptRequest const& request)
+{
+    return static_cast<WorkKind>(request.entry.kind) == WorkKind::effect;
+}
+
 // Removes the suspicion from the first work of `done`, and from the earlier posts of its sequence.
 void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done)
 {
@@ -107,12 +112,16 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
     }
     remove_ended(ledger);
     Load load = load_at(now.elapsed);
-    for (AttemptRequest& request : requests_) {
-        if (request.verdict < AttemptVerdict::run) {
-            bool const must_wait =
-                load.is_blocked || load.recent >= GrainThresholds::max_recent_attempts();
-            request.planned =
-                must_wait ? AttemptVerdict::queued : judge(request, ledger, load, now);
+    // Effects come last, because a queue of suspects among them takes far longer than other work.
+    for (bool const judges_effects : {false, true}) {
+        for (AttemptRequest& request : requests_) {
+            if (request.verdict < AttemptVerdict::run && is_effect(request) == judges_effects) {
+                bool const must_wait = load.is_blocked ||
+                                       (judges_effects && load.are_effects_blocked) ||
+                                       load.recent >= GrainThresholds::max_recent_attempts();
+                request.planned =
+                    must_wait ? AttemptVerdict::queued : judge(request, ledger, load, now);
+            }
         }
     }
     add_own_entries(ledger);
@@ -137,8 +146,14 @@ AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
 {
     Load load;
     for (AttemptRequest const& request : requests_) {
-        Duration const age = elapsed - request.granted_at;
-        if (request.verdict == AttemptVerdict::run && age < max_isolation_time) {
+        if (request.verdict != AttemptVerdict::run || request.admits_others) {
+            continue;
+        }
+        if (is_effect(request)) {
+            ++load.running_effects;
+            load.are_effects_blocked |= request.is_suspect;
+        }
+        if (Duration const age = elapsed - request.granted_at; age < max_isolation_time) {
             ++load.running;
             load.recent += age < recent_attempt_time ? 1 : 0;
             load.is_blocked |= request.is_suspect;
@@ -169,7 +184,7 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
             return AttemptVerdict::quarantined;
         }
         load.is_blocked = true;
-        if (load.running != 0) {
+        if (load.running != 0 || (is_effect(request) && load.running_effects != 0)) {
             return AttemptVerdict::queued;
         }
         request.is_suspect = true;
@@ -186,7 +201,8 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
     return AttemptVerdict::run;
 }
 
-// Several suspects run only if all but the latest have lasted for `max_isolation_time`.
+// Several suspects run only if all but the latest admit others or have lasted for
+// `max_isolation_time`.
 void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
 {
     std::optional<std::size_t> latest_suspect;

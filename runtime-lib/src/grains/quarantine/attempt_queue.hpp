@@ -27,6 +27,7 @@ struct AttemptRequest {
     AttemptVerdict planned = AttemptVerdict::recording;
     Duration granted_at;                    ///< A time of `AttemptQueue::Times::elapsed`.
     Scoreboard const* scoreboard = nullptr; ///< Is set together with the slot of the entry.
+    std::atomic<bool> admits_others{false}; ///< See `Attempt::admit_others`.
     bool is_suspect = false;
     bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
 };
@@ -64,6 +65,10 @@ private:
         std::size_t recent = 0;
         std::size_t running = 0;
         bool is_blocked = false; // a suspect is running, or is the next to run
+        // An effect may run for hours, and end its process at any time. It therefore holds other
+        // effects up for as long as it runs, which its timeout bounds.
+        std::size_t running_effects = 0;
+        bool are_effects_blocked = false;
     };
 
     void remove_ended(AttemptLedger& ledger);

@@ -21,6 +21,7 @@ struct EffectProgress final : Cancellable {
 
     std::atomic<bool> is_committed{false};
     std::atomic<bool> has_ended{false};
+    std::atomic<bool> awaits_workflow{false};
     std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`
 };
 
@@ -34,13 +35,27 @@ Duration cleanup_time(Runtime const& runtime)
 
 // The root of an effect's call chain, through which its tasks also find the id.
 struct StepMark final : ReplySlot {
-    explicit StepMark(String step_id) : ReplySlot(own_operations), id(std::move(step_id)) {}
+    StepMark(String step_id, Cell& grain_cell, std::shared_ptr<EffectProgress> shared)
+        : ReplySlot(own_operations), id(std::move(step_id)), grain(grain_cell),
+          progress(std::move(shared))
+    {}
 
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<StepMark*>(slot); }
     static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
 
     String const id;
+    Cell& grain;
+    std::shared_ptr<EffectProgress> const progress;
 };
+
+// Returns null unless an effect has caused the request, which may be null.
+StepMark const* mark_in_chain(ReplySlot const* request)
+{
+    while (request != nullptr && request->operations != &StepMark::own_operations) {
+        request = request->parent;
+    }
+    return static_cast<StepMark const*>(request);
+}
 
 class EffectBody final : public Body {
 public:
@@ -88,10 +103,10 @@ private:
 } // namespace
 
 EffectAttempt::EffectAttempt(GrainContext const& grain, StoredWorkflow const& workflow,
-                             std::unique_ptr<StepEffect> effect)
+                             std::unique_ptr<StepEffect> effect, Attempt permission)
     : grain_(grain), run_(workflow.run), counter_(workflow.counter),
-      number_(workflow.step.attempts + 1), permit_(grain.runtime().get<EffectGate>(), grain.cell()),
-      effect_(std::move(effect))
+      number_(workflow.step.attempts + 1), permission_(std::move(permission)),
+      permit_(grain.runtime().get<EffectGate>(), grain.cell()), effect_(std::move(effect))
 {}
 
 EffectAttempt::~EffectAttempt()
@@ -133,6 +148,9 @@ std::optional<StepOutcome> EffectAttempt::poll(StoredWorkflow const& workflow)
         }
         return std::nullopt;
     }
+    if (progress_->awaits_workflow) {
+        permission_.admit_others();
+    }
     std::optional<StepOutcome> outcome;
     if (progress_->is_cancelled()) {
         if (progress_->has_ended || timeout_->has_ended()) {
@@ -166,7 +184,7 @@ void EffectAttempt::start(StoredWorkflow const& workflow)
     }
     Duration const timeout = bounded_time(workflow.step.timeout_ms);
     timeout_.emplace(grain_.cell(), timeout);
-    ReplySlot* const mark = new StepMark(workflow.effect_id());
+    ReplySlot* const mark = new StepMark(workflow.effect_id(), grain_.cell(), progress_);
     mark->deadline = runtime.instant_after(timeout + cleanup_time(runtime));
 
     Cell& cell = open_cell(runtime);
@@ -178,7 +196,16 @@ void EffectAttempt::start(StoredWorkflow const& workflow)
     cell.cold_state->strand = grain_.cell().cold_state->strand; // for the variables of modules
     cell.body = new EffectBody(grain_.cell(), std::move(effect_), progress_, std::move(context));
     runner_ = address_of(cell);
+    permission_.begin();
     runtime.ready(cell);
+}
+
+void note_wait_for_workflow(ReplySlot const& request)
+{
+    StepMark const* const mark = mark_in_chain(&request);
+    if (mark != nullptr && !mark->progress->awaits_workflow.exchange(true)) {
+        wake(mark->grain);
+    }
 }
 
 std::optional<SpanContext> trace_of_workflow(GrainContext const& grain,
@@ -201,12 +228,10 @@ void describe_step(Span& span, GrainContext const& grain, StoredStep const& step
 
 janus::String janus::workflow_step_id()
 {
-    detail::ReplySlot const* link = detail::request_slot(detail::current_cell().request);
-    while (link != nullptr && link->operations != &detail::StepMark::own_operations) {
-        link = link->parent;
-    }
-    if (link == nullptr) {
+    auto const* const mark =
+        detail::mark_in_chain(detail::request_slot(detail::current_cell().request));
+    if (mark == nullptr) {
         panic("P004", "`step.id()` identifies an effect; call it inside the closure of `step.run`");
     }
-    return static_cast<detail::StepMark const*>(link)->id;
+    return mark->id;
 }

@@ -12,6 +12,7 @@
 #include "message/effect_buffer.hpp"
 #include "parts/workflows/effect_gate.hpp"
 #include "parts/workflows/stored_workflow.hpp"
+#include "quarantine/attempt.hpp"
 #include "spans/span.hpp"
 
 namespace janus::detail {
@@ -20,9 +21,9 @@ struct EffectProgress;
 
 class EffectAttempt : public Pooled {
 public:
-    /// Prepares the next attempt at the workflow's step.
+    /// Prepares the next attempt at the workflow's step. `permission` has the verdict `run`.
     EffectAttempt(GrainContext const& grain, StoredWorkflow const& workflow,
-                  std::unique_ptr<StepEffect> effect);
+                  std::unique_ptr<StepEffect> effect, Attempt permission);
     ~EffectAttempt();
 
     /// Returns false once the workflow has no more use for this attempt.
@@ -43,6 +44,7 @@ private:
     std::uint64_t const run_;
     std::int64_t const counter_;
     std::int64_t const number_;
+    Attempt permission_; // is empty unless the last attempt was lost
     EffectGate::Permit permit_;
     std::unique_ptr<StepEffect> effect_; // until it starts
     std::shared_ptr<EffectProgress> progress_;
@@ -50,6 +52,10 @@ private:
     std::optional<Countdown> timeout_;
     Span span_;
 };
+
+/// Reports that a request waits for the result of a workflow. If an effect has made the request,
+/// the quarantine lets other effects run beside that effect. Any thread may call it.
+void note_wait_for_workflow(ReplySlot const& request);
 
 /// Returns the span of the workflow's `Start`, or nothing if there is none or tracing is off.
 std::optional<SpanContext> trace_of_workflow(GrainContext const& grain,

@@ -30,7 +30,7 @@ struct StoredStep {
     PostNumber call = 0;
     Option<StoredPost> request = {}; ///< The post of a join or a deferred step, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
-    std::int64_t losses = 0; ///< So many attempts in a row have ended together with their process.
+    bool was_lost = false;           ///< The last attempt has ended together with its process.
     /// When a change was committed that the step's condition has not seen, or 0 if there is none.
     std::int64_t untested_since = 0;
     /// The `due_at` of a condition that has ended, which applies again if the condition turns
@@ -52,7 +52,7 @@ struct StoredStep {
         archive& stored_field("call", call, "#10");
         archive& stored_field("request", request, "#11");
         archive& stored_field("outcome", outcome, "#12");
-        archive& stored_field("losses", losses, "#13");
+        archive& stored_field("was_lost", was_lost, "#13");
         archive& stored_field("untested_since", untested_since, "#14");
         archive& stored_field("deadline", deadline, "#15");
         newer.serialize_with(archive);

@@ -19,8 +19,6 @@ namespace janus::detail {
 
 namespace {
 
-// The quarantine also gives up after so many processes.
-constexpr std::int64_t max_lost_attempts = 3;
 // This is enough for a loop that skips its remaining items, and takes a store a few seconds.
 constexpr std::int64_t max_ignored_cancellations = 1'000;
 constexpr std::string_view endless_loop_reason =
@@ -391,13 +389,11 @@ void WorkflowInstance::finish(Option<Error> error)
                                              : "cancelled");
 }
 
-// Only an operator may repeat an effect that must run at most once, that has in fact succeeded, or
-// that seems to end its process.
+// Only an operator may repeat an effect that must run at most once, or that has in fact succeeded.
 bool WorkflowInstance::may_repeat_step() const
 {
     StoredStep const& step = stored().step;
-    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome) &&
-                                          step.losses < max_lost_attempts);
+    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome));
 }
 
 void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error)
@@ -429,7 +425,6 @@ void WorkflowInstance::count_attempt()
 {
     constexpr std::int64_t second_ms = 1'000;
     StoredStep& step = field_.edit().step;
-    // An effect needs no quarantine, because each attempt is counted before it runs.
     JANUS_ASSERT(stored().is_at(StepKind::run, StepPhase::waiting) ||
                  grain_.runtime().has_planted_bug());
     ++step.attempts;
@@ -443,7 +438,7 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
     StoredStep& step = field_.edit().step;
     // Only an attempt that was counted can have an outcome.
     JANUS_DEBUG_ASSERT(step.kind == StepKind::run && step.phase == StepPhase::in_flight);
-    step.losses = 0;
+    step.was_lost = false;
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
         return end_step(std::move(outcome));
     }
@@ -458,10 +453,8 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
 
 void WorkflowInstance::lose_attempt()
 {
-    StoredStep& step = field_.edit().step;
-    std::int64_t const losses = step.losses + 1;
     end_attempt({Error(AskError{AskError::NodeLost{}})});
-    step.losses = losses;
+    field_.edit().step.was_lost = true;
 }
 
 // An effect that has used up its attempts gets one more with each try.

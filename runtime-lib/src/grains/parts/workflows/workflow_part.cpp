@@ -218,14 +218,37 @@ bool WorkflowPart::try_get_permission()
         return true; // nothing repeats a `Start` that has yet to be committed
     }
     TurnWork const work{TurnCause::segment, step.name.view(), milliseconds(step.due_at)};
-    AttemptVerdict const verdict = ask_quarantine(grain_, permission, work, [&] {
+    ask_quarantine(grain_, permission, work, [&] {
         return work.name.empty() ? "the start of"
                                  : fmt::format("the code after the step '{}' of", work.name);
     });
+    return accept_verdict(permission, "code");
+}
+
+// Returns true if a probe can fetch the closure for the next attempt. Otherwise the cell is woken
+// when that may have changed.
+bool WorkflowPart::try_prepare_attempt()
+{
+    if (attempt_ || !awaits_attempt()) {
+        return false;
+    }
+    Attempt& permission = active_->effect_permission;
+    if (permission.is_empty() && stored().step.was_lost) {
+        permission = Attempt(grain_, {WorkKind::effect, stored().effect_id().to_std(),
+                                      fmt::format("the step '{}' of", stored().step.name.view())});
+    }
+    return accept_verdict(permission, "effect");
+}
+
+// Returns true if the work may run. Quarantined work pauses the workflow instead of failing it,
+// because nothing is known about what that work has done.
+bool WorkflowPart::accept_verdict(Attempt& permission, std::string_view culprit)
+{
+    AttemptVerdict const verdict = permission.verdict();
     if (verdict > AttemptVerdict::run) {
         permission = {};
-        active_->instance.get_stuck(
-            "its code has ended several processes; see `janusc state quarantine ls`");
+        active_->instance.get_stuck(fmt::format(
+            "its {} has ended several processes; see `janusc state quarantine ls`", culprit));
         active_->instance.update_columns();
     }
     return verdict == AttemptVerdict::run;
@@ -267,7 +290,10 @@ GrainPart::Step WorkflowPart::next_step(bool is_committing)
         }
     }
     collect_outcome();
-    if (try_prepare_segment() || (!attempt_ && awaits_attempt())) {
+    if (!awaits_attempt()) {
+        active_->effect_permission = {};
+    }
+    if (try_prepare_segment() || try_prepare_attempt()) {
         return Step::begin_turn;
     }
     if (!stored().is_live()) {
@@ -290,8 +316,8 @@ GrainPart::Step WorkflowPart::next_step(bool is_committing)
 void WorkflowPart::set_timer()
 {
     bool const is_timed =
-        stored().is_paused() ||
-        (stored().is_live() && stored().step.phase == StepPhase::waiting && !attempt_);
+        stored().is_paused() || (stored().is_live() && stored().step.phase == StepPhase::waiting &&
+                                 !attempt_ && active_->effect_permission.is_empty());
     std::int64_t const due = is_timed ? stored().due_time() : 0;
     std::optional<Countdown>& timer = active_->timer;
     if (due == 0) {
@@ -347,7 +373,9 @@ void WorkflowPart::finish_segment(std::exception_ptr const& failure)
     active_->segment->finish(failure);
     std::unique_ptr<Segment> const segment = std::move(active_->segment);
     if (segment->effect && stored().is_at(StepKind::run, StepPhase::waiting)) {
-        attempt_ = std::make_unique<EffectAttempt>(grain_, stored(), std::move(segment->effect));
+        attempt_ = std::make_unique<EffectAttempt>(
+            grain_, stored(), std::move(segment->effect),
+            segment->is_probe() ? std::move(active_->effect_permission) : Attempt());
     }
     if (segment->is_probe()) {
         active_->yields_to_messages &= !grain_.incarnation().committer().is_handling_message();
@@ -405,7 +433,8 @@ bool WorkflowPart::needs(PartNeed what) const
     case PartNeed::to_reply:
         return !commands_.empty();
     case PartNeed::to_stay_active:
-        return active_ && (attempt_ || active_->permission.is_waiting() || waiters_.has_callers());
+        return active_ && (attempt_ || active_->permission.is_waiting() ||
+                           active_->effect_permission.is_waiting() || waiters_.has_callers());
     case PartNeed::to_finish:
         return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
     case PartNeed::hooks:

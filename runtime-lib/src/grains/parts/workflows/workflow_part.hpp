@@ -21,6 +21,7 @@ struct ActiveWorkflow {
     std::unique_ptr<Segment> segment;   ///< While the program's code runs.
     std::function<void()> assign_input; ///< From `Start` until the next commit.
     Attempt permission;                 ///< For a segment that may have ended a process.
+    Attempt effect_permission;          ///< For such an effect, until its EffectAttempt exists.
     std::optional<Countdown> timer;
     std::int64_t timer_due_at = 0;
     std::optional<Countdown> quiet_time;           ///< Until the grain leaves memory.
@@ -74,6 +75,8 @@ private:
     bool has_waiting_message() const;
     bool try_prepare_segment();
     bool try_get_permission();
+    bool try_prepare_attempt();
+    bool accept_verdict(Attempt& permission, std::string_view culprit);
     bool try_time_out();
     void collect_outcome();
     void set_timer();

@@ -194,6 +194,9 @@ void await_workflow_result(ReplySlot* request)
         return;
     }
     WorkflowInstance const& workflow = part.active().instance;
+    if (!workflow.stored().has_ended()) {
+        note_wait_for_workflow(*request);
+    }
     if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
         declare_not_executed(request);
         return request->operations->fail(*request, AskError{AskError::Restarting{}});
