@@ -17,6 +17,9 @@ bool outbox_refuses(GrainActivation const& grain, Envelope& message, ReplySlot c
 GrainPart* prepare_workflow_turn(GrainActivation const& grain);
 /// Returns true if requests must stay in the mailbox until the offered turns have run.
 bool workflow_defers_requests(GrainActivation const& grain);
+/// Returns true if so many effects of the type wait that its due rows should stay in the store. Any
+/// thread may call this function.
+bool has_backlog_of_effects(Runtime& runtime, GrainType const& type);
 
 /// Writes the reminders that the next host of the inactive grain would not find in a row.
 void write_unstored_reminders(GrainActivation const& grain, StateWriter& writer);

@@ -69,9 +69,9 @@ struct GrainThresholds {
     static constexpr Threshold max_recorded_request_bytes{128, 0, Threshold::pacing};
 
     // -- workflows and the quarantine
-    /// Further effects of a node's workflows wait for a permit.
+    /// Further effects of one type of workflow on a node wait for a permit.
     static constexpr Threshold max_running_effects{4'096, 1, Threshold::pacing};
-    /// Beyond so many workflows that wait for a permit, further due rows are better left in the
+    /// Beyond so many effects that wait for a permit, the due rows of their type are left in the
     /// store.
     static constexpr Threshold max_unpaced_effects{16'384, 0, Threshold::pacing};
     /// All recorded work becomes suspect if the process ends, so its amount is limited.

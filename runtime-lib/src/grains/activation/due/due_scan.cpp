@@ -9,6 +9,7 @@
 #include "activation/due/due_pacing.hpp"
 #include "activation/due/scan_cursor.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/part_calls.hpp"
 #include "activation/part_kind.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
@@ -244,6 +245,10 @@ private:
     Task<> report(Pass& pass, GrainType const& type, std::vector<StoreKey> const& rows)
     {
         for (auto row = rows.begin(); row != rows.end() && !host_.is_stopping(); ++row) {
+            // Waiting for the backlog would also delay the rows of other types.
+            if (has_backlog_of_effects(host_.runtime(), type)) {
+                break;
+            }
             Address const grain = host_.find(type.name, row->key, {});
             host_.note_overdue_row(grain);
             if (grain.cell != nullptr &&

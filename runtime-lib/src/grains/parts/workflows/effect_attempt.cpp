@@ -105,8 +105,8 @@ private:
 EffectAttempt::EffectAttempt(GrainContext const& grain, StoredWorkflow const& workflow,
                              std::unique_ptr<StepEffect> effect, Attempt permission)
     : grain_(grain), run_(workflow.run), counter_(workflow.counter),
-      number_(workflow.step.attempts + 1), permission_(std::move(permission)),
-      permit_(grain.runtime().get<EffectGate>(), grain.cell()), effect_(std::move(effect))
+      number_(workflow.step.attempts + 1), permission_(std::move(permission)), permit_(grain),
+      effect_(std::move(effect))
 {}
 
 EffectAttempt::~EffectAttempt()

@@ -29,6 +29,8 @@ public:
     /// Returns false once the workflow has no more use for this attempt.
     bool belongs_to(StoredWorkflow const& workflow) const;
     bool has_permit() const { return permit_.is_granted(); }
+    /// Takes a permit beyond the bound of the gate.
+    void skip_queue() { permit_.skip_queue(); }
     /// Reports that the commit which releases `effects` counts the attempt.
     void count_with(EffectBuffer& effects);
     bool is_counted() const { return progress_ != nullptr; }

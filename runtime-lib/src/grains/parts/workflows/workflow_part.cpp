@@ -376,6 +376,9 @@ void WorkflowPart::finish_segment(std::exception_ptr const& failure)
         attempt_ = std::make_unique<EffectAttempt>(
             grain_, stored(), std::move(segment->effect),
             segment->is_probe() ? std::move(active_->effect_permission) : Attempt());
+        if (waiters_.has_callers()) {
+            skip_queue_of_effects();
+        }
     }
     if (segment->is_probe()) {
         active_->yields_to_messages &= !grain_.incarnation().committer().is_handling_message();
@@ -389,6 +392,13 @@ void WorkflowPart::finish_segment(std::exception_ptr const& failure)
     active_->has_probed = active_->has_just_run = true;
     if (stored().step.untested_since != 0) {
         active_->instance.field().edit().step.untested_since = 0;
+    }
+}
+
+void WorkflowPart::skip_queue_of_effects()
+{
+    if (attempt_ && !attempt_->has_permit()) {
+        attempt_->skip_queue();
     }
 }
 

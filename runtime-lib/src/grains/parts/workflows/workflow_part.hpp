@@ -50,6 +50,9 @@ public:
     static ActiveWorkflow* active_in(GrainActivation const& grain);
     /// Implements `prepare_workflow_turn`.
     bool extends_commit();
+    /// Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
+    /// that caller may be an effect with a permit.
+    void skip_queue_of_effects();
 
     void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
 #include "delivery/durable_call.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
@@ -51,12 +52,6 @@ public:
     {
         return request.operations == &payload_operations<WorkflowCommand> ? RequestRole::delivery
                                                                           : RequestRole::none;
-    }
-    std::size_t queued_work(Runtime& runtime) const override
-    {
-        return std::max(runtime.get<EffectGate>().waiting_count(),
-                        GrainThresholds::max_unpaced_effects()) -
-               GrainThresholds::max_unpaced_effects();
     }
 
     void attach(Runtime& runtime) const override
@@ -133,6 +128,11 @@ PartKind const& workflows_kind()
     return kind;
 }
 
+bool has_backlog_of_effects(Runtime& runtime, GrainType const& type)
+{
+    return runtime.get<EffectGate>().waiting_count(type) > GrainThresholds::max_unpaced_effects();
+}
+
 StepOutcome encode_outcome(void const* value, WireType const& type)
 {
     if (&type == &wire_type<Unit>) {
@@ -196,6 +196,7 @@ void await_workflow_result(ReplySlot* request)
     WorkflowInstance const& workflow = part.active().instance;
     if (!workflow.stored().has_ended()) {
         note_wait_for_workflow(*request);
+        part.skip_queue_of_effects();
     }
     if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
         declare_not_executed(request);
