@@ -14,6 +14,7 @@
 #include <source_location>
 #include <utility>
 
+#include <janus/cancel_token.hpp>
 #include <janus/detail/grain/workflow_type.hpp>
 
 namespace janus {
@@ -129,6 +130,9 @@ template <class T> Result<T, Error> workflow_outcome()
 /// Implements `step.id()`, which is the same in all attempts at one step and differs between all
 /// others. Panics unless the caller is the effect of `step.run`, or one of its tasks.
 String workflow_step_id();
+/// Implements `step.cancel_token()`. The token is cancelled once the workflow's `Cancel` is stored,
+/// unless the step is deferred. Panics as `workflow_step_id` does.
+CancelToken workflow_cancel_token();
 /// Ends an iteration of a `loop` or a `while` that has steps. Makes the workflow `Stuck` if such
 /// loops have caught `Cancelled` 1,000 times, because they would commit without end.
 void workflow_repeat();

@@ -57,6 +57,12 @@ void check_segment_call(Program const& program, Call& call, Problems& problems)
             Diagnostic{Code::S7003, call.span, "`step.id()` has a value only while an effect runs"}
                 .suggest("call it in the closure: `step.run(\"charge\", || charge(step.id()))`"));
     }
+    if (callee.cpp_name == "janus::workflow_cancel_token") {
+        problems.push_back(Diagnostic{Code::S7003, call.span,
+                                      "`step.cancel_token()` has a value only while an effect runs"}
+                               .suggest("call it in the closure of `step.run`; other code learns "
+                                        "of a cancellation from the error of its next step"));
+    }
 }
 
 /// Returns whether a value of the type consists of nothing but connections and similar resources.

@@ -22,6 +22,9 @@ struct EffectProgress final : Cancellable {
     std::atomic<bool> is_committed{false};
     std::atomic<bool> has_ended{false};
     std::atomic<bool> awaits_workflow{false};
+    std::atomic<bool> is_cancel_stored{false};
+    // Unlike `cancel`, which is for the timeout, the token does not interrupt the effect.
+    CancelToken const token;
     std::optional<StepOutcome> outcome; // the grain reads it after `has_ended`
 };
 
@@ -55,6 +58,18 @@ StepMark const* mark_in_chain(ReplySlot const* request)
         request = request->parent;
     }
     return static_cast<StepMark const*>(request);
+}
+
+StepMark const& own_step_mark(std::string_view function)
+{
+    StepMark const* const mark = mark_in_chain(request_slot(current_cell().request));
+    if (mark == nullptr) {
+        panic("P004",
+              fmt::format(
+                  "`step.{}()` belongs to an effect; call it inside the closure of `step.run`",
+                  function));
+    }
+    return *mark;
 }
 
 class EffectBody final : public Body {
@@ -138,10 +153,26 @@ void EffectAttempt::count_with(EffectBuffer& effects)
 void EffectAttempt::confirm()
 {
     progress_->is_committed = true;
+    is_cancellation_announced_ = false; // the commit of `Cancel` may have failed
+}
+
+// An effect that gave up for a `Cancel` which is then lost would fail a workflow without a cause.
+void EffectAttempt::announce_cancellation(EffectBuffer& effects)
+{
+    JANUS_ASSERT(is_counted());
+    if (!std::exchange(is_cancellation_announced_, true)) {
+        effects.hold_reply(*new AfterCommit([progress = progress_, &cell = grain_.cell()] {
+            progress->is_cancel_stored = true;
+            wake(cell);
+        }));
+    }
 }
 
 std::optional<StepOutcome> EffectAttempt::poll(StoredWorkflow const& workflow)
 {
+    if (progress_->is_cancel_stored) {
+        progress_->token.cancel();
+    }
     if (effect_) {
         if (progress_->is_committed) {
             start(workflow);
@@ -228,10 +259,10 @@ void describe_step(Span& span, GrainContext const& grain, StoredStep const& step
 
 janus::String janus::workflow_step_id()
 {
-    auto const* const mark =
-        detail::mark_in_chain(detail::request_slot(detail::current_cell().request));
-    if (mark == nullptr) {
-        panic("P004", "`step.id()` identifies an effect; call it inside the closure of `step.run`");
-    }
-    return mark->id;
+    return detail::own_step_mark("id").id;
+}
+
+janus::CancelToken janus::workflow_cancel_token()
+{
+    return detail::own_step_mark("cancel_token").progress->token;
 }

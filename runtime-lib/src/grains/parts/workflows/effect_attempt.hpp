@@ -36,6 +36,9 @@ public:
     bool is_counted() const { return progress_ != nullptr; }
     /// Reports that the row has been read, and counts the attempt.
     void confirm();
+    /// Cancels the effect's token after the commit which releases `effects`. The attempt must be
+    /// counted. Further calls do nothing.
+    void announce_cancellation(EffectBuffer& effects);
     /// Starts the effect once that commit is stored, and returns its outcome once it has one.
     std::optional<StepOutcome> poll(StoredWorkflow const& workflow);
 
@@ -53,6 +56,7 @@ private:
     Address runner_;
     std::optional<Countdown> timeout_;
     Span span_;
+    bool is_cancellation_announced_ = false;
 };
 
 /// Reports that a request waits for the result of a workflow. If an effect has made the request,

@@ -127,6 +127,10 @@ void WorkflowPart::before_commit()
             attempt_->count_with(grain_.incarnation().committer().effects());
             active_->has_progressed = true;
         }
+        if (attempt_ && attempt_->is_counted() && stored().is_cancelled &&
+            !stored().step.is_deferred) {
+            attempt_->announce_cancellation(grain_.incarnation().committer().effects());
+        }
         if (stored().has_ended()) {
             workflow.notify_joiners();
             waiters_.reply(workflow);
