@@ -36,6 +36,8 @@ def death_during_effect():
     expect_equal(second.get("result/twice"), effect)
     expect_equal(second.get("result/once"), "NodeLost")
     expect_equal(second.effects(), [effect])
+    second.await_log(r"attempt 1 of 2 at the step 'twice' of .* has failed with NodeLost")
+    second.await_log(r'the workflow \S*Flow\("once"\) has failed with NodeLost')
 
 
 def survivor_of(way, deaths):

@@ -85,6 +85,14 @@ void WorkflowInstance::count(std::string_view event) const
     grain_.runtime().get<WorkflowMetrics>().events.increment(grain_.type().name, event);
 }
 
+// The lines have only the names of errors, because their details may quote a request or a reply.
+void WorkflowInstance::warn(LimitedWarnings WorkflowWarnings::* kind, std::string const& line) const
+{
+    Runtime& runtime = grain_.runtime();
+    (runtime.get<WorkflowWarnings>().*kind)
+        .write(milliseconds(runtime.elapsed_milliseconds()).seconds(), line);
+}
+
 WorkflowFields WorkflowInstance::object_fields() const
 {
     return workflow_type_of(grain_.type())->fields(*grain_.incarnation().state().object);
@@ -387,6 +395,11 @@ void WorkflowInstance::finish(Option<Error> error)
     count(status == WorkflowStatus::Done     ? "done"
           : status == WorkflowStatus::Failed ? "failed"
                                              : "cancelled");
+    if (status == WorkflowStatus::Failed) {
+        warn(&WorkflowWarnings::failed_workflows,
+             fmt::format("the workflow {} has failed with {}; its column `error` has the details",
+                         grain_.text(), shorten_error_text(workflow.error->name().view()).view()));
+    }
 }
 
 // Only an operator may repeat an effect that must run at most once, or that has in fact succeeded.
@@ -439,6 +452,13 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
     // Only an attempt that was counted can have an outcome.
     JANUS_DEBUG_ASSERT(step.kind == StepKind::run && step.phase == StepPhase::in_flight);
     step.was_lost = false;
+    if (outcome.error.is_some()) {
+        warn(&WorkflowWarnings::failed_attempts,
+             fmt::format("attempt {} of {} at the step '{}' of {} has failed with {}",
+                         step.attempts, std::max(step.attempts, step.max_attempts),
+                         step.name.view(), grain_.text(),
+                         shorten_error_text(outcome.error->name().view()).view()));
+    }
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
         return end_step(std::move(outcome));
     }

@@ -6,6 +6,7 @@
 #include "observe/metrics.hpp"
 #include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/stored_workflow.hpp"
+#include "seams/limited_warnings.hpp"
 
 namespace janus::detail {
 
@@ -13,6 +14,14 @@ struct WorkflowMetrics {
     explicit WorkflowMetrics(MetricFamily::Registry& registry);
 
     CounterMetric<2> events; ///< by type and event
+};
+
+/// Each kind of warning has its own limit, so that a flood of attempts hides no other warning.
+struct WorkflowWarnings {
+    explicit WorkflowWarnings(Log& log) : failed_attempts(log), failed_workflows(log) {}
+
+    LimitedWarnings failed_attempts;
+    LimitedWarnings failed_workflows;
 };
 
 class WorkflowInstance {
@@ -76,6 +85,7 @@ public:
 
 private:
     void count(std::string_view event) const;
+    void warn(LimitedWarnings WorkflowWarnings::* kind, std::string const& line) const;
     void trace_wait() const;
     bool may_repeat_step() const;
     /// Returns true while the post of the present step is in the outbox.

@@ -57,6 +57,7 @@ public:
     void attach(Runtime& runtime) const override
     {
         runtime.slots.emplace<EffectGate>();
+        runtime.slots.emplace<WorkflowWarnings>(runtime.log());
         runtime.slots.emplace<WorkflowMetrics>(runtime.metrics.registry());
     }
     void start_background_work(GrainHost& host) const override { start_condition_scans(host); }
