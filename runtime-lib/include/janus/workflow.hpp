@@ -38,8 +38,9 @@ template <> struct type_info<WorkflowStatus> {
 
 // -- The arms of the protocol
 
-/// Handles `Start`. Refuses the message with `AlreadyStarted` if the workflow has another input,
-/// and with `MessageTooLarge` if the input has more than 4 MiB.
+/// Handles `Start`. Refuses the message with `AlreadyFailed` or `AlreadyCancelled` if the workflow
+/// has ended so, otherwise with `AlreadyStarted` if it has another input, and with
+/// `MessageTooLarge` if the input has more than 4 MiB.
 template <class In> void workflow_start(In input)
 {
     auto& field = *static_cast<Option<In>*>(detail::workflow_input_field(detail::wire_type<In>));
@@ -49,13 +50,11 @@ template <class In> void workflow_start(In input)
     }
     if constexpr (requires { bool{input == input}; }) {
         if (*field == input) {
-            return;
+            return detail::repeat_start(true);
         }
     }
     // An input with a NaN does not equal itself.
-    if (janus::encode(*field) != janus::encode(input)) {
-        detail::refuse_second_start();
-    }
+    detail::repeat_start(janus::encode(*field) == janus::encode(input));
 }
 /// Handles `Result`. The reply is sent once the workflow has ended.
 template <class Out> void workflow_result(Reply<Out> const& reply)

@@ -10,7 +10,8 @@ namespace janus {
 
 /// Is the protocol of a workflow whose input is an `In` and whose result is an `Out`.
 template <class In, class Out> struct Workflow {
-    /// Starts the workflow. A repetition succeeds if its input is equal.
+    /// Starts the workflow. A repetition succeeds if its input is equal, unless the workflow has
+    /// failed or was cancelled.
     struct Start {
         In input; ///< The argument of `on_run`.
         friend bool operator==(Start const&, Start const&) = default;

@@ -189,7 +189,7 @@ void* workflow_input_field(WireType const& type);
 void* workflow_output_field(WireType const& type);
 // `assign` copies the input into its field. It is called again if the first segment is undone.
 void start_workflow(void const* input, std::function<void()> assign);
-void refuse_second_start();
+void repeat_start(bool has_same_input);
 void await_workflow_result(ReplySlot* request);
 // Frees the envelope.
 void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope* message);

@@ -172,6 +172,9 @@ void* workflow_output_field(WireType const& type)
 void start_workflow(void const* input, std::function<void()> assign)
 {
     ActiveWorkflow& active = own_workflow_part().active();
+    if (active.instance.stored().has_ended()) { // `Cancel` has come first
+        return repeat_start(false);
+    }
     if (encode_outcome(input, workflow_type_of(own_activation().type())->input).error.is_some()) {
         return refuse_start(message_too_large());
     }
@@ -181,9 +184,19 @@ void start_workflow(void const* input, std::function<void()> assign)
     active.instance.update_columns();
 }
 
-void refuse_second_start()
+void repeat_start(bool has_same_input)
 {
-    refuse_start({AskError::Failed{String("AlreadyStarted")}});
+    StoredWorkflow const& workflow = own_workflow_part().active().instance.stored();
+    if (post_id() == Option<String>(workflow.start_post)) {
+        return; // a restore has delivered the post again that began this run
+    }
+    if (workflow.status() == WorkflowStatus::Failed) {
+        refuse_start({AskError::Failed{String("AlreadyFailed")}});
+    } else if (workflow.status() == WorkflowStatus::Cancelled) {
+        refuse_start({AskError::Failed{String("AlreadyCancelled")}});
+    } else if (!has_same_input) {
+        refuse_start({AskError::Failed{String("AlreadyStarted")}});
+    }
 }
 
 // An atomic turn must reply at once. `Restarting` makes a caller with a key ask again.
