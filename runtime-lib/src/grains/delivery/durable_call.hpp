@@ -21,5 +21,9 @@ PostNumber add_stored_post(GrainActivation& grain, StoredPost post);
 bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
                             TurnOutcome const& outcome);
 bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice);
+/// Tells the grain's workflow, if it has one, what has become of a post that is still in the
+/// outbox.
+void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
+                              TurnOutcome const& outcome);
 
 } // namespace janus::detail

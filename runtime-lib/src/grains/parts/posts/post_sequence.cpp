@@ -4,8 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "activation/grain_activation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
+#include "delivery/durable_call.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/posts/grain_ids.hpp"
@@ -106,6 +108,7 @@ PolledTask<> PostSequence::return_recalled_posts()
 
 void PostSequence::acknowledge(PostNumber number, TurnOutcome const& outcome)
 {
+    pass_receipt_to_workflow(activation_of(grain_.cell()), number, outcome);
     if (!outcome.is_handled()) {
         StoredPost post = state_.stored().outbox.at(number);
         post.crashes = 0;

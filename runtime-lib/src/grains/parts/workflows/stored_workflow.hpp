@@ -117,6 +117,9 @@ struct StoredWorkflow {
     std::int64_t ignored_cancellations = 0;      ///< How often a loop has repeated since `Cancel`.
     String start_post;                           ///< The `post_id()` of `Start`, or empty.
     HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
+    /// The children that have refused the latest `Start` from this grain. Their results belong to
+    /// other runs.
+    HashMap<GrainId, TurnOutcome> refused_starts;
     NewerFields newer = {};
 
     bool has_ended() const { return ended_at != 0; }
@@ -162,6 +165,7 @@ struct StoredWorkflow {
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
         archive& stored_field("start_post", start_post, "#13");
         archive& stored_field("effect_counts", effect_counts, "#14");
+        archive& stored_field("refused_starts", refused_starts, "#20");
         newer.serialize_with(archive);
     }
 };
@@ -184,7 +188,10 @@ public:
     }
 
     bool is_bookkeeping() const override { return false; }
-    bool is_empty() const override { return !stored_.has_ended() && !has_pending_work(); }
+    bool is_empty() const override
+    {
+        return !stored_.has_ended() && !has_pending_work() && stored_.refused_starts.is_empty();
+    }
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override
     {

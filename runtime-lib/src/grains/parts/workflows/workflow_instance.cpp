@@ -199,32 +199,77 @@ bool WorkflowInstance::has_pending_call() const
     return posts != nullptr && posts->stored().outbox.contains(stored().step.call);
 }
 
-Option<TurnOutcome> WorkflowInstance::take_dead_letter()
+// The child gets no later post until this commit is stored, so no result can overtake a refusal.
+void WorkflowInstance::on_receipt(PostNumber number, TurnOutcome const& outcome)
+{
+    auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    StoredPost const& post = posts->stored().outbox.at(number);
+    if (!is_start(post.message) || stored().has_ended()) {
+        return;
+    }
+    if (outcome.refusal() != nullptr) {
+        field_.edit().refused_starts.set(post.receiver, outcome);
+    } else if (stored().refused_starts.contains(post.receiver)) {
+        GrainId const child = post.receiver;
+        field_.edit().refused_starts.remove(child);
+        take_dead_starts(child);
+    }
+}
+
+Option<TurnOutcome> WorkflowInstance::take_dead_letter(PostNumber number)
 {
     auto* const posts = grain_.incarnation().state().hidden.find<PostState>();
-    if (posts == nullptr) {
-        return none;
-    }
-    StoredStep const& step = stored().step;
-    PostNumber refused = step.call;
-    if (step.kind == StepKind::join && step.request.is_some()) {
-        for (auto const& [number, post] : posts->stored().dead_letters) {
-            if (post.receiver == step.request->receiver && is_start(post.message)) {
-                refused = number;
-            }
+    Option<StoredPost> const post = posts != nullptr ? posts->take_dead_letter(number) : none;
+    return post.is_some() ? post->outcome : none;
+}
+
+Option<TurnOutcome> WorkflowInstance::take_dead_starts(GrainId const& child)
+{
+    auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    std::vector<PostNumber> numbers;
+    for (auto const& [number, post] : posts->stored().dead_letters) {
+        if (post.receiver == child && is_start(post.message)) {
+            numbers.push_back(number);
         }
     }
-    Option<StoredPost> const post = posts->take_dead_letter(refused);
-    return post.is_some() ? post->outcome : none;
+    Option<TurnOutcome> latest;
+    for (PostNumber const number : numbers) {
+        latest = take_dead_letter(number);
+    }
+    return latest;
+}
+
+Option<TurnOutcome> WorkflowInstance::take_refusal_of_join()
+{
+    StoredStep const& step = stored().step;
+    auto const* const posts = grain_.incarnation().state().hidden.find<PostState>();
+    if (Option<TurnOutcome> own = take_dead_letter(step.call);
+        own.is_some() || posts == nullptr || step.request.is_none()) {
+        return own;
+    }
+    GrainId const child = step.request->receiver;
+    // A version without `on_run` leaves only the dead letter.
+    if (Option<TurnOutcome> const dead = take_dead_starts(child)) {
+        field_.edit().refused_starts.set(child, *dead);
+    }
+    if (!stored().refused_starts.contains(child)) {
+        return none;
+    }
+    for (auto const& [number, post] : posts->stored().outbox) {
+        if (post.receiver == child && is_start(post.message) && post.outcome.is_none()) {
+            return none; // the receipt of this later `Start` decides
+        }
+    }
+    return stored().refused_starts.get(child);
 }
 
 void WorkflowInstance::recover_call()
 {
     if (stored().is_at(StepKind::ask, StepPhase::in_flight) && !has_pending_call()) {
         auto const lost = TurnOutcome::refused(AskError{AskError::NodeLost{}});
-        on_reply(stored().step.call, take_dead_letter().unwrap_or(lost));
+        on_reply(stored().step.call, take_dead_letter(stored().step.call).unwrap_or(lost));
     } else if (stored().is_at(StepKind::join, StepPhase::waiting)) {
-        if (Option<TurnOutcome> const refusal = take_dead_letter()) {
+        if (Option<TurnOutcome> const refusal = take_refusal_of_join()) {
             end_step(step_outcome_of(*refusal));
         }
     }
@@ -391,6 +436,7 @@ void WorkflowInstance::finish(Option<Error> error)
     workflow.leave_step(workflow.ended_at);
     workflow.error = std::move(error);
     workflow.effect_counts = {};
+    workflow.refused_starts = {};
     WorkflowStatus const status = workflow.status();
     count(status == WorkflowStatus::Done     ? "done"
           : status == WorkflowStatus::Failed ? "failed"

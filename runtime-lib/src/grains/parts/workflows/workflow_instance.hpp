@@ -49,6 +49,8 @@ public:
     /// Applies a `WorkflowCommand::Action`, and returns whether that was possible.
     bool handle_command(std::uint8_t action);
     void on_reply(PostNumber call, TurnOutcome const& outcome);
+    /// Notes whether a child has accepted its `Start`, if that is what the post is.
+    void on_receipt(PostNumber number, TurnOutcome const& outcome);
     /// Returns false if the notice is not about a join.
     bool on_notice(StoredMessage const& notice);
 
@@ -70,7 +72,8 @@ public:
 
     // -- Between turns
     /// Ends a call or a join whose post has become a dead letter, for example in a version without
-    /// `on_run`. A call fails with `NodeLost` if a repair of a row has lost its reply.
+    /// `on_run`, and a join whose child has refused its `Start`. A call fails with `NodeLost` if a
+    /// repair of a row has lost its reply.
     void recover_call();
     /// Reminds the child of this parent, because a repair may have replaced the child's row.
     void repeat_join();
@@ -90,9 +93,12 @@ private:
     bool may_repeat_step() const;
     /// Returns true while the post of the present step is in the outbox.
     bool has_pending_call() const;
-    /// Removes the dead letter that concerns the present step, and returns its outcome. That is the
-    /// step's own post, or the `Start` of the child that the step joins.
-    Option<TurnOutcome> take_dead_letter();
+    /// Removes a dead letter, and returns its outcome if there is one with this number.
+    Option<TurnOutcome> take_dead_letter(PostNumber number);
+    /// Removes the dead letters of `Start` for a child, and returns the outcome of the latest.
+    Option<TurnOutcome> take_dead_starts(GrainId const& child);
+    /// Returns why the present join must not take the result of its child, if there is a reason.
+    Option<TurnOutcome> take_refusal_of_join();
     void on_join(JoinNotice const& join, bool is_repeated);
 
     GrainActivation& grain_;

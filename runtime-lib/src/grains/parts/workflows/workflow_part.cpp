@@ -490,6 +490,14 @@ bool pass_reply_to_workflow(GrainActivation const& grain, PostNumber call,
     return active != nullptr;
 }
 
+void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
+                              TurnOutcome const& outcome)
+{
+    if (ActiveWorkflow* const active = WorkflowPart::active_in(grain)) {
+        active->instance.on_receipt(post, outcome);
+    }
+}
+
 bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice)
 {
     ActiveWorkflow* const active = WorkflowPart::active_in(grain);
