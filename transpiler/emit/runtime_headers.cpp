@@ -36,6 +36,7 @@ constexpr std::array headers{
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},
     Header{"detail/message/strips.hpp", " Strips endless outlined "},
+    Header{"detail/node/startup.hpp", " hold_recovered_work release_recovered_work "},
     Header{"detail/program/on_demand.hpp", " on_demand "},
     Header{"detail/task/as_task.hpp", " as_task "},
     Header{"detail/task/bind_coroutine.hpp", " bind_coroutine "},

@@ -10,6 +10,7 @@
 #include "lowering/declarations/impls.hpp"
 #include "lowering/declarations/supervisors.hpp"
 #include "lowering/values/operations.hpp"
+#include "semantics/analyse/grains/startup.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/text/schema.hpp"
 
@@ -79,6 +80,7 @@ public:
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main) {
             unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
+            unit_.holds_recovered_work = semantics::has_end_of_startup(*module.main);
         }
         if (!unit_.main.empty() || unit_.runs_tests) {
             std::size_t const slash = module.path.find_last_of('/');

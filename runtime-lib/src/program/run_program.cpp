@@ -13,6 +13,7 @@
 #include "actor/backtrace.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
+#include "node/startup.hpp"
 #include "observe/process_output.hpp"
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
@@ -127,7 +128,12 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     if (!verify_program(options)) {
         return 2;
     }
-    if (runner != nullptr && runner->is_selected()) {
+    bool const has_runner = runner != nullptr && runner->is_selected();
+    // A simulation starts with an empty store, and `--serve` does not run `main`.
+    if (has_runner || options.cluster.serve) {
+        release_recovered_work();
+    }
+    if (has_runner) {
         return runner->run({{main_job(run)}, "", settings.given_flags()}, options);
     }
     flush_before_terminating();
@@ -142,6 +148,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         ActorSystem system(options);
         system.node().start(NodeStage::main);
         try {
+            MainTimeLimit const limit(system.runtime());
             code = options.cluster.serve ? system.run(&serve) : run(system);
         } catch (...) {
             std::exception_ptr const failure = std::current_exception();

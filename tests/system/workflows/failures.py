@@ -168,6 +168,16 @@ def changed_condition_in_cluster():
     new.await_log("late has passed")
 
 
+def variable_of_main():
+    old = Service("variable")
+    old.get("payout")
+    old.drain()
+    new = Service("variable", "lenient", "slow_start")
+    new.await_log("`main` has yet to set")
+    Path("configured").touch()
+    expect_equal(new.get("provider"), "set")
+
+
 def lost_commits():
     """The dump stands for an asynchronous standby, which lacks the commits that follow it."""
     primary = Service("primary")
@@ -231,7 +241,7 @@ def new_start():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
-checks += [numbers_ahead_of_clock, effect_is_quarantined]
+checks += [numbers_ahead_of_clock, effect_is_quarantined, variable_of_main]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

@@ -112,6 +112,7 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
     }
     remove_ended(ledger);
     Load load = load_at(now.elapsed);
+    load.is_blocked |= now.waits_for_main;
     // Effects come last, because a queue of suspects among them takes far longer than other work.
     for (bool const judges_effects : {false, true}) {
         for (AttemptRequest& request : requests_) {

@@ -8,6 +8,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "message/mailbox/receiving.hpp"
+#include "node/startup.hpp"
 #include "quarantine/quarantine.hpp"
 #include "task/until.hpp"
 
@@ -29,7 +30,8 @@ ActivationCause cause_in_mailbox(GrainContext const& grain)
         std::optional<Duration> const due = kind ? kind->repeated_since(*message) : std::nullopt;
         if (due && is_recovered(grain, *due)) {
             cause = ActivationCause::recovered_request;
-        } else if (kind == nullptr || kind->role_of(*message) == RequestRole::call) {
+        } else if (kind == nullptr || kind->role_of(*message) == RequestRole::call ||
+                   (due && poll_wait_for_main(grain.runtime()))) { // `main` may need this new post
             return ActivationCause::caller;
         }
     }
@@ -54,8 +56,11 @@ public:
         }
         bool const is_overdue =
             row.next_reminder != 0 && is_recovered(grain_, milliseconds(row.next_reminder));
+        bool const waits_for_main = row.has_state &&
+                                    is_recovered(grain_, milliseconds(row.stored_at)) &&
+                                    poll_wait_for_main(grain_.runtime());
         if (cause_ == ActivationCause::recovered_request ||
-            (cause_ == ActivationCause::runtime && (state || is_overdue))) {
+            (cause_ == ActivationCause::runtime && (state || is_overdue || waits_for_main))) {
             return await_permission();
         }
         return std::nullopt;

@@ -8,6 +8,7 @@
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "message/runtime.hpp"
+#include "node/startup.hpp"
 #include "turn/turn_runner.hpp"
 
 namespace janus::detail {
@@ -22,6 +23,8 @@ constexpr Duration min_wait_outside_memory = seconds(5);
 constexpr Duration workflow_quiet_time = milliseconds(100);
 // This keeps a workflow whose commit always fails from using a whole core.
 constexpr Duration workflow_recovery_delay = milliseconds(500);
+// Only the workflows that a caller has activated poll, so they are few.
+constexpr Duration startup_poll_interval = milliseconds(50);
 // A loop whose condition is always true keeps messages such as `Cancel` out for this many segments.
 constexpr int max_segments_in_a_row = 32;
 
@@ -41,6 +44,11 @@ void WorkflowPart::on_restore(StoreRow const&)
     }
     active_.emplace(grain_);
     active_->is_recovering = stored().is_live();
+    // The quarantine holds only overdue work back, and neither conditions nor later attempts.
+    if (stored().is_live() && is_recovered(grain_, milliseconds(stored().started_at)) &&
+        poll_wait_for_main(grain_.runtime())) {
+        active_->startup_poll.emplace(grain_.cell(), startup_poll_interval);
+    }
     if (attempt_ && attempt_->belongs_to(stored())) {
         attempt_->confirm();
     } else {
@@ -96,7 +104,7 @@ bool WorkflowPart::may_progress() const
     bool const is_leaving = grain_.incarnation().idle().is_deactivation_requested() ||
                             (grain_.route() != nullptr && !grain_.route()->is_settled());
     return stored().is_live() && !stored().is_paused() && !grain_.host().is_stopping() &&
-           !(is_leaving && active_->has_progressed);
+           !waits_for_main() && !(is_leaving && active_->has_progressed);
 }
 
 bool WorkflowPart::awaits_attempt() const
@@ -109,6 +117,12 @@ void WorkflowPart::before_commit()
 {
     if (!active_) {
         return;
+    }
+    if (waits_for_main() && active_->startup_poll->has_ended()) {
+        active_->startup_poll.reset();
+        if (poll_wait_for_main(grain_.runtime())) {
+            active_->startup_poll.emplace(grain_.cell(), startup_poll_interval);
+        }
     }
     WorkflowInstance& workflow = active_->instance;
     if (is_between_turns()) {
@@ -158,7 +172,7 @@ bool WorkflowPart::has_only_own_changes() const
 // leave the workflow waiting for something that has already happened.
 bool WorkflowPart::extends_commit()
 {
-    if (!active_ || active_->has_just_run || !is_between_turns()) {
+    if (!active_ || active_->has_just_run || !is_between_turns() || waits_for_main()) {
         return false;
     }
     active_->times_out = try_time_out();
@@ -322,7 +336,7 @@ void WorkflowPart::set_timer()
     bool const is_timed =
         stored().is_paused() || (stored().is_live() && stored().step.phase == StepPhase::waiting &&
                                  !attempt_ && active_->effect_permission.is_empty());
-    std::int64_t const due = is_timed ? stored().due_time() : 0;
+    std::int64_t const due = is_timed && !waits_for_main() ? stored().due_time() : 0;
     std::optional<Countdown>& timer = active_->timer;
     if (due == 0) {
         timer.reset();
@@ -447,7 +461,7 @@ bool WorkflowPart::needs(PartNeed what) const
     case PartNeed::to_reply:
         return !commands_.empty();
     case PartNeed::to_stay_active:
-        return active_ && (attempt_ || active_->permission.is_waiting() ||
+        return active_ && (attempt_ || waits_for_main() || active_->permission.is_waiting() ||
                            active_->effect_permission.is_waiting() || waiters_.has_callers());
     case PartNeed::to_finish:
         return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
