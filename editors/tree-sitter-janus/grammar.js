@@ -370,7 +370,11 @@ module.exports = grammar({
       )),
     ),
     guard: $ => seq(choice('when', 'unless'), $._expression),
-    defer_statement: $ => seq(choice('defer', word($, 'errdefer')), $._simple_statement),
+    defer_statement: $ => seq(
+      choice('defer', word($, 'errdefer')),
+      repeat($.annotation),
+      $._simple_statement,
+    ),
 
     _label: $ => seq(alias($.identifier, $.label), ':'),
     while_statement: $ => seq(
@@ -436,7 +440,10 @@ module.exports = grammar({
       $._case_body,
     ),
     _arm_guard: $ => seq(choice('when', 'if'), $._expression),
-    _case_body: $ => field('body', choice(seq(arrow(), $._simple_statement), $.block)),
+    _case_body: $ => field('body', choice(
+      seq(arrow(), repeat($.annotation), $._simple_statement),
+      $.block,
+    )),
 
     select_expression: $ => seq('select', enclosed(optional($._select_cases))),
     _select_cases: $ => repeat1(seq($.select_case, $._statement_end)),

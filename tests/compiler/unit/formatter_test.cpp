@@ -131,6 +131,15 @@ TEST_CASE("the formatter produces the canonical layout", "[formatter]")
     CHECK(format(text.substr(0, middle)) == text.substr(middle + 4));
 }
 
+TEST_CASE("an annotation is not the operand of what follows it", "[formatter]")
+{
+    std::string const text = "func book(@was(\"seat\") &mut place: i64) do\n"
+                             "    @was(\"a\") (x, y) = step.run(\"b\", || (1, 2))?\n"
+                             "    @was(\"c\") .Booked(step.run(\"d\", || 1)?)\n"
+                             "end\n";
+    CHECK(format(text) == text);
+}
+
 TEST_CASE("the brace of a literal before an else closes no branch", "[formatter]")
 {
     std::string const text = "func main() do\n"

@@ -49,6 +49,8 @@ bool Spacing::ends_operand(std::uint32_t token) const
         return true;
     case T::star:
         return token > 0 && kind(token - 1) == T::dot;
+    case T::paren_close:
+        return !tree_.owner(token).is(NodeKind::annotation);
     default:
         return kind(token) == T::identifier || closes(kind(token)) ||
                in_range(kind(token), T::integer, T::string_regex) ||

@@ -323,8 +323,22 @@ struct exported_binding
     : seq<tok<T::word_export>, at<tok<T::keyword_let, T::keyword_const, T::keyword_var>>> {};
 struct public_statement
     : node<K::misplaced_modifier, sor<tok<T::keyword_pub>, exported_binding>, statement> {};
-struct annotated_statement : node<K::annotated_statement, at<tok<T::at>>, plus<annotation>,
-                                  sor<let_statement, var_statement, defer_statement>> {};
+/// Detects `@was`, which may precede any statement. Any other `@name(…)` may be an expression.
+inline bool former_name_ahead(TokenInput const& in)
+{
+    if (in.kind() != T::at) {
+        return false;
+    }
+    auto const& word = in.list().tokens[in.token() + 1];
+    return in.text().substr(word.begin, word.end - word.begin) == "was";
+}
+struct annotated_statement
+    : sor<node<K::annotated_statement, check<former_name_ahead>, plus<annotation>, statement>,
+          node<K::annotated_statement, at<tok<T::at>>, plus<annotation>,
+               sor<let_statement, var_parts, var_statement, defer_statement>>> {};
+struct annotated_arm_body
+    : node<K::annotated_statement, check<former_name_ahead>, plus<annotation>,
+           sor<while_statement, for_statement, with_commas<Commas::in_arm, simple_post>>> {};
 struct declaration : sor<node<K::declaration, sor<modified_declaration, declaration_core>>,
                          public_statement, annotated_statement> {};
 

@@ -37,6 +37,7 @@ struct while_statement;
 struct for_statement;
 struct using_statement;
 struct with_statement;
+struct annotated_arm_body;
 struct arm_recovery;
 
 using keyword_end = tok<T::keyword_end>;
@@ -106,7 +107,7 @@ struct branch_braces
     : node<K::block, not_at<check<table_ahead>>, enclosed<brace_begin, statements, brace_end>> {};
 struct arm_body
     : sor<do_block, braces, while_statement, for_statement, using_statement, with_statement,
-          seq<not_at<do_open>, with_commas<Commas::in_arm, simple_post>>> {};
+          annotated_arm_body, seq<not_at<do_open>, with_commas<Commas::in_arm, simple_post>>> {};
 
 // ---------- closures ----------
 
