@@ -1,5 +1,6 @@
 #include "semantics/incremental/rechecker.hpp"
 
+#include "semantics/analyse/grains/step_helpers.hpp"
 #include "semantics/incremental/bodies.hpp"
 #include "semantics/program/components.hpp"
 
@@ -44,6 +45,34 @@ bool mentions_any(CheckedBody const& body, std::vector<Span> const& spans)
         }
     }
     return false;
+}
+
+/// Returns whether the type of the message in some `on_returned` may depend on which functions a
+/// workflow calls, and on their type arguments.
+bool has_returned_helper_posts(Environment const& environment)
+{
+    return std::ranges::any_of(
+               environment.program.actors,
+               [](Actor const& actor) { return actor.workflow && actor.returned; }) &&
+           std::ranges::any_of(environment.bodies, is_posting_helper);
+}
+
+/// Returns whether the body posts as a helper, or calls such a function directly or indirectly.
+bool reaches_posting_helper(CheckedBody const* body, std::unordered_set<CheckedBody const*>& seen)
+{
+    return seen.insert(body).second &&
+           (is_posting_helper(*body) ||
+            std::ranges::any_of(body->found.uses, [&](CheckedBody const* used) {
+                return reaches_posting_helper(used, seen);
+            }));
+}
+
+bool affects_returned_posts(Environment const& environment, std::vector<CheckedBody*> const& bodies)
+{
+    std::unordered_set<CheckedBody const*> seen;
+    return has_returned_helper_posts(environment) &&
+           std::ranges::any_of(
+               bodies, [&](CheckedBody const* body) { return reaches_posting_helper(body, seen); });
 }
 
 } // namespace
@@ -113,7 +142,9 @@ bool Rechecker::check_with_cycles(std::vector<CheckedBody*>& bodies, Round& roun
                              body->found.posted, body->found.posts});
             uses.push_back(body->found.uses);
         }
-        if (!check_bodies_again(environment_, bodies)) {
+        if (affects_returned_posts(environment_, bodies) ||
+            !check_bodies_again(environment_, bodies) ||
+            affects_returned_posts(environment_, bodies)) {
             return false;
         }
         if (!std::ranges::equal(bodies, uses, {}, [](CheckedBody const* body) -> auto const& {
@@ -133,7 +164,7 @@ std::optional<std::vector<CheckedBody*>> Rechecker::affected_by(Round const& rou
     for (auto const& [body, before] : round) {
         // Posts decide whether a grain is stored, and which messages can be returned to it.
         if (body->found.posts != before.posts ||
-            (body->found.posted != before.posted && body->actor()->returned)) {
+            (body->found.posted != before.posted && body->actor() && body->actor()->returned)) {
             return std::nullopt;
         }
         if (!body->function) {

@@ -3,6 +3,8 @@
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
+#include <unordered_map>
+#include <utility>
 
 namespace janus::semantics {
 
@@ -23,6 +25,71 @@ public:
     std::vector<IntrinsicCall const*> found;
 };
 
+class HelperPostFinder final : public Visitor {
+public:
+    explicit HelperPostFinder(TypeTable& types) : types_(types) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::closure && as<Closure>(*slot).function->is_step_effect) {
+            return; // An effect can neither post nor call a function with steps.
+        }
+        if (slot->kind == ExprKind::call) {
+            follow(as<Call>(*slot));
+        } else if (slot->kind == ExprKind::intrinsic && !callers_.empty() &&
+                   !callers_.back()->actor &&
+                   as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
+            found.push_back({&as<IntrinsicCall>(*slot), type_arguments_});
+        }
+        for_each_child(*slot, *this);
+    }
+
+    std::vector<HelperPost> found;
+
+private:
+    Substitution bound_by(Call const& call) const
+    {
+        Substitution bound;
+        Function const& callee = *call.function;
+        if (callee.owner && (call.static_owner || !call.arguments.empty())) {
+            bind_parameters(callee.owner,
+                            call.static_owner ? call.static_owner : call.arguments[0]->type, bound);
+        }
+        for (std::size_t at = 0; at < std::min(call.type_arguments.size(), callee.generics.size());
+             ++at) {
+            bound[callee.generics[at].type->number] = call.type_arguments[at];
+        }
+        for (auto& [parameter, type] : bound) {
+            type = substitute(types_, type, type_arguments_);
+        }
+        return bound;
+    }
+
+    void follow(Call const& call)
+    {
+        Function* const callee = call.function;
+        if (!callee->body || std::ranges::count(callers_, callee) != 0) {
+            return;
+        }
+        Substitution bound = bound_by(call);
+        if (std::ranges::count(visited_[callee], bound) != 0) {
+            return;
+        }
+        visited_[callee].push_back(bound);
+        std::swap(type_arguments_, bound);
+        callers_.push_back(callee);
+        visit(callee->body);
+        callers_.pop_back();
+        type_arguments_ = std::move(bound);
+    }
+
+    TypeTable& types_;
+    Substitution type_arguments_; // of the function that is being visited
+    std::vector<Function const*> callers_;
+    std::unordered_map<Function const*, std::vector<Substitution>> visited_;
+};
+
 } // namespace
 
 std::vector<IntrinsicCall const*> posts_of(Actor& actor)
@@ -31,6 +98,22 @@ std::vector<IntrinsicCall const*> posts_of(Actor& actor)
     for_each_root(actor, finder);
     for (Function* const function : actor.functions) {
         finder.visit_function(*function);
+    }
+    return std::move(finder.found);
+}
+
+std::vector<IntrinsicCall const*> posts_of(Function& function)
+{
+    PostFinder finder;
+    finder.visit_function(function);
+    return std::move(finder.found);
+}
+
+std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor)
+{
+    HelperPostFinder finder(types);
+    if (actor.workflow) {
+        for_each_root(actor, finder);
     }
     return std::move(finder.found);
 }

@@ -2,14 +2,26 @@
 #pragma once
 
 #include "semantics/program/program.hpp"
+#include "semantics/program/substitute.hpp"
 
 #include <vector>
 
 namespace janus::semantics {
 
 /// Returns the calls of `post` in those handlers, hooks and functions of the actor that have been
-/// checked so far.
+/// checked so far. The posts of a workflow's helpers are among them once the helpers are inlined.
 std::vector<IntrinsicCall const*> posts_of(Actor& actor);
+std::vector<IntrinsicCall const*> posts_of(Function& function);
+
+/// A `post` in a function outside any grain, with the type arguments of a call of that function.
+struct HelperPost {
+    IntrinsicCall const* call = nullptr;
+    Substitution type_arguments;
+};
+
+/// Returns the posts of the functions outside the workflow that it calls, directly or indirectly.
+/// Returns nothing for any other actor.
+std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor);
 
 /// Returns whether the call is an `ask` with a key.
 bool is_keyed_ask(IntrinsicCall const& call);

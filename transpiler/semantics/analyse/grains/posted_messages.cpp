@@ -112,18 +112,46 @@ void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
     KeyedCallChecker calls(diagnostics);
     for_each_root(owner, calls);
     Actor* const actor = owner_as<Actor>(owner);
-    if (!actor || !actor->posts) {
-        return;
+    Function* const function = owner_as<Function>(owner);
+    std::vector<IntrinsicCall const*> posts;
+    if (actor && actor->posts) {
+        posts = posts_of(*actor);
+    } else if (function && !function->actor) {
+        posts = posts_of(*function); // Its sender is a workflow, which is stored after every turn.
     }
-    for (IntrinsicCall const* const post : posts_of(*actor)) {
+    for (IntrinsicCall const* const post : posts) {
         if (is_durable_call(*post)) {
             continue;
         }
-        std::optional<Diagnostic> problem = find_unfit_grain(*actor, post->span, "post");
+        std::optional<Diagnostic> problem =
+            actor ? find_unfit_grain(*actor, post->span, "post") : std::nullopt;
         problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
         problem = problem ? problem : find_unfit_message(*post->arguments[1]);
         if (problem) {
             diagnostics.add(*std::move(problem));
+        }
+    }
+}
+
+void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnostics& diagnostics)
+{
+    for (auto const& [post, type_arguments] : posts_of_helpers(types, workflow)) {
+        if (post->arguments[1]->kind != ExprKind::construct_case) {
+            continue;
+        }
+        for (Expr const* const field : as<ConstructCase>(*post->arguments[1]).fields) {
+            if (!field || why_not_storable(field->type)) {
+                continue; // `check_posted_messages` reports what is wrong for all type arguments.
+            }
+            TypeRef const type = substitute(types, field->type, type_arguments);
+            if (auto const reason = why_not_storable(type)) {
+                diagnostics.add(
+                    Diagnostic{Code::S3002, field->span,
+                               "this value cannot be posted, because it cannot be stored"}
+                        .at(workflow.span,
+                            fmt::format("it has the type `{}` in this workflow", to_string(type)))
+                        .note(*reason));
+            }
         }
     }
 }

@@ -10,4 +10,7 @@ namespace janus::semantics {
 
 void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics);
 
+/// Checks the posts of the generic functions that a workflow calls, with their type arguments.
+void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnostics& diagnostics);
+
 } // namespace janus::semantics

@@ -16,8 +16,7 @@ namespace janus::semantics {
 TypeRef Hooks::returned_message()
 {
     std::vector<TypeRef> protocols;
-    for (IntrinsicCall const* const post : posts_of(actor_)) {
-        TypeRef const type = post->arguments[1]->type;
+    auto const add = [&](IntrinsicCall const* post, TypeRef type) {
         auto const parts = type->kind == TypeKind::one_of
                                ? std::vector(type->arguments.begin(), type->arguments.end())
                                : std::vector{type};
@@ -27,6 +26,12 @@ TypeRef Hooks::returned_message()
                 protocols.push_back(part);
             }
         }
+    };
+    for (IntrinsicCall const* const post : posts_of(actor_)) {
+        add(post, post->arguments[1]->type);
+    }
+    for (auto const& [post, type_arguments] : posts_of_helpers(environment_.types, actor_)) {
+        add(post, substitute(environment_.types, post->arguments[1]->type, type_arguments));
     }
     if (protocols.empty()) {
         return actor_.message ? actor_.message : environment_.scalar(TypeKind::i64);

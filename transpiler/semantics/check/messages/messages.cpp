@@ -1,5 +1,6 @@
 #include "semantics/check/messages/messages.hpp"
 
+#include "semantics/analyse/grains/step_helpers.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
 
@@ -7,6 +8,15 @@
 #include <utility>
 
 namespace janus::semantics {
+
+/// Returns whether the code is in a function that a workflow inlines if it has steps.
+/// `check_step_helpers` refuses its posts later if it has none.
+static bool may_be_step_helper(BodyState const& body)
+{
+    Function const* const function = body.frames.empty() ? nullptr : body.frames.front()->function;
+    return function && function->module && function != function->module->main &&
+           (function->kind == FunctionKind::free || function->kind == FunctionKind::method);
+}
 
 Expr* Messages::send(Expr* target, ast::Expr const* message, Span span, Intrinsic how)
 {
@@ -101,10 +111,8 @@ Expr* Messages::post(Expr* target, CallArguments const& arguments)
     }
     TypeRef const protocol = resolve(target->type)->arguments[0];
     Expr* const message = message_argument(protocol, arguments.written[0].value, true);
-    if (!body_.actor || !body_.actor->grain) {
-        return fail(Diagnostic{Code::P0010, arguments.span, "only a grain can post"}
-                        .note("a post is stored in the commit of the grain that makes it")
-                        .suggest("call `post` in a handler, a hook or a function of a grain"));
+    if (body_.actor ? !body_.actor->grain : !may_be_step_helper(body_)) {
+        return fail(post_outside_grain(arguments.span));
     }
     Expr* const grain = parts_.coercions.try_coerce(target, environment_.grain_ref(protocol));
     if (!grain) {
@@ -115,7 +123,10 @@ Expr* Messages::post(Expr* target, CallArguments const& arguments)
                 .suggest(fmt::format("declare the reference as `GrainRef[{}]`",
                                      to_string(resolve(protocol)))));
     }
-    body_.actor->posts = environment_.body->found.posts = true;
+    environment_.body->found.posts = true;
+    if (body_.actor) {
+        body_.actor->posts = true;
+    }
     return intrinsic(Intrinsic::post, {grain, message}, scalar(TypeKind::void_), arguments.span);
 }
 
