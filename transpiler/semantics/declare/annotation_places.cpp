@@ -13,6 +13,13 @@ namespace {
 
 using Names = std::vector<std::string_view>;
 
+/// Returns whether a declaration inside a function becomes a closure, which cannot have steps.
+bool is_closure(ast::Decl const& syntax)
+{
+    auto const* const function = ast::get_if<ast::Function>(&syntax);
+    return function && function->generics.empty() && function->owner.empty();
+}
+
 class AnnotationPlaces {
 public:
     explicit AnnotationPlaces(Environment& environment) : environment_(environment) {}
@@ -35,6 +42,9 @@ public:
             environment_.report(
                 Diagnostic{Code::P0010, mark->span, "`@settings` is not allowed inside a function"}
                     .suggest("move the struct out of the function"));
+        } else if (is_closure(syntax)) {
+            parameters(ast::as<ast::Function>(syntax).parameters, {});
+            check(syntax.annotations, {"requires", "reductions"}, {"simulable"});
         } else {
             declaration(syntax);
         }
@@ -72,8 +82,8 @@ private:
 
     void function(ast::Function const& syntax)
     {
-        parameters(syntax.parameters, {});
-        check(syntax.annotations, {"requires", "reductions"}, {"simulable"});
+        parameters(syntax.parameters, {"was"});
+        check(syntax.annotations, {"requires", "reductions", "was"}, {"simulable"});
     }
 
     void functions(ast::List<ast::Function*> all)

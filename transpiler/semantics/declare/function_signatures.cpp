@@ -3,6 +3,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/returns_value.hpp"
+#include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/recording.hpp"
 
 #include <algorithm>
@@ -149,6 +150,11 @@ void note_capabilities(Environment& environment, Function& function, ast::Functi
     }
 }
 
+std::string_view former_name(Environment& environment, ast::List<ast::Annotation> annotations)
+{
+    return find_annotation(annotations, "was") ? read_stored_name(environment, annotations) : "";
+}
+
 void report_second_parameter(Environment& environment, Function const& function, ast::Name name)
 {
     for (Local const* earlier : function.parameters) {
@@ -189,8 +195,10 @@ void resolve_function(Environment& environment, Function& function, ast::Functio
         report_second_parameter(environment, function, parameter.name);
         function.parameters.push_back(
             make_parameter(environment, parameter, reader, context.self, &function.generics));
+        function.parameters.back()->stored_as = former_name(environment, parameter.annotations);
         self = self || function.parameters.back()->self;
     }
+    function.stored_as = former_name(environment, syntax.annotations);
     function.is_static = function.owner && !self;
     function.defaults.resize(function.parameters.size(), nullptr);
     note_capabilities(environment, function, syntax);

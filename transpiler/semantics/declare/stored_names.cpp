@@ -34,7 +34,8 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
 {
     if (annotation.name.text == "was") {
         std::string_view const text = annotation_text(&annotation);
-        if (is_valid_stored_name(text)) {
+        if (annotation.arguments.size() == 1 && !annotation.arguments[0].name &&
+            is_valid_stored_name(text)) {
             return text;
         }
     } else if (annotation.arguments.size() == 1) {

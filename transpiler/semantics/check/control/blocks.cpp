@@ -1,6 +1,7 @@
 #include "semantics/check/control/statements.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/messages/former_names.hpp"
 
 namespace janus::semantics {
 
@@ -104,10 +105,19 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
         bool const ends_block = last && want == Want::value && expression &&
                                 !expression->guard.condition &&
                                 expression->value->kind != ast::ExprKind::nursery;
+        std::size_t const first_made = made.size();
+        std::size_t const first_local = body_.locals.size();
+        auto const apply_former_names = [&](std::span<Stmt* const> code) {
+            FormerNames{body_, parts_}.apply(syntax,
+                                             {code, std::span(body_.locals).subspan(first_local)});
+        };
         if (ends_block) {
             value = parts_.expressions.value_or_effect(expression->value, Want::value, expected);
             if (resolve(value->type)->kind == TypeKind::never) {
                 diverges = true;
+            }
+            if (!syntax.annotations.empty()) {
+                apply_former_names(std::vector{wrap(value)});
             }
             continue;
         }
@@ -126,6 +136,9 @@ Expr* Statements::block_of(std::vector<ast::Stmt const*> const& statements, Span
                 auto const& loop = *static_cast<While*>(lowered);
                 diverges = diverges || (!loop.condition && !loop.has_break);
             }
+        }
+        if (!syntax.annotations.empty()) {
+            apply_former_names(std::span(made).subspan(first_made));
         }
         recorder.record_locals(syntax.span.end + 1);
     }

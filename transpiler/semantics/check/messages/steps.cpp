@@ -4,7 +4,6 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/declare/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
@@ -78,20 +77,21 @@ Stmt* Steps::annotated(Stmt* made, ast::Stmt const& syntax)
     Local* const local = made->kind == StmtKind::let ? as<Let>(*made).local : nullptr;
     for (ast::Annotation const& annotation : syntax.annotations) {
         std::string_view const name = annotation.name.text;
+        if (name == "was") {
+            continue; // See `FormerNames`.
+        }
         if (is_deferred && name == "retired") {
             as<Defer>(*made).is_retired = environment_.body->found.has_steps = true;
         } else if (is_deferred) {
-            unknown_annotation(environment_, annotation, {"retired"});
-        } else if (name != "was" && name != "secret") {
+            unknown_annotation(environment_, annotation, {"retired", "was"});
+        } else if (name != "secret") {
             unknown_annotation(environment_, annotation, {"secret", "was"});
         } else if (!local) {
-            report(Diagnostic{Code::P0010, annotation.span,
-                              fmt::format("`@{}` cannot be used with a pattern", name)}
-                       .suggest("declare the variable with a `let` of its own"));
-        } else if (name == "secret") {
-            local->is_secret = true;
+            report(
+                Diagnostic{Code::P0010, annotation.span, "`@secret` cannot be used with a pattern"}
+                    .suggest("declare the variable with a `let` of its own"));
         } else {
-            local->stored_as = read_stored_name(environment_, syntax.annotations);
+            local->is_secret = true;
         }
     }
     return made;
