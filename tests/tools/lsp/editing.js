@@ -292,6 +292,73 @@ editorTest("renaming what a workflow stores strands no instance", trip, async (e
     assert.equal(await first("{ ‸miles", "length"), 'struct Leg { @was("miles") length: i64 }');
 });
 
+const tour = {
+    [account]: "",
+    [main]: `pub func book(mut seat: i64) -> !void do
+    seat += 1
+    step.run("book", || println(seat))?
+end
+func plain(number: i64) -> i64 do number end
+grain Tour(id: i64) implements Workflow[[(i64, i64)], void] do
+    on_run(legs) do
+        for from, miles in legs do
+            book(plain(from + miles))?
+        end
+        @was(step: "count") let (low, high) = step.run("bounds", || (1, 2))?
+        if let Some(leg) = legs.first() do
+            step.run("show", || println(leg, low, high))?
+        end
+        for quick in legs do println(quick) end
+    end
+end
+`,
+};
+
+editorTest("renaming a pattern's name, a parameter or a helper adds @was", tour, async (editor) => {
+    const first = async (...rename) => (await renamed(editor, main, ...rename))[0];
+    assert.equal(await first("‸miles in", "km"), '@was("from", "miles") for from, km in legs do');
+    assert.equal(await first("‸from, km", "at"), '@was("from", "miles") for at, km in legs do');
+    assert.match(await first("(‸low, high) =", "min"), /^@was\("low", "high", step: "count"\) let /);
+    assert.match(await first("Some(‸leg)", "one"), /^@was\("leg"\) if let Some\(one\)/);
+    assert.match(await first("mut ‸seat", "place"), /^pub func book\(@was\("seat"\) mut place:/);
+    assert.match(await first("func ‸book", "reserve"), /^@was\("book"\) pub func reserve\(/);
+    assert.match(await first("func ‸reserve", "book"), /^pub func book\(/);
+    assert.doesNotMatch(await first("for ‸quick", "fast"), /@was/);
+    assert.doesNotMatch(await first("(‸number:", "value"), /@was/);
+    assert.doesNotMatch(await first("func ‸plain", "same"), /@was/);
+});
+
+const sale = {
+    [account]: "",
+    [main]: `message PayMsg { Pay }
+func pay(to: GrainRef[PayMsg]) -> !void do
+    step.sleep("wait", 1.days)?
+    to.post(.Pay)
+end
+grain Sale(id: i64) implements Workflow[GrainRef[PayMsg], void] do
+    on_run(to) do pay(to)? end
+    on_returned(_to, message) do
+        let _payment: PayMsg = message
+    end
+end
+`,
+};
+
+editorTest("on_returned follows the edits of a helper and of its call", sale, async (editor) => {
+    editor.open(main);
+    assert.deepEqual(await editor.codes(main), []);
+    for (const [before, after, code] of [
+        ["pay(to)?", "println(to)", "S2001"],
+        ["to.post(.Pay)", "println(to)", "S2001"],
+        ['step.sleep("wait", 1.days)?', "println(to)", "P0010"],
+    ]) {
+        editor.change(main, sale[main].replace(before, after));
+        assert.ok((await editor.codes(main)).includes(code), before);
+        editor.change(main, sale[main]);
+        assert.deepEqual(await editor.codes(main), []);
+    }
+});
+
 editorTest("renaming what is stored or sent loses no data", bank, async (editor) => {
     fs.writeFileSync(editor.path("old.json"), editor.janusc("schema", "show", main).stdout);
     const first = async (...rename) => (await renamed(editor, account, ...rename))[0];

@@ -3,6 +3,7 @@
 #include "ide/editing/layout.hpp"
 #include "ide/navigation/outline.hpp"
 #include "ide/targets.hpp"
+#include "ide/tokens.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
@@ -17,8 +18,15 @@ using namespace semantics;
 
 namespace {
 
-/// Finds what workflows may store: the locals in code with steps, and the `let`s that a step
-/// follows.
+/// A statement that declares variables which are in scope at a step.
+struct StoredDeclaration {
+    Span statement;
+    Span subject; ///< The value that the variables take apart. It is empty for `var name: Type`.
+    Span pattern; ///< May cover only a part of the names.
+};
+
+/// Finds what workflows may store: the locals in code with steps, and the statements that declare
+/// those which are in scope at a step.
 class WorkflowLocals final : Visitor {
 public:
     explicit WorkflowLocals(driver::Workspace& program) : users_(*program.environment())
@@ -27,29 +35,61 @@ public:
             if (body->handler) {
                 for_each_root(*body->handler, *this);
             } else if (body->function) {
+                functions.push_back(body->function);
                 visit_function(*body->function);
             }
         }
     }
 
     std::vector<TypeRef> types;
-    std::vector<Let const*> lets;
+    std::vector<Function const*> functions;
+    std::vector<StoredDeclaration> declarations;
 
 private:
     using Visitor::visit;
     void bind(Local& local) override { types.push_back(local.type); }
+
+    void add(Span statement, Expr const* subject, Pattern const* pattern, Expr* scope)
+    {
+        if (pattern && users_.find_step(scope)) {
+            declarations.push_back({statement, subject->span, pattern->span});
+        }
+    }
+
+    void add(Let const& let)
+    {
+        if (let.local || let.pattern) {
+            declarations.push_back({let.span, let.value ? let.value->span : Span{},
+                                    let.local ? let.local->span : let.pattern->span});
+        }
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::for_) {
+            auto const& loop = as<For>(*slot);
+            add(loop.span, loop.iterable, loop.pattern, loop.body);
+        } else if (slot->kind == StmtKind::while_) {
+            auto const& loop = as<While>(*slot);
+            add(loop.span, loop.condition, loop.pattern, loop.body);
+        }
+        for_each_child(*slot, *this);
+    }
 
     void visit(Expr*& slot) override
     {
         if (!workflow::step_kind(*slot).empty()) {
             types.push_back(slot->type);
         }
-        if (slot->kind == ExprKind::block) {
+        if (slot->kind == ExprKind::if_) {
+            auto const& branch = as<If>(*slot);
+            add(branch.span, branch.condition, branch.pattern, branch.then);
+        } else if (slot->kind == ExprKind::block) {
             auto const& block = as<Block>(*slot);
             bool is_before_step = users_.find_step(block.value) != nullptr;
             for (auto at = block.statements.rbegin(); at != block.statements.rend(); ++at) {
-                if (is_before_step && (*at)->kind == StmtKind::let && as<Let>(**at).local) {
-                    lets.push_back(&as<Let>(**at));
+                if (is_before_step && (*at)->kind == StmtKind::let) {
+                    add(as<Let>(**at));
                 }
                 is_before_step = is_before_step || users_.find_step(*at) != nullptr;
             }
@@ -60,17 +100,116 @@ private:
     workflow::StepUsers const users_;
 };
 
+bool is_among(TokenKind kind, std::initializer_list<TokenKind> kinds)
+{
+    return std::ranges::count(kinds, kind) != 0;
+}
+
+/// Returns the `(` of the annotation that ends right before the token, or `no_token`.
+std::uint32_t annotation_before(Tokens const& tokens, std::uint32_t token)
+{
+    std::uint32_t const last = token - (tokens.kind(token - 1) == TokenKind::newline ? 2 : 1);
+    if (tokens.kind(last) != TokenKind::paren_close) {
+        return no_token;
+    }
+    std::uint32_t const opener = tokens.enclosing(last);
+    return tokens.kind(opener - 2) == TokenKind::at ? opener : no_token;
+}
+
+/// Returns whether `@was` before the token would name variables. It would not before an `if let`
+/// that is a part of a larger statement, or before code that the checker has made.
+bool begins_declaration(Tokens const& tokens, std::uint32_t first)
+{
+    using enum TokenKind;
+    if (tokens.kind(first) == keyword_if) {
+        return is_among(tokens.kind(first - 1), {newline, semicolon, keyword_do, brace_open,
+                                                 fat_arrow, arrow, paren_close});
+    }
+    return is_among(tokens.kind(first),
+                    {keyword_let, keyword_const, keyword_var, keyword_for, keyword_while}) ||
+           is_among(tokens.kind(first + 1), {walrus, colon}); // The colon follows a label.
+}
+
+/// Returns the variables that the statement declares, in order. It uses the index, because the
+/// checker removes the names that are borrowed with `&mut` from their pattern.
+std::vector<Reference> variables_of(driver::Workspace& program, StoredDeclaration const& declared,
+                                    Span statement)
+{
+    Span const pattern = program.locate(declared.pattern).value_or(Span{});
+    Span head = statement;
+    if (std::optional<Span> const subject = program.locate(declared.subject);
+        subject && !declared.subject.empty() && statement.contains(*subject)) {
+        head.end = subject->begin;
+    } else {
+        head = pattern;
+    }
+    std::vector<Reference> variables;
+    for (Reference const& reference : program.index(statement.file).references) {
+        bool const is_in_pattern = pattern.contains(reference.span) && !pattern.empty();
+        if (reference.is_definition && target_as<Local>(reference.target) &&
+            (head.contains(reference.span) || is_in_pattern)) {
+            variables.push_back(reference);
+        }
+    }
+    std::ranges::sort(variables, {}, [](Reference const& one) { return one.span.begin; });
+    return variables;
+}
+
+Edit insertion(Tokens const& tokens, std::uint32_t token, std::string text)
+{
+    Span const before = tokens.span(token);
+    return {{before.file, before.begin, before.begin}, std::move(text)};
+}
+
+std::vector<Edit> keep_parameter_name(Tokens const& tokens, Span name, Local const& parameter)
+{
+    using enum TokenKind;
+    if (!parameter.stored_as.empty()) {
+        return {};
+    }
+    std::uint32_t first = tokens.first_from(name.begin);
+    while (is_among(tokens.kind(first - 1), {word_mut, word_comptime, ampersand, star})) {
+        --first;
+    }
+    return {insertion(tokens, first, fmt::format("@was(\"{}\") ", parameter.name))};
+}
+
 std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
 {
     WorkflowLocals const locals(program);
-    for (Let const* const let : locals.lets) {
-        std::optional<Span> const statement = program.locate(let->span);
-        // The form `name := value` begins with the name, and cannot have an annotation.
-        if (statement && statement->begin != name.begin &&
-            program.locate(let->local->span) == name && let->local->stored_as.empty()) {
-            return {{{name.file, statement->begin, statement->begin},
-                     fmt::format("@was(\"{}\") ", let->local->name)}};
+    Tokens const tokens{program.sources()[name.file]};
+    for (Function const* const function : locals.functions) {
+        for (Local const* const parameter : function->parameters) {
+            if (parameter != function->context && program.locate(parameter->span) == name) {
+                return keep_parameter_name(tokens, name, *parameter);
+            }
         }
+    }
+    for (StoredDeclaration const& declared : locals.declarations) {
+        std::optional<Span> const statement = program.locate(declared.statement);
+        if (!statement || !statement->contains(name)) {
+            continue;
+        }
+        std::uint32_t const first = tokens.first_from(statement->begin);
+        std::vector<Reference> const variables = variables_of(program, declared, *statement);
+        auto const renamed = std::ranges::find(variables, name, &Reference::span);
+        if (renamed == variables.end() || !begins_declaration(tokens, first)) {
+            continue;
+        }
+        if (!target_as<Local>(renamed->target)->stored_as.empty()) {
+            return {};
+        }
+        std::string names;
+        for (Reference const& variable : variables) {
+            names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ",
+                                 target_as<Local>(variable.target)->name);
+        }
+        // The statement may already have `@was(step: …)`.
+        std::uint32_t const opener = annotation_before(tokens, first);
+        if (opener != no_token && tokens.text(opener - 1) == "was") {
+            return {insertion(tokens, opener + 1, names + ", ")};
+        }
+        return {insertion(tokens, first, fmt::format("@was({}) ", names))};
     }
     return {};
 }
@@ -192,6 +331,19 @@ std::vector<Edit> keep_member_name(OutlineEntry const& entry, source::SourceFile
              fmt::format("@was(\"{}\") ", entry.name)}};
 }
 
+/// A workflow stores the variables of a function with steps under the function's first name.
+std::vector<Edit> keep_function_name(OutlineEntry entry, source::SourceFile const& file,
+                                     std::string_view new_name)
+{
+    using enum TokenKind;
+    Tokens const tokens{file};
+    std::uint32_t const first = tokens.first_from(entry.span.begin);
+    if (is_among(tokens.kind(first - 1), {keyword_pub, word_export})) {
+        entry.span.begin = tokens.span(first - 1).begin;
+    }
+    return keep_member_name(entry, file, new_name);
+}
+
 /// A message type lists all its former names with `@was`, the most recent one first. A grain keeps
 /// its one stored name with `@name`.
 std::vector<Edit> keep_type_name(OutlineEntry const& entry, source::SourceFile const& file,
@@ -236,6 +388,11 @@ std::vector<Edit> keep_former_name(driver::Workspace& program, Target const& tar
     OutlineEntry const* const entry = find_entry(entries, name.begin);
     if (!entry) {
         return keep_variable_name(program, name);
+    }
+    if (auto const* const function = target_as<Function>(target)) {
+        return workflow::StepUsers{*program.environment()}.has_steps(*function)
+                   ? keep_function_name(*entry, file, new_name)
+                   : std::vector<Edit>{};
     }
     auto const* const actor = target_as<Actor>(target);
     auto const* const type = target_as<Variants>(target);
