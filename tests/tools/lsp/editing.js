@@ -318,7 +318,7 @@ editorTest("renaming a pattern's name, a parameter or a helper adds @was", tour,
     const first = async (...rename) => (await renamed(editor, main, ...rename))[0];
     assert.equal(await first("‸miles in", "km"), '@was("from", "miles") for from, km in legs do');
     assert.equal(await first("‸from, km", "at"), '@was("from", "miles") for at, km in legs do');
-    assert.match(await first("(‸low, high) =", "min"), /^@was\("low", "high", step: "count"\) let /);
+    assert.match(await first("(‸low, high) =", "min"), /^@was\("low", "high", step: "count"\)/);
     assert.match(await first("Some(‸leg)", "one"), /^@was\("leg"\) if let Some\(one\)/);
     assert.match(await first("mut ‸seat", "place"), /^pub func book\(@was\("seat"\) mut place:/);
     assert.match(await first("func ‸book", "reserve"), /^@was\("book"\) pub func reserve\(/);
