@@ -39,7 +39,8 @@ std::string constructor_text(std::string const& name, std::vector<cpp::Parameter
         text.pop_back();
         return text + " : " + initials + " {}\n";
     }
-    return text + list_text("    : " + initials, {}, "", 4) + "{\n}\n";
+    std::string const line = "    : " + initials;
+    return text + line + (line.size() + 3 <= 96 ? " {}\n" : "\n{\n}\n");
 }
 
 std::string members_text(std::vector<cpp::Field> const& constants,
@@ -81,9 +82,16 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
     for (std::string const& one : names) {
         items.push_back(fmt::format("\"{}\"", one));
     }
-    return list_text(
+    return filled_list_text(
         fmt::format("static constexpr std::array<std::string_view, {}> {}{{", items.size(), name),
         items, "};", 4);
+}
+
+/// Returns the declaration of an alias in a class.
+std::string alias_text(std::string const& name, std::string const& type)
+{
+    bool const fits = fmt::formatted_size("using {} = {};", name, type) <= 96;
+    return fmt::format("using {} ={}{};\n", name, fits ? " " : "\n    ", type);
 }
 
 /// Returns a literal like `"shop.Cart"`. A generic grain adds its type arguments.
@@ -111,11 +119,49 @@ std::string signature_traits(cpp::Actor const& actor)
                        actor.parameter_types, signature);
 }
 
+std::string grain_traits(cpp::Actor const& actor)
+{
+    if (!actor.grain) {
+        return {};
+    }
+    bool const is_workflow = !actor.workflow.empty();
+    std::string facts;
+    if (!is_workflow) {
+        facts += "static constexpr bool grain = true;\n";
+        facts += "static constexpr bool hibernates = true;\n";
+    }
+    facts += fmt::format("using key = std::tuple<{}>;\n", actor.parameter_types);
+    if (!actor.secret_key.empty()) {
+        facts += list_text("static constexpr bool secret_key[]{", actor.secret_key, "};", 4);
+    }
+    // The first revision is the default. A view names it, but a workflow inherits the name.
+    if (actor.revision != "1" || (actor.view && !is_workflow)) {
+        facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
+    }
+    if (!actor.persist.empty()) {
+        facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
+                             actor.persist);
+    }
+    if (!actor.persist_interval_ms.empty()) {
+        facts += fmt::format("static constexpr std::int64_t persist_interval_ms = {};\n",
+                             actor.persist_interval_ms);
+    }
+    if (actor.refuses_unknown) {
+        facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
+    }
+    if (!actor.durable) {
+        facts += "static constexpr bool durable = false;\n";
+    }
+    return facts;
+}
+
 std::string post_traits(cpp::Actor const& actor)
 {
-    std::string facts = actor.posts ? "static constexpr bool posts = true;\n" : "";
+    std::string facts;
     if (!actor.workflow.empty()) {
-        facts += fmt::format("using workflow = {};\n", actor.workflow);
+        facts += alias_text("workflow", actor.workflow);
+    } else if (actor.posts) {
+        facts += "static constexpr bool posts = true;\n";
     }
     if (!actor.condition_steps.empty()) {
         facts += names_text("condition_steps", actor.condition_steps);
@@ -139,9 +185,8 @@ std::string view_traits(cpp::Actor const& actor)
     if (!actor.view) {
         return {};
     }
-    return list_text(fmt::format("static constexpr std::array<janus::ViewColumn, {}> columns{{{{",
-                                 actor.view->columns.size()),
-                     actor.view->columns, "}};", 4) +
+    return list_text("static constexpr janus::ViewColumn columns[]{", actor.view->columns, "};",
+                     4) +
            fmt::format(
                "static constexpr janus::GrainView view{{name, \"{}\", revision, columns}};\n",
                actor.view->name);
@@ -189,30 +234,53 @@ std::string session_fields(std::vector<cpp::Field> state)
     return stored_text(state);
 }
 
+/// Returns `serialize`, or nothing if the class needs none or inherits it.
+std::string state_text(cpp::Actor const& actor)
+{
+    if (actor.base.empty()) {
+        return actor.durable ? serialize_text(stored_text(actor.state), 4) : "";
+    }
+    std::vector<std::string> arguments = archived_fields(actor.state);
+    if (arguments.empty()) {
+        return {};
+    }
+    arguments.insert(arguments.begin(), "archive");
+    return serialize_text(list_text("janus_serialize(", arguments, ");", 8), 4);
+}
+
+/// Returns the base clause that follows `head`. It begins a new line if it does not fit.
+std::string base_text(std::string const& head, std::string const& base)
+{
+    if (base.empty()) {
+        return {};
+    }
+    bool const fits = fmt::formatted_size("{} : {} {{", head, base) <= 100;
+    return (fits ? " : " : "\n    : ") + base;
+}
+
 } // namespace
 
 std::string actor_class_text(cpp::Actor const& actor)
 {
-    std::string open = block(constructor_text(actor.name, actor.parameters, actor.constants));
-    open += list_text("janus::Behaviour run(", {inbox_parameter(actor)}, ");", 4);
+    std::string open;
+    if (!actor.aliased_message.empty()) {
+        open = block(alias_text(actor.message, actor.aliased_message));
+    }
+    open += block(constructor_text(actor.name, actor.parameters, actor.constants));
+    if (!actor.loop.empty()) {
+        open += list_text("janus::Behaviour run(", {inbox_parameter(actor)}, ");", 4);
+    }
     for (cpp::Function const& hook : actor.hooks) {
         open += signature_text(hook, false, ";", 4);
     }
-    if (std::string const stored = stored_text(actor.state); actor.durable && stored.empty()) {
-        open += "\ntemplate <class Archive> void serialize(Archive&, unsigned) {}\n";
-    } else if (actor.durable) {
-        open += "\n" + render("serialize.hpp.in", {{"stored", stored}});
-    }
+    std::string const state = state_text(actor);
+    open = std::ranges::count(state, '\n') > 1 ? joined_groups(open, state) : open + state;
     if (std::string const fields = session_fields(actor.state); !fields.empty()) {
         open += "\n" + render("session.hpp.in", {{"fields", fields}});
     }
-    if (actor.view) {
+    if (actor.view && !actor.view->members.empty()) {
         open += "\n" + list_text("auto janus_columns() const { return std::tie(",
                                  actor.view->members, "); }", 4);
-    }
-    if (!actor.workflow.empty()) {
-        open += list_text("auto janus_workflow() { return std::tie(", actor.workflow_members,
-                          "); }", 4);
     }
     if (actor.api && !actor.api->views.empty()) {
         open += view_entry_text(actor);
@@ -226,7 +294,9 @@ std::string actor_class_text(cpp::Actor const& actor)
     }
     std::string const members = members_text(actor.constants, actor.state);
     std::string const head = actor.template_head.empty() ? "" : actor.template_head + "\n";
-    return head + class_text(actor.doc, actor.name, "", open, joined_groups(functions, members));
+    std::string const base =
+        base_text("class " + actor.name, actor.base.empty() ? "" : "public " + actor.base);
+    return head + class_text(actor.doc, actor.name, base, open, joined_groups(functions, members));
 }
 
 std::string grain_type_text(cpp::Actor const& actor, std::string_view prefix)
@@ -242,30 +312,7 @@ std::string grain_type_text(cpp::Actor const& actor, std::string_view prefix)
 
 std::string actor_traits_text(cpp::Actor const& actor)
 {
-    std::string facts;
-    if (actor.grain) {
-        facts += "static constexpr bool grain = true;\n";
-        facts += "static constexpr bool hibernates = true;\n";
-        facts += fmt::format("using key = std::tuple<{}>;\n", actor.parameter_types);
-        if (!actor.secret_key.empty()) {
-            facts += list_text("static constexpr bool secret_key[]{", actor.secret_key, "};", 4);
-        }
-        facts += fmt::format("static constexpr std::uint32_t revision = {};\n", actor.revision);
-        if (!actor.persist.empty()) {
-            facts += fmt::format("static constexpr janus::Persist persist = janus::Persist::{};\n",
-                                 actor.persist);
-        }
-        if (!actor.persist_interval_ms.empty()) {
-            facts += fmt::format("static constexpr std::int64_t persist_interval_ms = {};\n",
-                                 actor.persist_interval_ms);
-        }
-        if (actor.refuses_unknown) {
-            facts += "static constexpr janus::Unknown evolve = janus::Unknown::refuse;\n";
-        }
-        if (!actor.durable) {
-            facts += "static constexpr bool durable = false;\n";
-        }
-    }
+    std::string facts = grain_traits(actor);
     facts += post_traits(actor) + view_traits(actor) + api_traits(actor) + signature_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
@@ -312,7 +359,11 @@ std::string actor_traits_text(cpp::Actor const& actor)
         facts += fmt::format("static constexpr std::int64_t expiry_ms = {};\n", actor.expiry_ms);
     }
     std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;
+    std::string const base =
+        base_text(fmt::format("{} struct janus::actor_traits<{}>", head, actor.qualified),
+                  actor.workflow.empty() ? "" : "janus::WorkflowTraits");
     return render("actor_traits.hpp.in", {{"template", head},
+                                          {"base", base},
                                           {"type", actor.qualified + actor.template_arguments},
                                           {"message", actor.traits_message},
                                           {"name", stored_name_text(actor)},

@@ -17,11 +17,11 @@ std::string lines_text(std::vector<std::string> const& lines)
     return text;
 }
 
-std::string list_text(std::string_view open, std::vector<std::string> const& items,
-                      std::string_view close, std::size_t indent)
+/// Completes the group that `layout` has opened with a list, and returns the lines.
+static std::string list_in(Layout& layout, std::string_view open,
+                           std::vector<std::string> const& items, std::string_view close,
+                           std::size_t indent)
 {
-    Layout layout;
-    layout.open_group();
     layout.text(open);
     for (std::size_t i = 0; i < items.size(); ++i) {
         layout.soft_break(i == 0 ? "" : " ");
@@ -33,11 +33,27 @@ std::string list_text(std::string_view open, std::vector<std::string> const& ite
     return layout.lines(indent);
 }
 
+std::string list_text(std::string_view open, std::vector<std::string> const& items,
+                      std::string_view close, std::size_t indent)
+{
+    Layout layout;
+    layout.open_group();
+    return list_in(layout, open, items, close, indent);
+}
+
+std::string filled_list_text(std::string_view open, std::vector<std::string> const& items,
+                             std::string_view close, std::size_t indent)
+{
+    Layout layout;
+    layout.open_fill();
+    return list_in(layout, open, items, close, indent);
+}
+
 std::string signature_text(cpp::Function const& function, bool definition, std::string_view end,
                            std::size_t indent)
 {
     Layout layout;
-    layout.open_group();
+    layout.open_fill();
     layout.text(!definition && function.is_static ? "static " : "");
     layout.text(function.result);
     layout.text(" ");

@@ -16,6 +16,10 @@ std::string lines_text(std::vector<std::string> const& lines);
 std::string list_text(std::string_view open, std::vector<std::string> const& items,
                       std::string_view close, std::size_t indent);
 
+/// Returns the same as `list_text`, but with as many items on each line as fit.
+std::string filled_list_text(std::string_view open, std::vector<std::string> const& items,
+                             std::string_view close, std::size_t indent);
+
 /// Returns a signature like "void Counter::on_get(janus::Reply<int> reply)", followed by `end`.
 std::string signature_text(lowering::cpp::Function const& function, bool definition,
                            std::string_view end, std::size_t indent);

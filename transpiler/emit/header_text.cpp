@@ -190,7 +190,7 @@ HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, 
     if (!unit.types_elsewhere) {
         types = types_text(unit);
         for (cpp::DataType const& type : unit.types) {
-            append(facts, type_facts_text(type));
+            facts += type_facts_text(type);
         }
     }
     std::string traits;

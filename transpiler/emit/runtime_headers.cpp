@@ -3,6 +3,7 @@
 #include <array>
 #include <cctype>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -31,8 +32,10 @@ constexpr std::array headers{
     Header{"detail/foreign/cpp_result.hpp", " extern_result returns_intact "},
     Header{"detail/foreign/stand_in.hpp", " Replaceable begin_stand_ins "},
     Header{"detail/foreign/zig_call.hpp", " ZigFrame call_zig "},
+    Header{"detail/grain/make_grain_ref.hpp", " grain_ref "},
     Header{"detail/grain/workflow_frame.hpp",
            " frame_allow frame_keep frame_null_if_missing frame_require "},
+    Header{"detail/grain/workflow_grain.hpp", " WorkflowGrain WorkflowTraits workflow_handle "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},
     Header{"detail/message/strips.hpp", " Strips endless outlined "},
@@ -73,6 +76,20 @@ constexpr std::array headers{
     Header{"workflow.hpp", " workflow_ask "},
 };
 
+/// A file that includes the first header of a pair need not name the second.
+constexpr std::pair<std::string_view, std::string_view> nested_headers[] = {
+    {"janus/detail/grain/make_grain_ref.hpp", "janus/grain_ref.hpp"},
+    {"janus/detail/grain/workflow_grain.hpp", "janus/detail/grain/workflow_protocol.hpp"},
+    {"janus/detail/grain/workflow_grain.hpp", "janus/grain.hpp"},
+    {"janus/detail/grain/workflow_grain.hpp", "janus/grain_view.hpp"},
+    {"janus/detail/grain/workflow_grain.hpp", "janus/workflow.hpp"},
+};
+
+std::string include_line(std::string_view header)
+{
+    return fmt::format("#include <{}>\n", header);
+}
+
 /// Returns the identifier after each `janus::`.
 std::set<std::string_view> names_in(std::string_view text)
 {
@@ -108,9 +125,15 @@ std::string runtime_includes(lowering::cpp::Unit const& unit, std::string_view t
             }
         }
     }
+    for (auto const& [outer, inner] : nested_headers) {
+        if (needed.contains(std::string(outer)) ||
+            included.find(include_line(outer)) != included.npos) {
+            needed.erase(std::string(inner));
+        }
+    }
     std::string lines;
     for (std::string const& header : needed) {
-        std::string const line = fmt::format("#include <{}>\n", header);
+        std::string const line = include_line(header);
         if (included.find(line) == included.npos) {
             lines += line;
         }

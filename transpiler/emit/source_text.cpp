@@ -17,10 +17,22 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
+/// Joins the fields and the columns of a schema, each of which has a line of its own.
+std::string join_json_rows(std::string json)
+{
+    constexpr std::string_view gap = "\n    ";
+    std::string const row = fmt::format("{}[", gap);
+    for (std::size_t at = json.find(row); at != json.npos; at = json.find(row, at)) {
+        json.replace(at, gap.size(), json[at - 1] == ',' ? " " : "");
+    }
+    return json;
+}
+
 /// Breaks each long line after a comma, and prefers the commas of the outermost values.
 std::string wrap_json(std::string json)
 {
     constexpr std::size_t max_line = 100;
+    constexpr std::size_t min_line = 24; // An earlier break would leave the line almost empty.
     constexpr std::string_view continuation = "\n        ";
     std::size_t line = 0;
     std::size_t gap = 0; // the best space to replace, if it comes after `line`
@@ -36,7 +48,7 @@ std::string wrap_json(std::string json)
             line = at + 1;
         } else if (c == '[' || c == '{' || c == ']' || c == '}') {
             depth += c == '[' || c == '{' ? 1 : -1;
-        } else if (c == ' ' && at > line && json[at - 1] == ',' &&
+        } else if (c == ' ' && at > line + min_line && json[at - 1] == ',' &&
                    (gap <= line || depth <= gap_depth)) {
             gap = at;
             gap_depth = depth;
@@ -133,21 +145,27 @@ std::string tables_text(cpp::Unit const& unit)
             text += wire_text(type) + settings_text(type);
         }
     }
+    std::string instances;
+    std::string schemas;
     auto const add_schema = [&](auto const& grain) {
-        text += "\n" + render("grain_schema.cpp.in", {{"namespace", unit.name_space},
-                                                      {"grain", grain.name},
-                                                      {"name", grain.stored_name},
-                                                      {"schema", wrap_json(grain.schema)}});
+        schemas += "\n" + render("grain_schema.cpp.in",
+                                 {{"grain", grain.name},
+                                  {"name", grain.stored_name},
+                                  {"schema", wrap_json(join_json_rows(grain.schema))}});
     };
     for (cpp::Actor const& actor : unit.actors) {
-        if (std::string const table = grain_type_text(actor); !table.empty()) {
-            text += text.empty() ? table : "\n" + table;
-        }
+        instances += grain_type_text(actor);
         if (!actor.schema.empty()) {
             add_schema(actor);
         }
     }
     std::ranges::for_each(unit.imported_schemas, add_schema);
+    text += (text.empty() || instances.empty() ? "" : "\n") + instances;
+    if (!schemas.empty()) {
+        text += fmt::format("{0}namespace {1}::janus_schemas {{\n{2}\n"
+                            "}}  // namespace {1}::janus_schemas\n",
+                            text.empty() ? "" : "\n", unit.name_space, schemas);
+    }
     return text;
 }
 
@@ -191,7 +209,9 @@ void define_actor(Writer& writer, cpp::Actor const& actor)
     if (actor.template_head.empty()) {
         writer.text(fmt::format("// {}\n{}", actor.section, lines_text(actor.comments)));
     }
-    writer.text(actor_run_text(actor));
+    if (!actor.loop.empty()) {
+        writer.text(actor_run_text(actor));
+    }
     for (cpp::Function const& hook : actor.hooks) {
         define(writer, hook);
     }

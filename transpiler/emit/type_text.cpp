@@ -16,6 +16,8 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
+constexpr std::size_t max_columns = 100;
+
 std::string fields_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
@@ -108,22 +110,20 @@ std::string recursion_marker(bool is_recursive)
     return is_recursive ? "using janus_recursive = void;\n" : "";
 }
 
+/// `indent` is the column of the members.
 std::string record_text(std::string const& name, std::string const& head, cpp::Lines const& doc,
                         std::vector<cpp::Field> const& fields, std::string equality,
-                        std::string const& more = {})
+                        std::string const& more, std::size_t indent)
 {
     std::string const stored = stored_text(fields);
-    Fields values{{"doc", lines_text(doc)},
-                  {"template", head},
-                  {"name", name},
-                  {"fields", fields_text(fields) + more},
-                  {"equality", recursion_marker(has_recursive_field(fields)) +
-                                   default_functions_text(fields) + equality}};
-    if (stored.empty()) {
-        return render("struct_empty.hpp.in", values);
-    }
-    values.emplace_back("stored", stored);
-    return render("struct.hpp.in", values);
+    return render(stored.empty() ? "struct_empty.hpp.in" : "struct.hpp.in",
+                  {{"doc", lines_text(doc)},
+                   {"template", head},
+                   {"name", name},
+                   {"fields", fields_text(fields) + more},
+                   {"equality", recursion_marker(has_recursive_field(fields)) +
+                                    default_functions_text(fields) + equality},
+                   {"serialize", serialize_text(stored, indent)}});
 }
 
 /// Returns the function through which a query reads and writes the fields of a row.
@@ -158,11 +158,10 @@ std::vector<std::string> case_names(cpp::DataType const& type)
     return names;
 }
 
-/// Returns the member that names the reply field of a case of a generic message, because
-/// `janus::reply_field` cannot be specialised for a class nested in a template.
-std::string reply_member(cpp::DataType const& type, cpp::Case const& one)
+/// Returns the member from which `janus::reply_field` learns the reply field of a case.
+std::string reply_member(cpp::Case const& one)
 {
-    if (type.template_head.empty() || one.reply_field.empty()) {
+    if (one.reply_field.empty()) {
         return {};
     }
     return fmt::format("static constexpr auto reply_pointer = &{}::{};\n", one.name,
@@ -180,6 +179,16 @@ std::string first_case_text(cpp::DataType const& type)
     return begins_with_defaults ? " value = " + type.cases[0].name + "{};" : " value;";
 }
 
+/// Returns the definition of an enum whose head is at column `indent`.
+std::string enumerators_text(std::string const& head, std::vector<std::string> const& items,
+                             std::size_t indent)
+{
+    std::string const line = fmt::format("{} {{ {} }};", head, fmt::join(items, ", "));
+    return indent + line.size() <= max_columns
+               ? line + "\n"
+               : list_text(head + " {", items, ",", indent) + "};\n";
+}
+
 std::string sum_text(cpp::DataType const& type)
 {
     std::string cases;
@@ -188,7 +197,7 @@ std::string sum_text(cpp::DataType const& type)
     for (cpp::Case const& one : type.cases) {
         cases += record_text(one.name, {}, one.doc, one.fields,
                              equality_text(one.name, one.fields, type.defers_equality),
-                             reply_member(type, one));
+                             reply_member(one), 8);
         comparable = comparable && is_comparable(one.fields);
         is_recursive = is_recursive || has_recursive_field(one.fields);
     }
@@ -200,9 +209,9 @@ std::string sum_text(cpp::DataType const& type)
          {"template", type.template_head},
          {"name", type.name},
          {"cases", cases},
-         {"enumeration",
-          list_text("enum class Case : std::uint8_t { ", case_names(type), " };", 4)},
-         {"value", list_text("janus::Variant<", case_names(type), ">" + first_case_text(type), 4)},
+         {"enumeration", enumerators_text("enum class Case : std::uint8_t", case_names(type), 4)},
+         {"value",
+          filled_list_text("janus::Variant<", case_names(type), ">" + first_case_text(type), 4)},
          {"equality", recursion_marker(is_recursive) + equality}});
 }
 
@@ -227,7 +236,7 @@ std::string enum_text(cpp::DataType const& type)
                            number, body);
     }
     return lines_text(type.doc) +
-           list_text(fmt::format("enum class {} : {} {{ ", type.name, number), items, " };", 0);
+           enumerators_text(fmt::format("enum class {} : {}", type.name, number), items, 0);
 }
 
 std::string quoted_name(std::string const& name)
@@ -349,7 +358,7 @@ std::string facts_of(cpp::DataType const& type)
         for (cpp::Case const& one : type.cases) {
             items.push_back(quoted_name(one.stored_name));
         }
-        facts += list_text(
+        facts += filled_list_text(
             fmt::format("static constexpr std::array<std::string_view, {}> cases{{", count), items,
             "};", 4);
     }
@@ -376,25 +385,44 @@ std::string facts_of(cpp::DataType const& type)
 
 } // namespace
 
+std::vector<std::string> archived_fields(std::vector<cpp::Field> const& fields)
+{
+    std::vector<std::string> pairs;
+    for (cpp::Field const& field : fields) {
+        std::string const arguments =
+            fmt::format("{}, {}{}", quoted_name(field.stored_name), field.name,
+                        field.stored_as.empty() ? "" : ", " + quoted_name(field.stored_as));
+        if (field.stored && field.is_secret) {
+            pairs.push_back(fmt::format("janus::secret_field({})", arguments));
+        } else if (field.stored && !field.stored_as.empty()) {
+            pairs.push_back(fmt::format("janus::stored_field({})", arguments));
+        } else if (field.stored) {
+            pairs.push_back(fmt::format("boost::make_nvp({})", arguments));
+        } else if (field.local) {
+            pairs.push_back(fmt::format("janus::local_field({})", field.name));
+        }
+    }
+    return pairs;
+}
+
 std::string stored_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
-    for (cpp::Field const& field : fields) {
-        if (field.stored && field.is_secret) {
-            text += fmt::format("archive & janus::secret_field(\"{}\", {}{});\n", field.stored_name,
-                                field.name,
-                                field.stored_as.empty() ? "" : ", " + quoted_name(field.stored_as));
-        } else if (field.stored && !field.stored_as.empty()) {
-            text += fmt::format("archive & janus::stored_field(\"{}\", {}, \"{}\");\n",
-                                field.stored_name, field.name, field.stored_as);
-        } else if (field.stored) {
-            text += fmt::format("archive & boost::serialization::make_nvp(\"{}\", {});\n",
-                                field.stored_name, field.name);
-        } else if (field.local) {
-            text += fmt::format("archive & janus::local_field({});\n", field.name);
-        }
+    for (std::string const& pair : archived_fields(fields)) {
+        text += fmt::format("archive & {};\n", pair);
     }
     return text;
+}
+
+std::string serialize_text(std::string const& statements, std::size_t indent)
+{
+    if (statements.empty()) {
+        return "void serialize(auto&, unsigned) {}\n";
+    }
+    std::string const first = statements.substr(0, statements.find('\n'));
+    std::string const line = fmt::format("void serialize(auto& archive, unsigned) {{ {} }}", first);
+    bool const fits = first.size() + 1 == statements.size() && indent + line.size() <= max_columns;
+    return fits ? line + "\n" : render("serialize.hpp.in", {{"stored", statements}});
 }
 
 std::string type_text(cpp::DataType const& type)
@@ -405,7 +433,7 @@ std::string type_text(cpp::DataType const& type)
                            type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
                                : equality_text(type.name, type.fields, type.defers_equality),
-                           row_fields_text(type) + current_settings_text(type));
+                           row_fields_text(type) + current_settings_text(type), 4);
     case cpp::DataKind::sum:
         return sum_text(type);
     case cpp::DataKind::enumeration:
@@ -435,20 +463,10 @@ std::string type_facts_text(cpp::DataType const& type)
         return {};
     }
     std::string const head = type.template_head.empty() ? "template <>" : type.template_head;
-    std::string const spelled = type.qualified + type.template_arguments;
-    std::string text = render("type_info.hpp.in", {{"template", head},
-                                                   {"type", spelled},
-                                                   {"name", type.stored_name},
-                                                   {"facts", facts_of(type)}});
-    for (cpp::Case const& one : type.cases) {
-        if (one.reply_field.empty() || !type.template_head.empty()) {
-            continue;
-        }
-        text += render("reply_field.hpp.in", {{"template", "template <>"},
-                                              {"case", fmt::format("{}::{}", spelled, one.name)},
-                                              {"field", one.reply_field}});
-    }
-    return text;
+    return render("type_info.hpp.in", {{"template", head},
+                                       {"type", type.qualified + type.template_arguments},
+                                       {"name", type.stored_name},
+                                       {"facts", facts_of(type)}});
 }
 
 std::string settings_text(cpp::DataType const& type)

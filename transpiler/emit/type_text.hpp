@@ -10,7 +10,7 @@ namespace janus::emit {
 /// Returns the definition of the type, which belongs inside the module's namespace.
 std::string type_text(lowering::cpp::DataType const& type);
 
-/// Returns `type_info` and `reply_field`, which belong outside of it, or an empty string.
+/// Returns `type_info`, which belongs outside of it, or an empty string.
 std::string type_facts_text(lowering::cpp::DataType const& type);
 
 /// Returns the definition of a message's `wire` or an error's `codec`, or an empty string.
@@ -19,7 +19,13 @@ std::string wire_text(lowering::cpp::DataType const& type);
 /// Returns the code that declares the fields of a `@settings` struct as options, or nothing.
 std::string settings_text(lowering::cpp::DataType const& type);
 
-/// Returns the body of `serialize`, with one line for each stored field.
+/// Returns the name-value pair of each field that an archive visits.
+std::vector<std::string> archived_fields(std::vector<lowering::cpp::Field> const& fields);
+
+/// Returns the statements that pass the fields to an archive, one on each line.
 std::string stored_text(std::vector<lowering::cpp::Field> const& fields);
+
+/// Returns `serialize` with these statements, for a class whose members are at column `indent`.
+std::string serialize_text(std::string const& statements, std::size_t indent);
 
 } // namespace janus::emit

@@ -130,7 +130,8 @@ struct Impl {
 struct View {
     std::string name;                 // of the SQL view, or empty
     std::vector<std::string> columns; // the initialisers of `janus::ViewColumn`
-    std::vector<std::string> members; // the exposed members of the class, without the key
+    /// The exposed members of the class, without the key. Empty if the base class lists them.
+    std::vector<std::string> members;
 };
 
 /// The messages that clients can send to a grain, each named like "TableMsg.Play".
@@ -148,15 +149,17 @@ struct Actor {
     std::string template_arguments; // "<T>"
     Lines doc;
     Lines comments;
-    std::string section;        // "actor Counter"
-    std::string message;        // type of a message
-    std::string traits_message; // `message` as spelled outside of the namespace
+    std::string base;            // the base class of a workflow; empty for any other actor
+    std::string section;         // "actor Counter"
+    std::string message;         // type of a message
+    std::string aliased_message; // if set, the class declares `message` as an alias of this type
+    std::string traits_message;  // `message` as spelled outside of the namespace
     std::vector<Parameter> parameters;
     std::vector<Field> constants; // the constructor's parameters as members
     std::vector<Field> state;
     std::vector<Function> hooks;     // public
     std::vector<Function> functions; // private, in order of definition; `handle` comes first
-    std::vector<Stmt> loop;          // the body of the loop in `run`
+    std::vector<Stmt> loop;          // the body of the loop in `run`; empty if `run` is inherited
     std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
@@ -177,8 +180,7 @@ struct Actor {
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor
-    std::vector<std::string> condition_steps;  // the names of its `step.until`s
-    std::vector<std::string> workflow_members; // the fields that the runtime writes
+    std::vector<std::string> condition_steps; // the names of its `step.until`s
     std::string max_post_attempts;
     std::string key_retention_ms;
     std::string idle_timeout_ms;

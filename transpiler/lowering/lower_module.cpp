@@ -57,6 +57,7 @@ public:
         for (auto const& [name, header] : module_.program.library_headers) {
             unit_.library_headers.emplace(name, header);
         }
+        note_private_rows();
         lower_data_types(module_, needs.together, sources_, unit_);
         for (std::size_t at = 0; at < unit_.types.size(); ++at) {
             if (unit_.types[at].kind != cpp::DataKind::forward &&
@@ -75,6 +76,7 @@ public:
         check_cpp_types(module_, unit_);
         unit_.not_simulable = functions_not_simulable(module_);
         lower_anonymous_structs(module_, unit_);
+        remove_unused_rows();
         unit_.closing_comments = module_.comments.take_outside_tests(from_, ~std::uint32_t{0});
         unit_.compares = module_.compares;
         unit_.runs_tests = options_.tests && options_.main && module.entry;
@@ -91,6 +93,32 @@ public:
     }
 
 private:
+    /// Lists the rows of queries that no other module can use. Siblings share their types, and the
+    /// default methods of a trait are lowered in the modules that implement the trait.
+    void note_private_rows()
+    {
+        auto const& declarations = module_.module.declarations;
+        if (module_.module.siblings || std::ranges::any_of(declarations, &Declaration::trait)) {
+            return;
+        }
+        for (Declaration const& declared : declarations) {
+            if (declared.structure && declared.structure->is_row && !declared.structure->visible) {
+                module_.unused_rows.insert(declared.structure);
+            }
+        }
+    }
+
+    /// Every workflow has a row, but few programs query a private one.
+    void remove_unused_rows()
+    {
+        for (Entity const* const row : module_.unused_rows) {
+            std::erase_if(unit_.types, [&](cpp::DataType const& type) {
+                return type.name == module_.names.simple(row) &&
+                       type.name_space == unit_.name_space;
+            });
+        }
+    }
+
     /// Makes the function that was defined last begin without the stand-ins of earlier tests.
     void begin_stand_ins(cpp::Expr is_simulated)
     {

@@ -68,6 +68,7 @@ std::string ModuleContext::spell(Entity const& entity) const
     if (!entity.cpp_name.empty()) {
         return entity.cpp_name;
     }
+    unused_rows.erase(&entity);
     return entity.module ? spell_in(entity.module, names.simple(&entity))
                          : "janus::" + std::string(entity.name);
 }

@@ -42,6 +42,9 @@ struct ModuleContext {
     /// The anonymous structs that have been spelled, by their C++ names. The header defines them.
     mutable std::map<std::string, semantics::Struct const*> anonymous_structs;
 
+    /// The rows of queries that only this module can use, until their name is spelled.
+    mutable std::set<semantics::Entity const*> unused_rows;
+
     /// Type parameters that are spelled as their arguments in the current C++ scope.
     std::map<semantics::TypeRef, std::string> parameter_spellings;
 

@@ -1,6 +1,6 @@
 # What janusc writes, as a reader sees it: NAME.jan beside NAME.jan.hpp and NAME.jan.cpp (with
 # --no-line; lines_*.jan with #line). `JANUS_BLESS=1 ctest -L golden` rewrites them. Each golden
-# is also compiled, so that none can rot. The files in wallet/ come from examples/wallet.
+# is also compiled, so that none can rot. The files in the subfolders come from examples/.
 
 add_executable(golden_tests "${CMAKE_CURRENT_SOURCE_DIR}/golden_test.cpp")
 janus_own_target(golden_tests)

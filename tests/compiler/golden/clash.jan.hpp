@@ -10,10 +10,10 @@ struct Message {
     std::int64_t Message_ = 0;
 
     friend bool operator==(Message const&, Message const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("text", text);
-        archive & boost::serialization::make_nvp("Message", Message_);
+        archive & boost::make_nvp("text", text);
+        archive & boost::make_nvp("Message", Message_);
     }
 };
 
@@ -22,10 +22,10 @@ struct Clash2 {
     janus::String name;
 
     friend bool operator==(Clash2 const&, Clash2 const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("clash", clash);
-        archive & boost::serialization::make_nvp("name", name);
+        archive & boost::make_nvp("clash", clash);
+        archive & boost::make_nvp("name", name);
     }
 };
 
@@ -33,55 +33,46 @@ struct Clash {
     struct Message {
         ::clash::Message Message_;
         janus::Reply<::clash::Message> reply;
+        static constexpr auto reply_pointer = &Message::reply;
 
         friend bool operator==(Message const&, Message const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("Message", Message_);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("Message", Message_);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct Case_ {
         std::int64_t value;
 
         friend bool operator==(Case_ const&, Case_ const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("value", value);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("value", value); }
     };
     struct value_ {
         std::int64_t item0;
 
         friend bool operator==(value_ const&, value_ const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct clash {
         Clash2 clash_;
 
         friend bool operator==(clash const&, clash const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("clash", clash_);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("clash", clash_); }
     };
     struct Clash3 {
         janus::List<Clash2> xs;
         janus::HashMap<janus::String, Clash2> m;
 
         friend bool operator==(Clash3 const&, Clash3 const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("xs", xs);
-            archive & boost::serialization::make_nvp("m", m);
+            archive & boost::make_nvp("xs", xs);
+            archive & boost::make_nvp("m", m);
         }
     };
 
     enum class Case : std::uint8_t { Message, Case_, value_, clash, Clash3 };
-
     janus::Variant<Message, Case_, value_, clash, Clash3> value;
 
     friend bool operator==(Clash const&, Clash const&) = default;
@@ -92,20 +83,16 @@ enum class Color : std::int32_t { Red = 0, Green = 1, name = 2, cases = 3 };
 struct Err {
     struct value_ {
         friend bool operator==(value_ const&, value_ const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct Error {
         std::int64_t e;
 
         friend bool operator==(Error const&, Error const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("e", e);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("e", e); }
     };
 
     enum class Case : std::uint8_t { value_, Error };
-
     janus::Variant<value_, Error> value;
 
     friend bool operator==(Err const&, Err const&) = default;
@@ -117,26 +104,16 @@ template <> struct janus::type_info<clash::Message> {
     static constexpr std::string_view name = "clash.Message";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<clash::Clash2> {
     static constexpr std::string_view name = "clash.Clash2";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<clash::Clash> {
     static constexpr std::string_view name = "clash.Clash";
     static constexpr std::array<std::string_view, 5> cases{
-        "Message",
-        "Case",
-        "value",
-        "clash",
-        "Clash3"};
+        "Message", "Case", "value", "clash", "Clash3"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<clash::Clash::Message> {
-    static constexpr auto pointer = &clash::Clash::Message::reply;
-};
-
 template <> struct janus::type_info<clash::Color> {
     static constexpr std::string_view name = "clash.Color";
     static constexpr std::array<janus::EnumCase<clash::Color>, 4> cases{{
@@ -145,7 +122,6 @@ template <> struct janus::type_info<clash::Color> {
         {clash::Color::name, "name"},
         {clash::Color::cases, "cases"}}};
 };
-
 template <> struct janus::type_info<clash::Err> {
     static constexpr std::string_view name = "clash.Err";
     static constexpr bool is_error = true;
@@ -168,9 +144,7 @@ std::int64_t shadow(std::int64_t x);
 class clash {
 public:
     clash(std::int64_t clash_2, janus::String name_)
-        : clash_(clash_2), name(std::move(name_))
-    {
-    }
+        : clash_(clash_2), name(std::move(name_)) {}
 
     janus::Behaviour run(janus::Mailbox<Clash>& inbox_2);
 

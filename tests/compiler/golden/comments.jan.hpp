@@ -22,10 +22,10 @@ struct Span {
     std::int64_t high = 0;
 
     friend bool operator==(Span const&, Span const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("low", low);
-        archive & boost::serialization::make_nvp("high", high);
+        archive & boost::make_nvp("low", low);
+        archive & boost::make_nvp("high", high);
     }
 };
 
@@ -35,23 +35,22 @@ struct GaugeMsg {
         std::int64_t high;
 
         friend bool operator==(Set const&, Set const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("low", low);
-            archive & boost::serialization::make_nvp("high", high);
+            archive & boost::make_nvp("low", low);
+            archive & boost::make_nvp("high", high);
         }
     };
     struct Reset {
         friend bool operator==(Reset const&, Reset const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct Clear {
         friend bool operator==(Clear const&, Clear const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Set, Reset, Clear };
-
     janus::Variant<Set, Reset, Clear> value;
 
     friend bool operator==(GaugeMsg const&, GaugeMsg const&) = default;
@@ -65,13 +64,11 @@ template <> struct janus::type_info<comments::Level> {
         {comments::Level::Low, "Low"},
         {comments::Level::High, "High"}}};
 };
-
 template <> struct janus::type_info<comments::Span> {
     static constexpr std::string_view name = "comments.Span";
     static constexpr bool is_plain = true;
     static constexpr janus::RenamedInJson json_names[]{{"low", "from"}};
 };
-
 template <> struct janus::type_info<comments::GaugeMsg> {
     static constexpr std::string_view name = "comments.GaugeMsg";
     static constexpr bool is_plain = true;
@@ -93,7 +90,7 @@ public:
 
     janus::Behaviour run(janus::Mailbox<GaugeMsg>& inbox);
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
         archive & janus::stored_field("total", total, "sum");
     }
@@ -119,11 +116,8 @@ template <> struct janus::actor_traits<comments::Gauge> {
     static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 1;
     static constexpr bool has_transient_state = true;
     static constexpr std::array<std::string_view, 3> writing_messages{
-        "GaugeMsg.Set",
-        "GaugeMsg.Reset",
-        "GaugeMsg.Clear"};
+        "GaugeMsg.Set", "GaugeMsg.Reset", "GaugeMsg.Clear"};
 };
 extern template struct janus::grain_table<comments::Gauge>;

@@ -30,7 +30,9 @@ fs::path source_of(std::string const& name)
 
 std::vector<std::string> programs()
 {
-    std::vector<std::string> names{"wallet/main"};
+    // The orders need the headers of the two modules that they import.
+    std::vector<std::string> names{"marketplace/config", "marketplace/orders",
+                                   "marketplace/products", "wallet/main"};
     for (fs::directory_entry const& entry : fs::directory_iterator(folder)) {
         if (entry.path().extension() == ".jan")
             names.push_back(entry.path().stem().string());

@@ -12,10 +12,7 @@ struct Sq {
     std::int32_t side = 0;
 
     friend bool operator==(Sq const&, Sq const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("side", side);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("side", side); }
 };
 
 struct Rc {
@@ -23,10 +20,10 @@ struct Rc {
     std::int32_t h = 0;
 
     friend bool operator==(Rc const&, Rc const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("w", w);
-        archive & boost::serialization::make_nvp("h", h);
+        archive & boost::make_nvp("w", w);
+        archive & boost::make_nvp("h", h);
     }
 };
 
@@ -38,10 +35,10 @@ struct Node {
 
     using janus_recursive = void;
     friend bool operator==(Node const&, Node const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("name", name);
-        archive & boost::serialization::make_nvp("children", children);
+        archive & boost::make_nvp("name", name);
+        archive & boost::make_nvp("children", children);
     }
 };
 
@@ -54,29 +51,22 @@ struct Stack {
     {
         return left.items == right.items;
     }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("items", items);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("items", items); }
 };
 
 struct E {
     struct A {
         friend bool operator==(A const&, A const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct B {
         std::int32_t n;
 
         friend bool operator==(B const&, B const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("n", n);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("n", n); }
     };
 
     enum class Case : std::uint8_t { A, B };
-
     janus::Variant<A, B> value;
 
     friend bool operator==(E const&, E const&) = default;
@@ -87,10 +77,10 @@ struct fields_t {
     janus::String Case;
 
     friend bool operator==(fields_t const&, fields_t const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("M", M);
-        archive & boost::serialization::make_nvp("Case", Case);
+        archive & boost::make_nvp("M", M);
+        archive & boost::make_nvp("Case", Case);
     }
 };
 
@@ -98,30 +88,27 @@ struct M {
     struct Go {
         std::int64_t n;
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &Go::reply;
 
         friend bool operator==(Go const&, Go const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("n", n);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("n", n);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct Calc {
         fields_t item0;
 
         friend bool operator==(Calc const&, Calc const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct Bad {
         friend bool operator==(Bad const&, Bad const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Go, Calc, Bad };
-
     janus::Variant<Go, Calc, Bad> value;
 
     friend bool operator==(M const&, M const&) = default;
@@ -151,22 +138,18 @@ template <> struct janus::type_info<language::Sq> {
     static constexpr std::string_view name = "language.Sq";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<language::Rc> {
     static constexpr std::string_view name = "language.Rc";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<language::Node> {
     static constexpr std::string_view name = "language.Node";
     static constexpr bool is_plain = true;
 };
-
 template <class T> struct janus::type_info<language::Stack<T>> {
     static constexpr std::string_view name = "language.Stack";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<language::E> {
     static constexpr std::string_view name = "language.E";
     static constexpr bool is_error = true;
@@ -174,19 +157,14 @@ template <> struct janus::type_info<language::E> {
     static constexpr std::array<std::string_view, 2> cases{"A", "B"};
     static janus::ErrorCodec const codec;
 };
-
 template <> struct janus::type_info<language::fields_t> {
     static constexpr std::string_view name = "language.fields_t";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<language::M> {
     static constexpr std::string_view name = "language.M";
     static constexpr std::array<std::string_view, 3> cases{"Go", "Calc", "Bad"};
     static janus::WireMessage const wire;
-};
-template <> struct janus::reply_field<language::M::Go> {
-    static constexpr auto pointer = &language::M::Go::reply;
 };
 
 namespace language {

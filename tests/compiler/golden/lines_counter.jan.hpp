@@ -9,20 +9,17 @@ namespace lines_counter {
 struct CounterMsg {
     struct increment {
         friend bool operator==(increment const&, increment const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct get {
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &get::reply;
 
         friend bool operator==(get const&, get const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("reply", reply);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("reply", reply); }
     };
 
     enum class Case : std::uint8_t { increment, get };
-
     janus::Variant<increment, get> value;
 
     friend bool operator==(CounterMsg const&, CounterMsg const&) = default;
@@ -34,9 +31,6 @@ template <> struct janus::type_info<lines_counter::CounterMsg> {
     static constexpr std::string_view name = "lines_counter.CounterMsg";
     static constexpr std::array<std::string_view, 2> cases{"increment", "get"};
     static janus::WireMessage const wire;
-};
-template <> struct janus::reply_field<lines_counter::CounterMsg::get> {
-    static constexpr auto pointer = &lines_counter::CounterMsg::get::reply;
 };
 
 namespace lines_counter {

@@ -38,13 +38,8 @@ janus::Behaviour Grid::run(janus::Mailbox<GridMsg>& inbox)
 // Returns the task of the matching arm, or an empty task if that arm never waits.
 janus::Task<> Grid::handle(GridMsg& message)
 {
-    switch (janus::which(message)) {
-    case GridMsg::Case::Add: {
-        auto& [row] = janus::as<GridMsg::Add>(message);
-        return on_Add(std::move(row));
-    }
-    }
-    return {};
+    auto& [row] = janus::as<GridMsg::Add>(message);
+    return on_Add(std::move(row));
 }
 
 // | Add { row } =>

@@ -10,14 +10,10 @@ struct GridMsg {
         janus::List<std::int64_t> row;
 
         friend bool operator==(Add const&, Add const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("row", row);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("row", row); }
     };
 
     enum class Case : std::uint8_t { Add };
-
     janus::Variant<Add> value;
 
     friend bool operator==(GridMsg const&, GridMsg const&) = default;

@@ -11,10 +11,10 @@ struct template_ {
     janus::String class_;
 
     friend bool operator==(template_ const&, template_ const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("int", int_);
-        archive & boost::serialization::make_nvp("class", class_);
+        archive & boost::make_nvp("int", int_);
+        archive & boost::make_nvp("class", class_);
     }
 };
 
@@ -23,27 +23,24 @@ struct delete_ {
         std::int64_t namespace_;
 
         friend bool operator==(new_ const&, new_ const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("namespace", namespace_);
+            archive & boost::make_nvp("namespace", namespace_);
         }
     };
     struct register_ {
         janus::Reply<std::int64_t> item0;
+        static constexpr auto reply_pointer = &register_::item0;
 
         friend bool operator==(register_ const&, register_ const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct EOF_ {
         friend bool operator==(EOF_ const&, EOF_ const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { new_, register_, EOF_ };
-
     janus::Variant<new_, register_, EOF_> value;
 
     friend bool operator==(delete_ const&, delete_ const&) = default;
@@ -55,14 +52,10 @@ template <> struct janus::type_info<names::template_> {
     static constexpr std::string_view name = "names.template";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<names::delete_> {
     static constexpr std::string_view name = "names.delete";
     static constexpr std::array<std::string_view, 3> cases{"new", "register", "EOF"};
     static janus::WireMessage const wire;
-};
-template <> struct janus::reply_field<names::delete_::register_> {
-    static constexpr auto pointer = &names::delete_::register_::item0;
 };
 
 namespace names {

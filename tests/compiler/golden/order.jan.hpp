@@ -2,10 +2,7 @@
 #pragma once
 
 #include <janus/core.hpp>
-#include <janus/detail/grain/workflow_protocol.hpp>
-#include <janus/grain.hpp>
-#include <janus/grain_view.hpp>
-#include <janus/workflow.hpp>
+#include <janus/detail/grain/workflow_grain.hpp>
 
 namespace order {
 
@@ -13,10 +10,7 @@ struct Parcel {
     std::int64_t number = 0;
 
     friend bool operator==(Parcel const&, Parcel const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("number", number);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("number", number); }
 };
 
 struct Cart {
@@ -26,12 +20,12 @@ struct Cart {
     janus::List<Parcel> parcels;
 
     friend bool operator==(Cart const&, Cart const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("item", item);
-        archive & boost::serialization::make_nvp("count", count);
-        archive & boost::serialization::make_nvp("total", total);
-        archive & boost::serialization::make_nvp("parcels", parcels);
+        archive & boost::make_nvp("item", item);
+        archive & boost::make_nvp("count", count);
+        archive & boost::make_nvp("total", total);
+        archive & boost::make_nvp("parcels", parcels);
     }
 };
 
@@ -39,26 +33,23 @@ struct StockMsg {
     struct Reserve {
         std::int64_t count;
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &Reserve::reply;
 
         friend bool operator==(Reserve const&, Reserve const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("count", count);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("count", count);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct Release {
         std::int64_t hold;
 
         friend bool operator==(Release const&, Release const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("hold", hold);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("hold", hold); }
     };
 
     enum class Case : std::uint8_t { Reserve, Release };
-
     janus::Variant<Reserve, Release> value;
 
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
@@ -69,72 +60,28 @@ struct OrderMsg {
         bool yes;
 
         friend bool operator==(Decide const&, Decide const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("yes", yes);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("yes", yes); }
     };
 
     enum class Case : std::uint8_t { Decide };
-
     janus::Variant<Decide> value;
 
     friend bool operator==(OrderMsg const&, OrderMsg const&) = default;
-};
-
-struct ShipmentRow {
-    janus::String order;
-    std::int64_t number = 0;
-    janus::WorkflowStatus status{};
-    janus::String step;
-    janus::String error;
-
-    auto janus_fields() { return std::tie(order, number, status, step, error); }
-
-    friend bool operator==(ShipmentRow const&, ShipmentRow const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("order", order);
-        archive & boost::serialization::make_nvp("number", number);
-        archive & boost::serialization::make_nvp("status", status);
-        archive & boost::serialization::make_nvp("step", step);
-        archive & boost::serialization::make_nvp("error", error);
-    }
-};
-
-struct OrderRow {
-    janus::String id;
-    janus::WorkflowStatus status{};
-    janus::String step;
-    janus::String error;
-
-    auto janus_fields() { return std::tie(id, status, step, error); }
-
-    friend bool operator==(OrderRow const&, OrderRow const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("id", id);
-        archive & boost::serialization::make_nvp("status", status);
-        archive & boost::serialization::make_nvp("step", step);
-        archive & boost::serialization::make_nvp("error", error);
-    }
 };
 
 struct ShipmentFrame {
     janus::Set<janus::String> defined;
 
     friend bool operator==(ShipmentFrame const&, ShipmentFrame const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("defined", defined);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("defined", defined); }
 };
 
-enum class ShipmentPosition : std::int32_t { 
+enum class ShipmentPosition : std::int32_t {
     start = 0,
     transit = 1,
     on_run_returned = 2,
-    on_run_failed = 3 };
+    on_run_failed = 3,
+};
 
 struct OrderFrame {
     janus::Set<janus::String> defined;
@@ -149,22 +96,22 @@ struct OrderFrame {
     Parcel parcel;
 
     friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("defined", defined);
-        archive & boost::serialization::make_nvp("on_run.return.error", on_run_return_error);
-        archive & boost::serialization::make_nvp("hold", hold);
-        archive & boost::serialization::make_nvp("receipt", receipt);
-        archive & boost::serialization::make_nvp("for.sent.index", for_sent_index);
-        archive & boost::serialization::make_nvp("for.sent.items", for_sent_items);
-        archive & boost::serialization::make_nvp("sent", sent);
-        archive & boost::serialization::make_nvp("for.parcel.index", for_parcel_index);
-        archive & boost::serialization::make_nvp("for.parcel.items", for_parcel_items);
-        archive & boost::serialization::make_nvp("parcel", parcel);
+        archive & boost::make_nvp("defined", defined);
+        archive & boost::make_nvp("on_run.return.error", on_run_return_error);
+        archive & boost::make_nvp("hold", hold);
+        archive & boost::make_nvp("receipt", receipt);
+        archive & boost::make_nvp("for.sent.index", for_sent_index);
+        archive & boost::make_nvp("for.sent.items", for_sent_items);
+        archive & boost::make_nvp("sent", sent);
+        archive & boost::make_nvp("for.parcel.index", for_parcel_index);
+        archive & boost::make_nvp("for.parcel.items", for_parcel_items);
+        archive & boost::make_nvp("parcel", parcel);
     }
 };
 
-enum class OrderPosition : std::int32_t { 
+enum class OrderPosition : std::int32_t {
     start = 0,
     reserve = 1,
     errdefer_release = 2,
@@ -182,7 +129,8 @@ enum class OrderPosition : std::int32_t {
     shipped = 14,
     after_loop_shipped = 15,
     on_run_returned = 16,
-    on_run_failed = 17 };
+    on_run_failed = 17,
+};
 
 }  // namespace order
 
@@ -190,43 +138,25 @@ template <> struct janus::type_info<order::Parcel> {
     static constexpr std::string_view name = "order.Parcel";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<order::Cart> {
     static constexpr std::string_view name = "order.Cart";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<order::StockMsg> {
     static constexpr std::string_view name = "order.StockMsg";
     static constexpr std::array<std::string_view, 2> cases{"Reserve", "Release"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<order::StockMsg::Reserve> {
-    static constexpr auto pointer = &order::StockMsg::Reserve::reply;
-};
-
 template <> struct janus::type_info<order::OrderMsg> {
     static constexpr std::string_view name = "order.OrderMsg";
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
 };
-
-template <> struct janus::type_info<order::ShipmentRow> {
-    static constexpr std::string_view name = "order.ShipmentRow";
-    static constexpr bool is_plain = true;
-};
-
-template <> struct janus::type_info<order::OrderRow> {
-    static constexpr std::string_view name = "order.OrderRow";
-    static constexpr bool is_plain = true;
-};
-
 template <> struct janus::type_info<order::ShipmentFrame> {
     static constexpr std::string_view name = "order.ShipmentFrame";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<order::ShipmentPosition> {
     static constexpr std::string_view name = "order.ShipmentPosition";
     static constexpr std::array<janus::EnumCase<order::ShipmentPosition>, 4> cases{{
@@ -235,11 +165,9 @@ template <> struct janus::type_info<order::ShipmentPosition> {
         {order::ShipmentPosition::on_run_returned, "on_run_returned"},
         {order::ShipmentPosition::on_run_failed, "on_run_failed"}}};
 };
-
 template <> struct janus::type_info<order::OrderFrame> {
     static constexpr std::string_view name = "order.OrderFrame";
 };
-
 template <> struct janus::type_info<order::OrderPosition> {
     static constexpr std::string_view name = "order.OrderPosition";
     static constexpr std::array<janus::EnumCase<order::OrderPosition>, 18> cases{{
@@ -266,9 +194,7 @@ template <> struct janus::type_info<order::OrderPosition> {
 namespace order {
 
 janus::Result<janus::String, janus::Error> charge(
-    janus::String const& order,
-    std::int64_t total,
-    janus::String const& key);
+    janus::String const& order, std::int64_t total, janus::String const& key);
 void refund_if_paid(janus::String const& order);
 
 class Stock {
@@ -276,11 +202,7 @@ public:
     explicit Stock(janus::String item_) : item(std::move(item_)) {}
 
     janus::Behaviour run(janus::Mailbox<StockMsg>& inbox);
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("held", held);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("held", held); }
 
 private:
     void handle(StockMsg& message);
@@ -291,82 +213,38 @@ private:
     std::int64_t held = 0;
 };
 
-class Shipment {
+class Shipment : public janus::WorkflowGrain<Parcel, janus::Unit, ShipmentFrame> {
 public:
     Shipment(janus::String order_, std::int64_t number_)
-        : order(std::move(order_)), number(number_)
-    {
-    }
+        : order(std::move(order_)), number(number_) {}
 
-    janus::Behaviour run(janus::Mailbox<janus::Workflow<Parcel, janus::Unit>>& inbox);
     void janus_resume();
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("status", status);
-        archive & boost::serialization::make_nvp("step", step);
-        archive & boost::serialization::make_nvp("error", error);
-        archive & boost::serialization::make_nvp("input", input);
-        archive & boost::serialization::make_nvp("output", output);
-        archive & boost::serialization::make_nvp("frame", frame);
-    }
-
-    auto janus_columns() const { return std::tie(status, step, error); }
-    auto janus_workflow() { return std::tie(status, step, error, input, output); }
-
 private:
-    void handle(janus::Workflow<Parcel, janus::Unit>& message);
-    void on_Start(Parcel argument);
-    void on_Result(janus::Reply<janus::Unit> reply);
-    void on_Cancel();
-
     janus::String const order;
     std::int64_t const number;
-    janus::WorkflowStatus status = janus::WorkflowStatus::New;
-    janus::String step;
-    janus::String error;
-    janus::Option<Parcel> input;
-    janus::Option<janus::Unit> output;
-    ShipmentFrame frame;
 };
 
-class Order {
+class Order : public janus::WorkflowGrain<Cart, janus::String, OrderFrame> {
 public:
+    using Message = janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>;
+
     explicit Order(janus::String id_) : id(std::move(id_)) {}
 
-    janus::Behaviour run(
-        janus::Mailbox<janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>>& inbox);
+    janus::Behaviour run(janus::Mailbox<Message>& inbox);
     janus::Task<> janus_resume();
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("status", status);
-        archive & boost::serialization::make_nvp("approved", approved);
-        archive & boost::serialization::make_nvp("step", step);
-        archive & boost::serialization::make_nvp("error", error);
-        archive & boost::serialization::make_nvp("input", input);
-        archive & boost::serialization::make_nvp("output", output);
-        archive & boost::serialization::make_nvp("frame", frame);
+        janus_serialize(archive, boost::make_nvp("approved", approved));
     }
 
-    auto janus_columns() const { return std::tie(status, step, error); }
-    auto janus_workflow() { return std::tie(status, step, error, input, output); }
-
 private:
-    void handle(janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>& message);
-    void on_Start(Cart argument);
-    void on_Result(janus::Reply<janus::String> reply);
-    void on_Cancel();
+    void handle(Message& message);
     void on_Decide(bool yes);
 
     janus::String const id;
-    janus::WorkflowStatus status = janus::WorkflowStatus::New;
     janus::Option<bool> approved;
-    janus::String step;
-    janus::String error;
-    janus::Option<Cart> input;
-    janus::Option<janus::String> output;
-    OrderFrame frame;
 };
 
 }  // namespace order
@@ -377,54 +255,37 @@ template <> struct janus::actor_traits<order::Stock> {
     static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 1;
     static constexpr std::array<std::string_view, 2> writing_messages{
-        "StockMsg.Reserve",
-        "StockMsg.Release"};
+        "StockMsg.Reserve", "StockMsg.Release"};
 };
 extern template struct janus::grain_table<order::Stock>;
 
-template <> struct janus::actor_traits<order::Shipment> {
+template <> struct janus::actor_traits<order::Shipment> : janus::WorkflowTraits {
     using message = janus::Workflow<order::Parcel, janus::Unit>;
     static constexpr std::string_view name = "order.Shipment";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String, std::int64_t>;
-    static constexpr std::uint32_t revision = 1;
-    static constexpr bool posts = true;
     using workflow = janus::Workflow<order::Parcel, janus::Unit>;
-    static constexpr std::array<janus::ViewColumn, 5> columns{{
+    static constexpr janus::ViewColumn columns[]{
         {"order", janus::ColumnType::text, janus::ColumnRole::key},
         {"number", janus::ColumnType::integer, janus::ColumnRole::key},
-        {"status", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"step", janus::ColumnType::text, janus::ColumnRole::plain},
-        {"error", janus::ColumnType::text, janus::ColumnRole::plain}}};
+        status_column, step_column, error_column};
     static constexpr janus::GrainView view{name, "", revision, columns};
     static constexpr std::array<std::string_view, 2> writing_messages{
-        "Workflow.Start",
-        "Workflow.Cancel"};
+        "Workflow.Start", "Workflow.Cancel"};
 };
 extern template struct janus::grain_table<order::Shipment>;
 
-template <> struct janus::actor_traits<order::Order> {
-    using message = janus::OneOf<order::OrderMsg, janus::Workflow<order::Cart, janus::String>>;
+template <> struct janus::actor_traits<order::Order> : janus::WorkflowTraits {
+    using message = order::Order::Message;
     static constexpr std::string_view name = "order.Order";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 1;
-    static constexpr bool posts = true;
     using workflow = janus::Workflow<order::Cart, janus::String>;
     static constexpr std::array<std::string_view, 1> condition_steps{"approval"};
-    static constexpr std::array<janus::ViewColumn, 4> columns{{
+    static constexpr janus::ViewColumn columns[]{
         {"id", janus::ColumnType::text, janus::ColumnRole::key},
-        {"status", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"step", janus::ColumnType::text, janus::ColumnRole::plain},
-        {"error", janus::ColumnType::text, janus::ColumnRole::plain}}};
+        status_column, step_column, error_column};
     static constexpr janus::GrainView view{name, "", revision, columns};
     static constexpr std::array<std::string_view, 3> writing_messages{
-        "OrderMsg.Decide",
-        "Workflow.Start",
-        "Workflow.Cancel"};
+        "OrderMsg.Decide", "Workflow.Start", "Workflow.Cancel"};
 };
 extern template struct janus::grain_table<order::Order>;

@@ -21,12 +21,9 @@ void Account::on_activate()
     janus::println(bank, "/", owner);
 }
 
-void Account::handle(AccountMsg& message)
+void Account::handle([[maybe_unused]] AccountMsg& message)
 {
-    switch (janus::which(message)) {
-    case AccountMsg::Case::Visit:
-        return on_Visit();
-    }
+    return on_Visit();
 }
 
 // | Visit =>
@@ -101,27 +98,18 @@ template struct janus::grain_table<queries::Account>;
 
 namespace queries::janus_schemas {
 
-janus::GrainSchema const Account{"queries.Account", R"json(
-{
+janus::GrainSchema const Account{"queries.Account", R"json({
   "name": "queries.Account", "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "i32", "String"],
-  "state": ["struct",
-    ["city", ["option", "String"]],
-    ["balance", "i64"],
-    ["tier", "queries.Tier"],
-    ["visits", "u64"],
-    ["notes", ["list", "String"]]],
-  "view": {"name": "accounts", "columns": [
-    ["bank", "integer", "key"],
-    ["owner", "text", "key"],
-    ["city", "text", "indexed"],
-    ["balance", "integer", "indexed"],
-    ["tier", "text", "indexed"],
-    ["visits", "u64", "plain"]]},
+  "state": ["struct", ["city", ["option", "String"]], ["balance", "i64"], ["tier", "queries.Tier"],
+        ["visits", "u64"], ["notes", ["list", "String"]]],
+  "view": {"name": "accounts",
+        "columns": [["bank", "integer", "key"], ["owner", "text", "key"],
+        ["city", "text", "indexed"], ["balance", "integer", "indexed"], ["tier", "text", "indexed"],
+        ["visits", "u64", "plain"]]},
   "types": {
     "queries.Tier": ["enum", ["Free", 0, "Free"], ["Gold", 1, "Gold"]]}
-}
-)json"};
+})json"};
 
 }  // namespace queries::janus_schemas
 

@@ -12,11 +12,10 @@ enum class Tier : std::int32_t { Free = 0, Gold = 1 };
 struct AccountMsg {
     struct Visit {
         friend bool operator==(Visit const&, Visit const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Visit };
-
     janus::Variant<Visit> value;
 
     friend bool operator==(AccountMsg const&, AccountMsg const&) = default;
@@ -33,14 +32,14 @@ struct AccountRow {
     auto janus_fields() { return std::tie(bank, owner, city, balance, tier, visits); }
 
     friend bool operator==(AccountRow const&, AccountRow const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("bank", bank);
-        archive & boost::serialization::make_nvp("owner", owner);
-        archive & boost::serialization::make_nvp("city", city);
-        archive & boost::serialization::make_nvp("balance", balance);
-        archive & boost::serialization::make_nvp("tier", tier);
-        archive & boost::serialization::make_nvp("visits", visits);
+        archive & boost::make_nvp("bank", bank);
+        archive & boost::make_nvp("owner", owner);
+        archive & boost::make_nvp("city", city);
+        archive & boost::make_nvp("balance", balance);
+        archive & boost::make_nvp("tier", tier);
+        archive & boost::make_nvp("visits", visits);
     }
 };
 
@@ -52,14 +51,12 @@ template <> struct janus::type_info<queries::Tier> {
         {queries::Tier::Free, "Free"},
         {queries::Tier::Gold, "Gold"}}};
 };
-
 template <> struct janus::type_info<queries::AccountMsg> {
     static constexpr std::string_view name = "queries.AccountMsg";
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Visit"};
     static janus::WireMessage const wire;
 };
-
 template <> struct janus::type_info<queries::AccountRow> {
     static constexpr std::string_view name = "queries.AccountRow";
     static constexpr bool is_plain = true;
@@ -74,20 +71,18 @@ janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest(
 class Account {
 public:
     Account(std::int32_t bank_, janus::String owner_)
-        : bank(bank_), owner(std::move(owner_))
-    {
-    }
+        : bank(bank_), owner(std::move(owner_)) {}
 
     janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox);
     void on_activate();
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("city", city);
-        archive & boost::serialization::make_nvp("balance", balance);
-        archive & boost::serialization::make_nvp("tier", tier);
-        archive & boost::serialization::make_nvp("visits", visits);
-        archive & boost::serialization::make_nvp("notes", notes);
+        archive & boost::make_nvp("city", city);
+        archive & boost::make_nvp("balance", balance);
+        archive & boost::make_nvp("tier", tier);
+        archive & boost::make_nvp("visits", visits);
+        archive & boost::make_nvp("notes", notes);
     }
 
     auto janus_columns() const { return std::tie(city, balance, tier, visits); }
@@ -116,13 +111,13 @@ template <> struct janus::actor_traits<queries::Account> {
     static constexpr bool hibernates = true;
     using key = std::tuple<std::int32_t, janus::String>;
     static constexpr std::uint32_t revision = 1;
-    static constexpr std::array<janus::ViewColumn, 6> columns{{
+    static constexpr janus::ViewColumn columns[]{
         {"bank", janus::ColumnType::integer, janus::ColumnRole::key},
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
         {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
         {"balance", janus::ColumnType::integer, janus::ColumnRole::indexed},
         {"tier", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}}};
+        {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}};
     static constexpr janus::GrainView view{name, "accounts", revision, columns};
     static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.Visit"};
 };

@@ -10,10 +10,7 @@ struct Point {
     std::int64_t x = 0;
 
     friend bool operator==(Point const&, Point const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("x", x);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("x", x); }
 };
 
 struct Tree;
@@ -24,10 +21,10 @@ struct Tree {
 
     using janus_recursive = void;
     friend bool operator==(Tree const&, Tree const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("at", at);
-        archive & boost::serialization::make_nvp("children", children);
+        archive & boost::make_nvp("at", at);
+        archive & boost::make_nvp("children", children);
     }
 };
 
@@ -37,7 +34,6 @@ template <> struct janus::type_info<recursion::Point> {
     static constexpr std::string_view name = "recursion.Point";
     static constexpr bool is_plain = true;
 };
-
 template <> struct janus::type_info<recursion::Tree> {
     static constexpr std::string_view name = "recursion.Tree";
     static constexpr bool is_plain = true;

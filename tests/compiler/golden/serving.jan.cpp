@@ -8,8 +8,7 @@ namespace serving {
 
 // Only a handler that shares nothing is served in parallel.
 janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
-    janus::HttpServer server,
-    janus::String greeting)
+    janus::HttpServer server, janus::String greeting)
 {
     auto serve_task = server.serve(
         janus::bind_coroutine(

@@ -7,8 +7,7 @@
 namespace serving {
 
 janus::Task<janus::Result<janus::Unit, janus::Error>> serve_alone(
-    janus::HttpServer server,
-    janus::String greeting);
+    janus::HttpServer server, janus::String greeting);
 janus::Task<janus::Result<janus::Unit, janus::Error>> serve_counting(janus::HttpServer server);
 
 }  // namespace serving

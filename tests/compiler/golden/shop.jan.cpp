@@ -159,15 +159,12 @@ template struct janus::grain_table<shop::Shop>;
 
 namespace shop::janus_schemas {
 
-janus::GrainSchema const Shop{"shop.Shop", R"json(
-{
+janus::GrainSchema const Shop{"shop.Shop", R"json({
   "name": "shop.Shop", "revision": 1, "migrates": [], "steps": [],
   "key": ["tuple", "String", "i64"],
-  "state": ["struct",
-    ["stock", ["map", ["tuple", "String", "i64"]]]],
+  "state": ["struct", ["stock", ["map", ["tuple", "String", "i64"]]]],
   "types": {}
-}
-)json"};
+})json"};
 
 }  // namespace shop::janus_schemas
 

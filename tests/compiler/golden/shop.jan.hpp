@@ -14,38 +14,37 @@ struct StockMsg {
         janus::String item;
         std::int64_t count;
         janus::Reply<janus::Unit> reply;
+        static constexpr auto reply_pointer = &Add::reply;
 
         friend bool operator==(Add const&, Add const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("item", item);
-            archive & boost::serialization::make_nvp("count", count);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("item", item);
+            archive & boost::make_nvp("count", count);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct Take {
         janus::String item;
         janus::Reply<bool> reply;
+        static constexpr auto reply_pointer = &Take::reply;
 
         friend bool operator==(Take const&, Take const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("item", item);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("item", item);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct List {
         janus::Reply<janus::List<std::tuple<janus::String, std::int64_t>>> item0;
+        static constexpr auto reply_pointer = &List::item0;
 
         friend bool operator==(List const&, List const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
 
     enum class Case : std::uint8_t { Add, Take, List };
-
     janus::Variant<Add, Take, List> value;
 
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
@@ -57,23 +56,17 @@ struct AuditMsg {
         janus::String item;
 
         friend bool operator==(Sold const&, Sold const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("item", item);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("item", item); }
     };
     struct Count {
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &Count::reply;
 
         friend bool operator==(Count const&, Count const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("reply", reply);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("reply", reply); }
     };
 
     enum class Case : std::uint8_t { Sold, Count };
-
     janus::Variant<Sold, Count> value;
 
     friend bool operator==(AuditMsg const&, AuditMsg const&) = default;
@@ -86,23 +79,10 @@ template <> struct janus::type_info<shop::StockMsg> {
     static constexpr std::array<std::string_view, 3> cases{"Add", "Take", "List"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<shop::StockMsg::Add> {
-    static constexpr auto pointer = &shop::StockMsg::Add::reply;
-};
-template <> struct janus::reply_field<shop::StockMsg::Take> {
-    static constexpr auto pointer = &shop::StockMsg::Take::reply;
-};
-template <> struct janus::reply_field<shop::StockMsg::List> {
-    static constexpr auto pointer = &shop::StockMsg::List::item0;
-};
-
 template <> struct janus::type_info<shop::AuditMsg> {
     static constexpr std::string_view name = "shop.AuditMsg";
     static constexpr std::array<std::string_view, 2> cases{"Sold", "Count"};
     static janus::WireMessage const wire;
-};
-template <> struct janus::reply_field<shop::AuditMsg::Count> {
-    static constexpr auto pointer = &shop::AuditMsg::Count::reply;
 };
 
 namespace shop {
@@ -123,16 +103,10 @@ private:
 class Shop {
 public:
     Shop(janus::String town_, std::int64_t number_)
-        : town(std::move(town_)), number(number_)
-    {
-    }
+        : town(std::move(town_)), number(number_) {}
 
     janus::Behaviour run(janus::Mailbox<StockMsg>& inbox);
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive & boost::serialization::make_nvp("stock", stock);
-    }
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("stock", stock); }
 
 private:
     void handle(StockMsg& message);
@@ -178,12 +152,10 @@ template <> struct janus::actor_traits<shop::Shop> {
     static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     using key = std::tuple<janus::String, std::int64_t>;
-    static constexpr std::uint32_t revision = 1;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
     static constexpr bool has_transient_state = true;
     static constexpr std::array<std::string_view, 2> writing_messages{
-        "StockMsg.Add",
-        "StockMsg.Take"};
+        "StockMsg.Add", "StockMsg.Take"};
     static constexpr std::int64_t idle_timeout_ms = 30000;
 };
 extern template struct janus::grain_table<shop::Shop>;

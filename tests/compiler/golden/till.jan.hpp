@@ -11,19 +11,18 @@ struct PayError {
         std::int64_t need;
 
         friend bool operator==(TooLittle const&, TooLittle const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("have", have);
-            archive & boost::serialization::make_nvp("need", need);
+            archive & boost::make_nvp("have", have);
+            archive & boost::make_nvp("need", need);
         }
     };
     struct Closed {
         friend bool operator==(Closed const&, Closed const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { TooLittle, Closed };
-
     janus::Variant<TooLittle, Closed> value;
 
     friend bool operator==(PayError const&, PayError const&) = default;
@@ -34,23 +33,17 @@ struct LogMsg {
         janus::String item0;
 
         friend bool operator==(Line const&, Line const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct Dump {
         janus::Reply<janus::List<janus::String>> reply;
+        static constexpr auto reply_pointer = &Dump::reply;
 
         friend bool operator==(Dump const&, Dump const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("reply", reply);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("reply", reply); }
     };
 
     enum class Case : std::uint8_t { Line, Dump };
-
     janus::Variant<Line, Dump> value;
 
     friend bool operator==(LogMsg const&, LogMsg const&) = default;
@@ -60,30 +53,27 @@ struct TillMsg {
     struct Pay {
         std::int64_t amount;
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &Pay::reply;
 
         friend bool operator==(Pay const&, Pay const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("amount", amount);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("amount", amount);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct Reset {
         friend bool operator==(Reset const&, Reset const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct Report {
         janus::ActorRef<LogMsg> to;
 
         friend bool operator==(Report const&, Report const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("to", to);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("to", to); }
     };
 
     enum class Case : std::uint8_t { Pay, Reset, Report };
-
     janus::Variant<Pay, Reset, Report> value;
 
     friend bool operator==(TillMsg const&, TillMsg const&) = default;
@@ -98,23 +88,15 @@ template <> struct janus::type_info<till::PayError> {
     static constexpr std::array<std::string_view, 2> cases{"TooLittle", "Closed"};
     static janus::ErrorCodec const codec;
 };
-
 template <> struct janus::type_info<till::LogMsg> {
     static constexpr std::string_view name = "till.LogMsg";
     static constexpr std::array<std::string_view, 2> cases{"Line", "Dump"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<till::LogMsg::Dump> {
-    static constexpr auto pointer = &till::LogMsg::Dump::reply;
-};
-
 template <> struct janus::type_info<till::TillMsg> {
     static constexpr std::string_view name = "till.TillMsg";
     static constexpr std::array<std::string_view, 3> cases{"Pay", "Reset", "Report"};
     static janus::WireMessage const wire;
-};
-template <> struct janus::reply_field<till::TillMsg::Pay> {
-    static constexpr auto pointer = &till::TillMsg::Pay::reply;
 };
 
 namespace till {

@@ -103,8 +103,7 @@ janus::Result<std::int64_t, WideError> wide(std::int64_t a)
 }
 
 janus::Option<std::int64_t> find(
-    janus::HashMap<janus::String, std::int64_t> const& m,
-    janus::String const& k)
+    janus::HashMap<janus::String, std::int64_t> const& m, janus::String const& k)
 {
     janus::Option<std::int64_t> get_result = m.get(k);
     if (get_result.is_none()) {

@@ -18,28 +18,24 @@ struct Shape {
         std::int32_t h;
 
         friend bool operator==(Rect const&, Rect const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("w", w);
-            archive & boost::serialization::make_nvp("h", h);
+            archive & boost::make_nvp("w", w);
+            archive & boost::make_nvp("h", h);
         }
     };
     struct Circle {
         std::int32_t r;
 
         friend bool operator==(Circle const&, Circle const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("r", r);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("r", r); }
     };
     struct Empty {
         friend bool operator==(Empty const&, Empty const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Rect, Circle, Empty };
-
     janus::Variant<Rect, Circle, Empty> value;
 
     friend bool operator==(Shape const&, Shape const&) = default;
@@ -56,10 +52,7 @@ struct Tree {
         {
             return left.item0 == right.item0;
         }
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct Node {
         janus::Box<Tree> l;
@@ -71,19 +64,18 @@ struct Tree {
         {
             return left.l == right.l && left.r == right.r;
         }
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("l", l);
-            archive & boost::serialization::make_nvp("r", r);
+            archive & boost::make_nvp("l", l);
+            archive & boost::make_nvp("r", r);
         }
     };
     struct Nil {
         friend bool operator==(Nil const&, Nil const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { Leaf, Node, Nil };
-
     janus::Variant<Leaf, Node, Nil> value;
 
     using janus_recursive = void;
@@ -93,20 +85,16 @@ struct Tree {
 struct CalcError {
     struct DivByZero {
         friend bool operator==(DivByZero const&, DivByZero const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct Overflow {
         std::int32_t at;
 
         friend bool operator==(Overflow const&, Overflow const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("at", at);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("at", at); }
     };
 
     enum class Case : std::uint8_t { DivByZero, Overflow };
-
     janus::Variant<DivByZero, Overflow> value;
 
     friend bool operator==(CalcError const&, CalcError const&) = default;
@@ -115,24 +103,20 @@ struct CalcError {
 struct WideError {
     struct DivByZero {
         friend bool operator==(DivByZero const&, DivByZero const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct Overflow {
         std::int32_t at;
 
         friend bool operator==(Overflow const&, Overflow const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("at", at);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("at", at); }
     };
     struct Other {
         friend bool operator==(Other const&, Other const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { DivByZero, Overflow, Other };
-
     janus::Variant<DivByZero, Overflow, Other> value;
 
     friend bool operator==(WideError const&, WideError const&) = default;
@@ -143,10 +127,10 @@ struct Point {
     double y = 0.0;
 
     friend bool operator==(Point const&, Point const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("x", x);
-        archive & boost::serialization::make_nvp("y", y);
+        archive & boost::make_nvp("x", x);
+        archive & boost::make_nvp("y", y);
     }
 };
 
@@ -156,10 +140,10 @@ struct Pair {
     B b{};
 
     friend bool operator==(Pair const&, Pair const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("a", a);
-        archive & boost::serialization::make_nvp("b", b);
+        archive & boost::make_nvp("a", a);
+        archive & boost::make_nvp("b", b);
     }
 };
 
@@ -172,19 +156,16 @@ template <> struct janus::type_info<values::Level> {
         {values::Level::Mid, "Mid"},
         {values::Level::High, "High"}}};
 };
-
 template <> struct janus::type_info<values::Shape> {
     static constexpr std::string_view name = "values.Shape";
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 3> cases{"Rect", "Circle", "Empty"};
 };
-
 template <> struct janus::type_info<values::Tree> {
     static constexpr std::string_view name = "values.Tree";
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 3> cases{"Leaf", "Node", "Nil"};
 };
-
 template <> struct janus::type_info<values::CalcError> {
     static constexpr std::string_view name = "values.CalcError";
     static constexpr bool is_error = true;
@@ -192,7 +173,6 @@ template <> struct janus::type_info<values::CalcError> {
     static constexpr std::array<std::string_view, 2> cases{"DivByZero", "Overflow"};
     static janus::ErrorCodec const codec;
 };
-
 template <> struct janus::type_info<values::WideError> {
     static constexpr std::string_view name = "values.WideError";
     static constexpr bool is_error = true;
@@ -200,13 +180,11 @@ template <> struct janus::type_info<values::WideError> {
     static constexpr std::array<std::string_view, 3> cases{"DivByZero", "Overflow", "Other"};
     static janus::ErrorCodec const codec;
 };
-
 template <> struct janus::type_info<values::Point> {
     static constexpr std::string_view name = "values.Point";
     static constexpr bool is_plain = true;
     static constexpr std::string_view defaults[]{"y"};
 };
-
 template <class A, class B> struct janus::type_info<values::Pair<A, B>> {
     static constexpr std::string_view name = "values.Pair";
     static constexpr bool is_plain = true;
@@ -227,8 +205,7 @@ janus::Result<std::int64_t, CalcError> div(std::int64_t a, std::int64_t b);
 janus::Result<std::int64_t, CalcError> twice(std::int64_t a);
 janus::Result<std::int64_t, WideError> wide(std::int64_t a);
 janus::Option<std::int64_t> find(
-    janus::HashMap<janus::String, std::int64_t> const& m,
-    janus::String const& k);
+    janus::HashMap<janus::String, std::int64_t> const& m, janus::String const& k);
 janus::String classify(std::int64_t n);
 std::int64_t labels();
 

@@ -211,8 +211,7 @@ janus::Task<janus::Result<std::int64_t, BoxError>> checked(janus::ActorRef<BoxMs
 }
 
 janus::Task<std::int64_t> twice(
-    janus::Function<janus::Task<std::int64_t>(std::int64_t)> f,
-    std::int64_t n)
+    janus::Function<janus::Task<std::int64_t>(std::int64_t)> f, std::int64_t n)
 {
     auto f_task = f(n);
     std::int64_t f_result = co_await f_task;

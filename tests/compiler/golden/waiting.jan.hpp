@@ -10,58 +10,51 @@ struct BoxMsg {
         std::int64_t value;
 
         friend bool operator==(put const&, put const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("value", value);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("value", value); }
     };
     struct get {
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &get::reply;
 
         friend bool operator==(get const&, get const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("reply", reply);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("reply", reply); }
     };
     struct swap {
         std::int64_t value;
         janus::Reply<std::int64_t> reply;
+        static constexpr auto reply_pointer = &swap::reply;
 
         friend bool operator==(swap const&, swap const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("value", value);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("value", value);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct check {
         std::int64_t limit;
         janus::Reply<bool> reply;
+        static constexpr auto reply_pointer = &check::reply;
 
         friend bool operator==(check const&, check const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("limit", limit);
-            archive & boost::serialization::make_nvp("reply", reply);
+            archive & boost::make_nvp("limit", limit);
+            archive & boost::make_nvp("reply", reply);
         }
     };
     struct note {
         janus::String item0;
 
         friend bool operator==(note const&, note const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct quit {
         friend bool operator==(quit const&, quit const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
 
     enum class Case : std::uint8_t { put, get, swap, check, note, quit };
-
     janus::Variant<put, get, swap, check, note, quit> value;
 
     friend bool operator==(BoxMsg const&, BoxMsg const&) = default;
@@ -70,20 +63,16 @@ struct BoxMsg {
 struct BoxError {
     struct Empty {
         friend bool operator==(Empty const&, Empty const&) = default;
-        template <class Archive> void serialize(Archive&, unsigned) {}
+        void serialize(auto&, unsigned) {}
     };
     struct TooBig {
         std::int64_t limit;
 
         friend bool operator==(TooBig const&, TooBig const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("limit", limit);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("limit", limit); }
     };
 
     enum class Case : std::uint8_t { Empty, TooBig };
-
     janus::Variant<Empty, TooBig> value;
 
     friend bool operator==(BoxError const&, BoxError const&) = default;
@@ -94,24 +83,9 @@ struct BoxError {
 template <> struct janus::type_info<waiting_::BoxMsg> {
     static constexpr std::string_view name = "waiting.BoxMsg";
     static constexpr std::array<std::string_view, 6> cases{
-        "put",
-        "get",
-        "swap",
-        "check",
-        "note",
-        "quit"};
+        "put", "get", "swap", "check", "note", "quit"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<waiting_::BoxMsg::get> {
-    static constexpr auto pointer = &waiting_::BoxMsg::get::reply;
-};
-template <> struct janus::reply_field<waiting_::BoxMsg::swap> {
-    static constexpr auto pointer = &waiting_::BoxMsg::swap::reply;
-};
-template <> struct janus::reply_field<waiting_::BoxMsg::check> {
-    static constexpr auto pointer = &waiting_::BoxMsg::check::reply;
-};
-
 template <> struct janus::type_info<waiting_::BoxError> {
     static constexpr std::string_view name = "waiting.BoxError";
     static constexpr bool is_error = true;
@@ -127,8 +101,7 @@ janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes);
 janus::Task<bool> is_small(janus::ActorRef<BoxMsg> b);
 janus::Task<janus::Result<std::int64_t, BoxError>> checked(janus::ActorRef<BoxMsg> b);
 janus::Task<std::int64_t> twice(
-    janus::Function<janus::Task<std::int64_t>(std::int64_t)> f,
-    std::int64_t n);
+    janus::Function<janus::Task<std::int64_t>(std::int64_t)> f, std::int64_t n);
 
 class Box {
 public:

@@ -14,6 +14,22 @@ using namespace semantics;
 
 namespace {
 
+/// Converts the lowered operand to `type`. A grain that is named in place and keeps all its
+/// protocols becomes `janus::grain_ref<T>(key…)`.
+cpp::Expr grain_ref_from(cpp::Expr operand, Convert const& conversion, std::string const& type)
+{
+    constexpr std::string_view callee = "janus::grain<";
+    bool const is_named = conversion.operand->kind == ExprKind::intrinsic &&
+                          operand.kind == cpp::ExprKind::call &&
+                          operand.parts[0].text.starts_with(callee);
+    Actor const* const grain = is_named ? as<IntrinsicCall>(*conversion.operand).actor : nullptr;
+    if (!grain || grain->message != conversion.type->arguments[0]) {
+        return cpp::call(type, {std::move(operand)});
+    }
+    operand.parts[0].text.replace(0, callee.size(), "janus::grain_ref<");
+    return operand;
+}
+
 struct Spelling {
     BinaryOp op;
     std::string_view symbol;   // empty if only a function exists
@@ -271,7 +287,7 @@ cpp::Expr Operators::convert_nominal(Convert& made, Use use)
         into(operand, Target{});
         return cpp::name("");
     case Conversion::grain_ref:
-        return cpp::call(type, {value(operand, use_read)});
+        return grain_ref_from(value(operand, use_read), made, type);
     case Conversion::narrow_ref: {
         cpp::Expr inner = value(operand, {true, use.taken});
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;

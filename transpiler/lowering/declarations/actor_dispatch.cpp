@@ -6,6 +6,7 @@
 #include "semantics/program/leaves.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 
@@ -54,20 +55,57 @@ public:
         if (actor_.protocols.empty()) {
             return choose_value();
         }
-        bool falls = false;
         Stmts body;
-        body.push_back(actor_.protocols.size() == 1
-                           ? choose_case(actor_.message, names_.message, falls)
-                           : choose_protocol(falls));
+        std::vector<TypeRef> protocols = actor_.protocols;
+        if (actor_.workflow) {
+            std::erase(protocols, actor_.workflow->protocol);
+            if (protocols.empty()) {
+                return handle_in_runtime(cpp::name(names_.message));
+            }
+            TypeRef const workflow = actor_.workflow->protocol;
+            body.push_back(
+                cpp::if_(cpp::call(fmt::format("janus::holds<{}>", module_.spell(workflow)),
+                                   {cpp::name(names_.message)}),
+                         handle_in_runtime(message_of(workflow))));
+        }
+        bool falls = false;
+        if (actor_.protocols.size() == 1) {
+            body = choose_case(actor_.message, names_.message, falls);
+        } else if (protocols.size() == 1) {
+            std::ranges::move(choose_case_of(protocols[0], falls), std::back_inserter(body));
+        } else {
+            body.push_back(choose_protocol(protocols, falls));
+        }
         if (falls) {
             add_unhandled(body);
-        } else if (names_.waits) {
+        } else if (names_.waits && !ends_with_return(body)) {
             body.push_back(nothing_to_await()); // never reached, but g++ cannot tell
         }
         return body;
     }
 
 private:
+    static bool ends_with_return(Stmts const& body)
+    {
+        return !body.empty() && body.back().kind == cpp::StmtKind::return_;
+    }
+
+    /// Returns the message of one protocol, for an actor that has several.
+    cpp::Expr message_of(TypeRef protocol) const
+    {
+        return cpp::call(fmt::format("janus::as<{}>", module_.spell(protocol)),
+                         {cpp::name(names_.message)});
+    }
+
+    Stmts handle_in_runtime(cpp::Expr workflow_message) const
+    {
+        cpp::Expr handling = cpp::call("janus::workflow_handle", {std::move(workflow_message)});
+        if (names_.waits) {
+            return {cpp::expression(std::move(handling)), nothing_to_await()};
+        }
+        return {cpp::jump("return", std::move(handling))};
+    }
+
     cpp::Expr unhandled(std::string const& message) const
     {
         if (actor_.has_effects_in_guards) {
@@ -94,9 +132,9 @@ private:
 
     static cpp::Stmt nothing_to_await() { return cpp::jump("return", cpp::construct("", {})); }
 
-    /// Returns the switch over the cases of one protocol. Sets `falls` if a message may match no
-    /// arm.
-    cpp::Stmt choose_case(TypeRef protocol_type, std::string const& message, bool& falls)
+    /// Returns the code that chooses among the cases of one protocol. Sets `falls` if a message may
+    /// match no arm.
+    Stmts choose_case(TypeRef protocol_type, std::string const& message, bool& falls)
     {
         Variants const& protocol = *protocol_type->variants;
         std::string const type = module_.spell(protocol_type);
@@ -140,27 +178,45 @@ private:
             falls = true;
             choice.cases.push_back(std::move(unmatched));
         }
-        return choice;
+        Stmts body;
+        if (choice.cases.size() != 1) {
+            body.push_back(std::move(choice));
+            return body;
+        }
+        // All messages take the same way, so there is nothing to switch on.
+        body = std::move(choice.cases[0].body);
+        if (body.back().kind == cpp::StmtKind::break_) {
+            body.pop_back();
+        }
+        return body;
     }
 
-    /// Returns the switch for an actor with several protocols, with an inner switch for each of
-    /// them.
-    cpp::Stmt choose_protocol(bool& falls)
+    /// Does the same as `choose_case` for one of several protocols.
+    Stmts choose_case_of(TypeRef protocol, bool& falls)
+    {
+        locals_.open();
+        std::string const part = name_for(protocol->variants->name);
+        Stmts body = choose_case(protocol, part, falls);
+        locals_.close();
+        if (cpp::mentions(body, part)) {
+            body.insert(body.begin(), cpp::declare("auto&", part, message_of(protocol)));
+        }
+        return body;
+    }
+
+    /// Returns the switch over some of the protocols of an actor that has several.
+    cpp::Stmt choose_protocol(std::vector<TypeRef> const& protocols, bool& falls)
     {
         cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
         choice.value = cpp::method(cpp::field(cpp::name(names_.message), "value"), "index", {});
-        for (std::size_t at = 0; at < actor_.protocols.size(); ++at) {
+        for (TypeRef const protocol : protocols) {
             cpp::SwitchCase entry;
-            entry.labels.push_back(std::to_string(at));
-            locals_.open();
-            std::string const part = name_for(actor_.protocols[at]->variants->name);
-            entry.body.push_back(cpp::declare(
-                "auto&", part,
-                cpp::call(fmt::format("janus::as<{}>", module_.spell(actor_.protocols[at])),
-                          {cpp::name(names_.message)})));
-            entry.body.push_back(choose_case(actor_.protocols[at], part, falls));
-            locals_.close();
-            entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
+            entry.labels.push_back(std::to_string(std::ranges::find(actor_.protocols, protocol) -
+                                                  actor_.protocols.begin()));
+            entry.body = choose_case_of(protocol, falls);
+            if (!ends_with_return(entry.body)) {
+                entry.body.push_back(cpp::statement(cpp::StmtKind::break_));
+            }
             choice.cases.push_back(std::move(entry));
         }
         cpp::SwitchCase none;

@@ -30,8 +30,14 @@ public:
     void run()
     {
         std::vector<std::string> const names = arm_names(module_, actor_);
-        for (std::size_t at = 0; at < names.size(); ++at) {
+        // The first arms of a workflow describe `janus::workflow_handle` to the analyses.
+        std::size_t const first =
+            actor_.workflow ? actor_.workflow->protocol->variants->cases.size() : 0;
+        for (std::size_t at = first; at < names.size(); ++at) {
             add_arm(actor_.arms[at], names[at]);
+        }
+        if (inherits_run()) {
+            return;
         }
         if (!actor_.arms.empty()) {
             made_.functions.push_back(handle());
@@ -49,6 +55,13 @@ public:
     }
 
 private:
+    /// Returns whether `janus::WorkflowGrain::run` suffices. A view would need `handle`.
+    bool inherits_run() const
+    {
+        return actor_.workflow && actor_.protocols.size() == 1 && arms_.empty() &&
+               !actor_.after_body && std::ranges::none_of(actor_.exposed, &ExposedCase::is_view);
+    }
+
     std::string free_name(std::string name)
     {
         std::string const stem = name;
@@ -145,9 +158,12 @@ private:
             acknowledgement = names.make("acknowledgement");
             made.parameters.push_back({"janus::Reply<void>", acknowledgement, false});
         }
-        made.place = arms_.front().arm->span.begin;
+        made.place = actor_.arms.front().span.begin;
         made.body =
             dispatch_message(module_, actor_, arms_, {message, acknowledgement, waits_}, names);
+        for (cpp::Parameter& parameter : made.parameters) {
+            parameter.maybe_unused = !cpp::mentions(made.body, parameter.name);
+        }
         return made;
     }
 

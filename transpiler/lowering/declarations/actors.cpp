@@ -14,6 +14,8 @@
 #include "semantics/program/workflow.hpp"
 
 #include <algorithm>
+#include <cassert>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -64,18 +66,19 @@ public:
         made_.name = module_.names.simple(&actor_);
         made_.qualified = module_.qualified(actor_);
         made_.section = (actor_.grain ? "grain " : "actor ") + std::string(actor_.name);
-        made_.message = actor_.message ? module_.spell(actor_.message) : "janus::Unit";
-        made_.traits_message =
-            actor_.message ? module_.spell_global(actor_.message) : "janus::Unit";
         made_.stored_name = actor_.grain && !actor_.options.stored_name.empty()
                                 ? actor_.options.stored_name
                                 : stored_name(module_, actor_.name);
         module_.hidden = module_.names.members(&actor_);
+        message_type();
         lower_parameters(module_, actor_.parameters, module_.names.members(&actor_),
                          made_.parameters, made_.constants);
         std::uint32_t from = actor_.span.end;
         for (std::size_t i = 0; i < actor_.state.size(); ++i) {
             state(actor_.state[i], *actor_.state_locals[i], from);
+        }
+        if (actor_.workflow) {
+            inherit_workflow_fields();
         }
         if (actor_.cache_key) {
             cache();
@@ -104,6 +107,17 @@ public:
     }
 
 private:
+    void message_type()
+    {
+        made_.message = actor_.message ? module_.spell(actor_.message) : "janus::Unit";
+        made_.traits_message =
+            actor_.message ? module_.spell_global(actor_.message) : "janus::Unit";
+        if (std::string const alias = module_.names.message_alias(&actor_); !alias.empty()) {
+            made_.aliased_message = std::exchange(made_.message, alias);
+            made_.traits_message = fmt::format("{}::{}", made_.qualified, alias);
+        }
+    }
+
     void state(Field const& field, Local const& local, std::uint32_t& from)
     {
         cpp::Field member;
@@ -126,6 +140,22 @@ private:
         made_.has_transient_state |= actor_.grain && !member.stored && !member.session &&
                                      (field.mutable_ || may_hold_reply(field.type));
         made_.state.push_back(std::move(member));
+    }
+
+    /// Replaces the fields that every workflow has with the base class that declares them.
+    void inherit_workflow_fields()
+    {
+        static constexpr std::string_view inherited[] = {"status", "step",   "error",
+                                                         "input",  "output", "frame"};
+        auto const types = actor_.workflow->protocol->arguments;
+        auto const frame = std::ranges::find(made_.state, "frame", &cpp::Field::stored_name);
+        made_.base = fmt::format("janus::WorkflowGrain<{}, {}, {}>", module_.spell(types[0]),
+                                 module_.spell(types[1]), frame->type);
+        std::erase_if(made_.state, [](cpp::Field const& field) {
+            bool const is_inherited = std::ranges::count(inherited, field.stored_name) != 0;
+            assert(!is_inherited || (field.name == field.stored_name && !field.is_secret));
+            return is_inherited;
+        });
     }
 
     void cache()
@@ -391,16 +421,30 @@ private:
             auto const field = std::ranges::find(actor_.state_locals, column.name, &Local::name);
             made.members.push_back(module_.names.member(*field));
         }
+        if (actor_.workflow) {
+            inherit_workflow_columns(made);
+        }
         return made;
+    }
+
+    /// Refers to the base classes for `status`, `step` and `error`, which follow the key.
+    void inherit_workflow_columns(cpp::View& view) const
+    {
+        constexpr std::ptrdiff_t count = 3;
+        if (std::ssize(view.members) == count) {
+            view.members.clear();
+        }
+        // In a later revision, each column also says since which revision it is unchanged.
+        if (actor_.options.revision == 1) {
+            auto const first = view.columns.begin() + std::ssize(actor_.parameters);
+            *first = "status_column, step_column, error_column";
+            view.columns.erase(first + 1, first + count);
+        }
     }
 
     void workflow_traits()
     {
         made_.workflow = module_.spell_global(actor_.workflow->protocol);
-        for (std::string_view const name : {"status", "step", "error", "input", "output"}) {
-            auto const field = std::ranges::find(actor_.state_locals, name, &Local::name);
-            made_.workflow_members.push_back(module_.names.member(*field));
-        }
         for (WorkflowPlace const& step : actor_.workflow->translated->steps) {
             if (step.kind == "until") {
                 made_.condition_steps.push_back(step.name);

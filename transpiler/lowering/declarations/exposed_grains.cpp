@@ -33,8 +33,10 @@ cpp::Function lower_authorization(ModuleContext& module, Actor& grain, Hook& hoo
     made.owner = module.names.simple(&grain);
     made.name = "on_authorize";
     made.result = "bool";
-    made.parameters = {{"janus::Caller const&", "", false},
-                       {module.spell(grain.message) + " const&", "", false}};
+    std::string const alias = module.names.message_alias(&grain);
+    made.parameters = {
+        {"janus::Caller const&", "", false},
+        {(alias.empty() ? module.spell(grain.message) : alias) + " const&", "", false}};
     TypeRef const result = module.program.types.scalar(TypeKind::boolean);
     Body body(module, names, {result, false, true, &grain, hook.reductions});
     bind_members(module, grain, body);

@@ -324,6 +324,10 @@ void EntityNames::add_actor(Actor const& actor)
     if (actor.cache_key) {
         caches_[&actor] = choose_member(actor, "cache");
     }
+    // A type parameter could have the name of the alias.
+    if (actor.protocols.size() > 1 && actor.generics.empty()) {
+        message_aliases_[&actor] = choose_member(actor, "Message");
+    }
     avoided_.clear();
 }
 
@@ -363,6 +367,12 @@ std::string const& EntityNames::member(Local const* local) const
 std::string const& EntityNames::cache(Actor const* actor) const
 {
     return caches_.at(actor);
+}
+
+std::string EntityNames::message_alias(Actor const* actor) const
+{
+    auto const found = message_aliases_.find(actor);
+    return found == message_aliases_.end() ? std::string() : found->second;
 }
 
 NameSet const& EntityNames::members(Entity const* owner) const

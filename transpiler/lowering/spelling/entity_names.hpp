@@ -22,6 +22,8 @@ public:
     std::string const& member(semantics::Local const* local) const;
     /// Returns the name of the member that holds a grain's cache.
     std::string const& cache(semantics::Actor const* actor) const;
+    /// Returns the alias that the class declares for its `janus::OneOf`, or an empty string.
+    std::string message_alias(semantics::Actor const* actor) const;
     /// Returns all member names of the class of an actor or supervisor, including the hooks.
     NameSet const& members(semantics::Entity const* owner) const;
     /// Returns the new name of a field whose usual name would clash, and otherwise an empty string.
@@ -88,6 +90,7 @@ private:
     NameSet inner_namespaces_;
     NameSet avoided_; // names that members of the current actor must not have
     std::unordered_map<semantics::Actor const*, std::string> caches_;
+    std::unordered_map<semantics::Actor const*, std::string> message_aliases_;
     std::unordered_map<semantics::Entity const*, NameSet> members_;
     std::unordered_map<std::uint64_t, Unique> uniques_;
     std::unordered_map<semantics::Module const*, Space> spaces_;

@@ -119,10 +119,14 @@ constexpr auto owned_names = std::to_array<std::string_view>({
     "janus_hash",
     "janus_records",
     "janus_recursive",
+    "janus_resume",
     "janus_schemas",
+    "janus_serialize",
     "janus_session",
     "janus_settings",
     "janus_text",
+    "janus_workflow",
+    "WorkflowGrain",
     "boost",
     "fmt",
     // macros
@@ -248,10 +252,11 @@ std::string spell_name(std::string_view name)
 
 std::string spell_type_name(std::string_view name)
 {
-    // A class cannot have the name of one of its members, and these members are generated.
-    static NameSet const members{"Case",    "Of",     "auto_shutdown", "backoff",  "children",
-                                 "current", "handle", "intensity",     "migrate",  "object",
-                                 "old",     "run",    "serialize",     "strategy", "value"};
+    // A class cannot have the name of one of its members, and these are generated or inherited.
+    static NameSet const members{
+        "Case",   "Of",     "auto_shutdown", "backoff",   "children", "current",  "error",
+        "frame",  "handle", "input",         "intensity", "migrate",  "object",   "old",
+        "output", "run",    "serialize",     "status",    "step",     "strategy", "value"};
     std::string const spelled = spell_name(name);
     return members.contains(spelled) || spelled.starts_with("on_") ? spelled + "_" : spelled;
 }

@@ -15,10 +15,10 @@ struct AccountMsg {
         janus::Option<janus::String> webhook;
 
         friend bool operator==(Open const&, Open const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("city", city);
-            archive & boost::serialization::make_nvp("webhook", webhook);
+            archive & boost::make_nvp("city", city);
+            archive & boost::make_nvp("webhook", webhook);
         }
     };
     struct Pay {
@@ -26,10 +26,10 @@ struct AccountMsg {
         std::int64_t amount;
 
         friend bool operator==(Pay const&, Pay const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("to", to);
-            archive & boost::serialization::make_nvp("amount", amount);
+            archive & boost::make_nvp("to", to);
+            archive & boost::make_nvp("amount", amount);
         }
     };
     struct Deposit {
@@ -37,24 +37,21 @@ struct AccountMsg {
         std::int64_t amount;
 
         friend bool operator==(Deposit const&, Deposit const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
+        void serialize(auto& archive, unsigned)
         {
-            archive & boost::serialization::make_nvp("from", from);
-            archive & boost::serialization::make_nvp("amount", amount);
+            archive & boost::make_nvp("from", from);
+            archive & boost::make_nvp("amount", amount);
         }
     };
     struct Balance {
         janus::Reply<std::int64_t> item0;
+        static constexpr auto reply_pointer = &Balance::item0;
 
         friend bool operator==(Balance const&, Balance const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("0", item0);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
 
     enum class Case : std::uint8_t { Open, Pay, Deposit, Balance };
-
     janus::Variant<Open, Pay, Deposit, Balance> value;
 
     friend bool operator==(AccountMsg const&, AccountMsg const&) = default;
@@ -65,14 +62,10 @@ struct WebhookMsg {
         janus::String text;
 
         friend bool operator==(Notify const&, Notify const&) = default;
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive & boost::serialization::make_nvp("text", text);
-        }
+        void serialize(auto& archive, unsigned) { archive & boost::make_nvp("text", text); }
     };
 
     enum class Case : std::uint8_t { Notify };
-
     janus::Variant<Notify> value;
 
     friend bool operator==(WebhookMsg const&, WebhookMsg const&) = default;
@@ -86,11 +79,11 @@ struct AccountRow {
     auto janus_fields() { return std::tie(owner, city, balance); }
 
     friend bool operator==(AccountRow const&, AccountRow const&) = default;
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("owner", owner);
-        archive & boost::serialization::make_nvp("city", city);
-        archive & boost::serialization::make_nvp("balance", balance);
+        archive & boost::make_nvp("owner", owner);
+        archive & boost::make_nvp("city", city);
+        archive & boost::make_nvp("balance", balance);
     }
 };
 
@@ -101,17 +94,12 @@ template <> struct janus::type_info<main_::AccountMsg> {
     static constexpr std::array<std::string_view, 4> cases{"Open", "Pay", "Deposit", "Balance"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<main_::AccountMsg::Balance> {
-    static constexpr auto pointer = &main_::AccountMsg::Balance::item0;
-};
-
 template <> struct janus::type_info<main_::WebhookMsg> {
     static constexpr std::string_view name = "main.WebhookMsg";
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Notify"};
     static janus::WireMessage const wire;
 };
-
 template <> struct janus::type_info<main_::AccountRow> {
     static constexpr std::string_view name = "main.AccountRow";
     static constexpr bool is_plain = true;
@@ -132,15 +120,14 @@ public:
     void on_reminder(janus::String _name, janus::Timestamp due);
     void on_returned(
         janus::GrainRef<janus::OneOf<AccountMsg, WebhookMsg>> _to,
-        janus::OneOf<AccountMsg, WebhookMsg> message,
-        janus::AskError error);
+        janus::OneOf<AccountMsg, WebhookMsg> message, janus::AskError error);
 
-    template <class Archive> void serialize(Archive& archive, unsigned)
+    void serialize(auto& archive, unsigned)
     {
-        archive & boost::serialization::make_nvp("city", city);
-        archive & boost::serialization::make_nvp("balance", balance);
-        archive & boost::serialization::make_nvp("webhook", webhook);
-        archive & boost::serialization::make_nvp("entries", entries);
+        archive & boost::make_nvp("city", city);
+        archive & boost::make_nvp("balance", balance);
+        archive & boost::make_nvp("webhook", webhook);
+        archive & boost::make_nvp("entries", entries);
     }
 
     auto janus_columns() const { return std::tie(city, balance); }
@@ -172,8 +159,7 @@ public:
     explicit Webhook(janus::String url_) : url(std::move(url_)) {}
 
     janus::Behaviour run(janus::Mailbox<WebhookMsg>& inbox);
-
-    template <class Archive> void serialize(Archive&, unsigned) {}
+    void serialize(auto&, unsigned) {}
 
 private:
     janus::Task<> handle(WebhookMsg& message);
@@ -193,10 +179,10 @@ template <> struct janus::actor_traits<main_::Account> {
     static constexpr std::uint32_t revision = 1;
     static constexpr bool posts = true;
     using returned = janus::OneOf<main_::AccountMsg, main_::WebhookMsg>;
-    static constexpr std::array<janus::ViewColumn, 3> columns{{
+    static constexpr janus::ViewColumn columns[]{
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
         {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"balance", janus::ColumnType::integer, janus::ColumnRole::plain}}};
+        {"balance", janus::ColumnType::integer, janus::ColumnRole::plain}};
     static constexpr janus::GrainView view{name, "accounts", revision, columns};
 };
 extern template struct janus::grain_table<main_::Account>;
@@ -207,7 +193,6 @@ template <> struct janus::actor_traits<main_::Webhook> {
     static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 1;
     static constexpr std::uint32_t max_post_attempts = 150;
 };
 extern template struct janus::grain_table<main_::Webhook>;

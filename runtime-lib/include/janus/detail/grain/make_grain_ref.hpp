@@ -1,0 +1,19 @@
+#pragma once
+// Lets generated code make a `GrainRef` without spelling the protocols of the grain.
+
+#include <utility>
+
+#include <janus/grain.hpp>
+#include <janus/grain_ref.hpp>
+
+namespace janus {
+
+/// Returns `grain<T>(parts...)` as a `GrainRef` with all protocols of `T`.
+template <class T, class... Parts>
+GrainRef<typename actor_traits<T>::message> grain_ref(Parts&&... parts)
+{
+    return GrainRef<typename actor_traits<T>::message>(
+        janus::grain<T>(std::forward<Parts>(parts)...));
+}
+
+} // namespace janus
