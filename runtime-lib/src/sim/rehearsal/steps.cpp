@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <system_error>
 
+#include <janus/detail/foreign/stand_in.hpp>
 #include <janus/values/print.hpp>
 
 #include "seams/forked.hpp"
@@ -28,6 +29,8 @@ Options with_settings_of(std::string const& test, std::vector<ProgramJob> const&
     if (job != jobs.end() && job->change_settings) {
         job->change_settings(options.settings);
     }
+    // Where no test runs, the program would otherwise call the real foreign functions.
+    begin_stand_ins(true);
     return options;
 }
 
