@@ -2,6 +2,9 @@
 
 #include <janus/sql.hpp>
 
+#include <fmt/format.h>
+
+#include "message/observation/send_observer.hpp"
 #include "sql/errors.hpp"
 #include "sql/node_databases.hpp"
 #include "sql/statement_rules.hpp"
@@ -47,6 +50,44 @@ Task<SqlRows> run_before_views_exist(SqlSession& session, SqlStatement statement
     co_return rows;
 }
 
+// Returns a string that differs for different parameters, and is not meant to be read.
+std::string comparable_text(SqlValue const& parameter)
+{
+    return std::visit(
+        []<class T>(T const& value) -> std::string {
+            if constexpr (std::is_same_v<T, std::monostate>) {
+                return "NULL";
+            } else if constexpr (std::is_arithmetic_v<T>) {
+                return fmt::format("{}", value);
+            } else if constexpr (std::is_same_v<T, SqlValue::Decimal>) {
+                return value.digits.to_std();
+            } else if constexpr (std::is_same_v<T, Timestamp>) {
+                return std::to_string(value.millis());
+            } else if constexpr (std::is_same_v<T, SqlValue::Elements>) {
+                std::string text;
+                for (SqlValue const& element : value) {
+                    text += comparable_text(element) + ',';
+                }
+                return text;
+            } else {
+                return std::string(value.view());
+            }
+        },
+        parameter.content);
+}
+
+void report_to_observer(SqlStatement const& statement)
+{
+    if (auto* const observer = detail::SendObserver::of_this_turn()) {
+        std::string content = statement.code.to_std();
+        std::string const first_line = content.substr(0, content.find('\n'));
+        for (SqlValue const& parameter : statement.values) {
+            content += '\n' + comparable_text(parameter);
+        }
+        observer->on_request(detail::current_cell(), first_line, content);
+    }
+}
+
 } // namespace
 
 detail::SqlTarget const& SqlDatabase::target() const
@@ -74,6 +115,7 @@ Task<SqlRows> SqlDatabase::run(SqlDatabase database, SqlText text, List<SqlValue
     auto storing = until_earlier_turns_are_stored();
     co_await storing;
     SqlStatement statement{std::move(text.code), std::move(parameters)};
+    report_to_observer(statement);
     if (database.transaction_ != nullptr) {
         Task<SqlRows> running = database.transaction_->run(std::move(statement));
         SqlRows rows = co_await running;

@@ -21,6 +21,7 @@
 #include "message/message_memory.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
+#include "message/observation/send_observer.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -370,8 +371,18 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return post_slow(to, envelope, limit);
 }
 
+[[gnu::noinline]] bool try_pass_to_observer(Address to, Envelope& envelope) noexcept
+{
+    SendObserver* const observer = SendObserver::of_this_turn();
+    return observer != nullptr && observer->try_intercept(*this_thread().cell, to, envelope);
+}
+
 [[gnu::noinline]] bool post_in_loop_slow(Address to, Envelope* envelope, Address& full)
 {
+    if (this_thread().spans != nullptr && try_pass_to_observer(to, *envelope)) [[unlikely]] {
+        full = Address{};
+        return true;
+    }
     trace_send(*envelope);
     charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
@@ -394,6 +405,9 @@ bool ends_loop(Cell* sender, Address& full) noexcept
 
 [[gnu::noinline]] void post_from_turn_slow(Address to, Envelope* envelope)
 {
+    if (this_thread().spans != nullptr && try_pass_to_observer(to, *envelope)) [[unlikely]] {
+        return;
+    }
     trace_send(*envelope);
     charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
@@ -458,6 +472,9 @@ void post_from_turn(Address to, Envelope* envelope)
 
 Delivery post_if_capacity(Address to, Envelope* envelope)
 {
+    if (this_thread().spans != nullptr && try_pass_to_observer(to, *envelope)) [[unlikely]] {
+        return Delivery::delivered;
+    }
     trace_send(*envelope);
     charge_message(envelope);
     if (to.is_grain() && to.cell->runtime->remote_actors != nullptr) {
@@ -493,6 +510,9 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
 {
     // A request that has come from another node has no waiter here.
     if (this_thread().spans != nullptr && slot.waiter != nullptr) [[unlikely]] {
+        if (try_pass_to_observer(to, *envelope)) {
+            return;
+        }
         begin_ask_span(*slot.waiter->runtime, *envelope, slot);
     }
     Cell const* const cell = to.cell;

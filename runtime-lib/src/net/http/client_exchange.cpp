@@ -4,6 +4,7 @@
 
 #include "actor/pledge.hpp"
 #include "http/stand_ins.hpp"
+#include "message/observation/send_observer.hpp"
 
 namespace janus::detail {
 
@@ -71,6 +72,13 @@ Task<> ClientExchange::write(String part, bool is_last)
     auto storing = wait_for_earlier_commits();
     co_await storing;
     std::string out = std::exchange(head_, {});
+    if (SendObserver* const observer = SendObserver::of_this_turn()) {
+        std::string const target = out.substr(0, out.find(" HTTP/1.1"));
+        observer->on_request(current_cell(),
+                             out.empty() ? "with a further part of the body"
+                                         : target.substr(0, target.find('?')),
+                             fmt::format("{} {}", target, part.view()));
+    }
     if (is_last && !out.empty()) {
         bool const has_body =
             !part.is_empty() || method_ == "POST" || method_ == "PUT" || method_ == "PATCH";
