@@ -187,6 +187,19 @@ void write_any_value(std::string& out, void const* value, WireType const& type)
     }
 }
 
+std::string shorten_value_text(std::string text)
+{
+    if (text.size() > max_message_text) {
+        std::size_t end = max_message_text;
+        while ((text[end] & 0xC0) == 0x80) { // never cut inside a UTF-8 sequence
+            --end;
+        }
+        text.resize(end);
+        text += "…";
+    }
+    return text;
+}
+
 } // namespace
 
 std::string describe_message(Envelope const& envelope)
@@ -199,15 +212,14 @@ std::string describe_message(Envelope const& envelope)
     std::string text(operations.type_name);
     text += operations.case_name(payload).empty() ? "" : ".";
     write_any_value(text, payload, operations.wire->type);
-    if (text.size() > max_message_text) {
-        std::size_t end = max_message_text;
-        while ((text[end] & 0xC0) == 0x80) { // never cut inside a UTF-8 sequence
-            --end;
-        }
-        text.resize(end);
-        text += "…";
-    }
-    return text;
+    return shorten_value_text(std::move(text));
+}
+
+std::string describe_value(void const* value, WireType const& type)
+{
+    std::string text;
+    write_any_value(text, value, type);
+    return shorten_value_text(std::move(text));
 }
 
 } // namespace janus::detail

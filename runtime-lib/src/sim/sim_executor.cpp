@@ -169,6 +169,9 @@ bool SimExecutor::run_one()
                               limits_.turns));
     }
     Cell& cell = order_.take();
+    if (is_halted_ && is_halted_(cell)) {
+        return true;
+    }
     if (events_ != nullptr) {
         record(cell, node_of(cell.runtime));
     }

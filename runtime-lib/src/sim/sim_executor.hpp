@@ -57,6 +57,8 @@ public:
     // Sets the observer for nodes that have none of their own. It must outlive the executor.
     void observe_with(Observer& observer) { observer_ = &observer; }
     void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
+    // A cell for which `is_halted` returns true before a turn never runs again.
+    void halt_if(std::function<bool(Cell&)> is_halted) { is_halted_ = std::move(is_halted); }
     // Discards everything that a crashed node was about to run.
     void forget(Runtime const* runtime);
     // Returns whether the time limit expired while no actor was waiting in `cluster::run()`.
@@ -97,6 +99,7 @@ private:
     std::map<std::size_t, std::vector<Cell*>> frozen_; // ready cells of each frozen node
     std::function<void()> when_quiet_;
     std::function<void()> after_turn_;
+    std::function<bool(Cell&)> is_halted_;
     Observer* observer_ = nullptr;
     Address last_;
     Duration last_program_turn_;

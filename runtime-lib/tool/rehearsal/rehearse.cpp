@@ -9,10 +9,12 @@
 
 #include "../schema_diff.hpp"
 #include "../workflow_census.hpp"
+#include "../workflow_diff.hpp"
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "handover.hpp"
+#include "outcomes.hpp"
 #include "store/checksum.hpp"
 #include "store/store_address.hpp"
 
@@ -123,9 +125,13 @@ public:
     int run(std::string const& store)
     {
         if (!store.empty()) {
+            progress_.show("rehearsing the real store");
             rehearse_store(read_real_store(store));
         }
-        rehearse_tests();
+        std::vector<RehearsedTest> const tests = list_tests();
+        rehearse_tests(tests);
+        compare_outcomes(old_, new_, tests, report_, progress_);
+        progress_.erase();
         if (!report_.fails_upgrade()) {
             note_unseen_types();
         }
@@ -139,11 +145,20 @@ public:
     }
 
 private:
-    struct Test {
-        Version const* version;
-        std::size_t index;
-        std::string title;
-    };
+    // Returns the workflow that has a step with this place, or an empty string.
+    std::string workflow_of_step(std::string const& place) const
+    {
+        for (Version const* const version : {&old_, &new_}) {
+            for (Schema const& schema : version->schemas) {
+                if (std::ranges::any_of(steps_of(schema), [&](std::string const& step) {
+                        return place == schema.name() + '.' + step;
+                    })) {
+                    return schema.name();
+                }
+            }
+        }
+        return {};
+    }
 
     void report_schema_differences()
     {
@@ -151,7 +166,9 @@ private:
         for (Difference const& one : differences(older_, newer_, census_ ? &*census_ : nullptr)) {
             std::string const text = one.place + ": " + one.text;
             if (one.loses_data && !report_.has_finding_at(one.place)) {
-                report_.add(Direction::upgrade, {DefectKind::schema, one.place, text}, origin);
+                report_.add(Direction::upgrade,
+                            {DefectKind::schema, one.place, text, "", workflow_of_step(one.place)},
+                            origin);
             } else if (one.refusal == Difference::Refusal::expected) {
                 report_.add(Direction::rollback, {DefectKind::refused_change, one.place, text},
                             origin);
@@ -190,11 +207,20 @@ private:
                 census_->add(row.first.type, state);
             }
         }
+        for (Schema const& schema : old_.schemas) {
+            if (is_workflow(schema) && !census_->instances_of(schema).empty()) {
+                report_.note("store " + schema.name(),
+                             fmt::format("the outcomes of the running instances of {} in the real "
+                                         "store could not be compared, because their past and "
+                                         "future messages are unknown",
+                                         schema.name()));
+            }
+        }
     }
 
-    void rehearse_tests()
+    std::vector<RehearsedTest> list_tests() const
     {
-        std::vector<Test> tests;
+        std::vector<RehearsedTest> tests;
         for (Version const* const version : {&old_, &new_}) {
             std::vector<std::string> const titles = version->run({Step::list}).tests;
             for (std::size_t index = 0; index < titles.size(); ++index) {
@@ -203,8 +229,16 @@ private:
                 }
             }
         }
-        for (std::uint64_t done = 0; done < (plan_.only_seed ? 1 : plan_.seeds); ++done) {
+        return tests;
+    }
+
+    void rehearse_tests(std::vector<RehearsedTest> tests)
+    {
+        std::uint64_t const seeds = plan_.only_seed ? 1 : plan_.seeds;
+        for (std::uint64_t done = 0; done < seeds; ++done) {
             for (auto test = tests.begin(); test != tests.end() && !report_.fails_upgrade();) {
+                progress_.show(
+                    fmt::format("seed {} of {} in \"{}\"", done + 1, seeds, test->title));
                 bool const stores = rehearse_test(*test, plan_.only_seed.value_or(done + 1));
                 test = stores ? test + 1 : tests.erase(test);
             }
@@ -212,7 +246,7 @@ private:
     }
 
     // Returns false if the test is of no use, because it stores nothing or ends its process.
-    bool rehearse_test(Test const& test, std::uint64_t seed)
+    bool rehearse_test(RehearsedTest const& test, std::uint64_t seed)
     {
         Version const& writer = *test.version;
         std::string const origin =
@@ -271,6 +305,7 @@ private:
     Version old_;
     Version new_;
     Report report_;
+    RehearsalProgress progress_;
     json::array const older_;
     json::array const newer_;
     std::optional<WorkflowCensus> census_; // of the real store

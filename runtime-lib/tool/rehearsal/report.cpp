@@ -48,6 +48,8 @@ std::string_view advice_for_upgrade(DefectKind kind)
         return "`janusc schema diff` says how to keep the step or the variable";
     case DefectKind::stuck_workflow:
         return "the code after each step must cope with the variables that the old version has set";
+    case DefectKind::changed_outcome:
+        return "change the code before a step and the code after it in separate releases";
     case DefectKind::forgotten_key:
         return "a client's retry must be the same message; add a case instead of changing this one";
     }
@@ -64,6 +66,7 @@ std::string_view advice_for_rollback(DefectKind kind)
     case DefectKind::changed_value:
         return "give a field a new name when its meaning changes; keep a renamed grain's @name";
     case DefectKind::ended_process:
+    case DefectKind::changed_outcome:
         return advice_for_upgrade(kind);
     case DefectKind::refused_change:
         return "keep the new data in a new variable, or roll back to a version that declares it";
@@ -115,7 +118,8 @@ bool Report::is_accepted(Finding const& finding) const
 {
     return std::ranges::any_of(accepted_, [&](std::string const& word) {
         return word == no_rollback_word ? finding.is_refusal()
-                                        : !word.empty() && word == finding.first.place;
+                                        : !word.empty() && (word == finding.first.place ||
+                                                            word == finding.first.workflow);
     });
 }
 
@@ -146,7 +150,7 @@ void Report::print(Finding const& finding) const
         std::cout << "    if you will not roll back: --accept " << no_rollback_word << '\n';
     } else if (!defect.place.empty()) {
         std::cout << fmt::format("    if this is intended: --accept {0}{1}{0}\n",
-                                 defect.place.find('[') == std::string::npos ? "" : "'",
+                                 defect.place.find_first_of("[ ") == std::string::npos ? "" : "'",
                                  defect.place);
     }
 }
@@ -180,9 +184,9 @@ int Report::print() const
         }
     }
     std::cout << fmt::format("handovers: {}, grains: {}, pending posts: {}, reminders: {}, calls "
-                             "with a key: {}\n{}\n",
+                             "with a key: {}, outcomes of workflows: {}\n{}\n",
                              totals.handovers, totals.grains, totals.posts, totals.reminders,
-                             totals.calls, verdict());
+                             totals.calls, totals.outcomes, verdict());
     return std::ranges::all_of(findings_, [&](Finding const& one) { return is_accepted(one); }) ? 0
                                                                                                 : 1;
 }

@@ -31,6 +31,7 @@ public:
         std::size_t posts = 0;
         std::size_t reminders = 0;
         std::size_t calls = 0;
+        std::size_t outcomes = 0; ///< Of workflows that were handed over at a step.
     } totals;
 
 private:

@@ -29,16 +29,33 @@ template <class T, class Visit> void visit_fields(T& of, Visit& visit)
     } else if constexpr (Is<T, Snapshot>) {
         visit(of.rows, of.time_ms, of.calls, of.handled_posts, of.test);
     } else if constexpr (Is<T, Defect>) {
-        visit(of.kind, of.place, of.text, of.identity);
+        visit(of.kind, of.place, of.text, of.identity, of.workflow);
     } else if constexpr (Is<T, LoadedGrain>) {
         visit(of.title, of.fields, of.has_fields, of.is_in_post);
     } else if constexpr (Is<T, RereadPost>) {
         visit(of.title, of.protocol, of.stored, of.reread);
     } else if constexpr (Is<T, StepRequest>) {
-        visit(of.step, of.seed, of.test);
+        visit(of.step, of.seed, of.test, of.replay);
+    } else if constexpr (Is<T, ScriptInput>) {
+        visit(of.time_ms, of.receiver, of.case_name, of.message, of.is_from_test);
+    } else if constexpr (Is<T, Script>) {
+        visit(of.test, of.inputs, of.end_ms, of.turns);
+    } else if constexpr (Is<T, ActionValue>) {
+        visit(of.bytes, of.may_be_absent);
+    } else if constexpr (Is<T, Action>) {
+        visit(of.kind, of.text, of.values);
+    } else if constexpr (Is<T, HandoverPoint>) {
+        visit(of.instance, of.step, of.visit, of.signals);
+    } else if constexpr (Is<T, InstanceTrace>) {
+        visit(of.title, of.actions, of.attempt, of.visits, of.points, of.steps_after_test,
+              of.has_failed_attempt, of.fate, of.step, of.error);
+    } else if constexpr (Is<T, ReplayProgress>) {
+        visit(of.sent_inputs, of.unreadable_input, of.traces);
+    } else if constexpr (Is<T, Replay>) {
+        visit(of.script, of.stop_at, of.progress, of.subject);
     } else if constexpr (Is<T, StepResult>) {
         visit(of.tests, of.snapshot, of.after_reminders, of.grains, of.reread_posts, of.defects,
-              of.posts, of.reminders, of.calls, of.workflows);
+              of.posts, of.reminders, of.calls, of.workflows, of.script, of.progress);
     } else {
         visit(of.first, of.second);
     }
@@ -76,7 +93,7 @@ struct StepReader {
         } else if constexpr (Is<T, std::string>) {
             value = from.counted();
         } else if constexpr (requires { typename T::mapped_type; }) {
-            read_elements<std::pair<StoreKey, typename T::mapped_type>>(value);
+            read_elements<std::pair<typename T::key_type, typename T::mapped_type>>(value);
         } else if constexpr (requires { value.size(); }) {
             read_elements<typename T::value_type>(value);
         } else {

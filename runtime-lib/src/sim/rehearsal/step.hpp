@@ -11,6 +11,8 @@
 
 #include <janus/store.hpp>
 
+#include "sim/rehearsal/trace.hpp"
+
 namespace janus::detail::rehearsal {
 
 using Rows = std::map<StoreKey, StoreRow>;
@@ -39,6 +41,8 @@ enum class Step : std::uint8_t {
     record, ///< Runs a test, and returns the store as it was at a moment that the seed chooses.
     load,   ///< Decodes every row and pending post without running a hook or a handler.
     work,   ///< Finishes the posts, repeats the calls, activates the grains, fires the reminders.
+    script, ///< Runs a test, and returns the messages that it sends to grains.
+    replay, ///< Sends those messages, and returns what the workflows do.
 };
 
 enum class DefectKind : std::uint8_t {
@@ -63,6 +67,7 @@ enum class DefectKind : std::uint8_t {
     stranded_workflow, ///< The version lacks its step or deferred block, or needs a further
                        ///< variable.
     stuck_workflow,    ///< It is stuck for any other reason, such as a panic.
+    changed_outcome,   ///< After a handover, a workflow does what neither version does alone.
 };
 
 /// Something that went wrong in one grain.
@@ -72,6 +77,8 @@ struct Defect {
     std::string text;  ///< A sentence that names the grain.
     /// Is equal for the same defect of the same grain in both versions, despite renamings.
     std::string identity = {};
+    /// If `place` is a step, its workflow, which `--accept` may name instead.
+    std::string workflow = {};
 };
 
 /// A grain as one version sees it after loading its row.
@@ -93,13 +100,15 @@ struct RereadPost {
 struct StepRequest {
     Step step = Step::list;
     std::uint64_t seed = 1;
-    std::size_t test = 0; ///< For `record`, an index into the titles.
+    std::size_t test = 0; ///< For `record` and `script`, an index into the titles.
+    Replay replay = {};
 };
 
 struct StepResult {
     std::vector<std::string> tests;
     /// After `load`, the rows as the version would write them. After `work`, the store before the
-    /// clock was advanced to the reminders.
+    /// clock was advanced to the reminders. After `replay`, the store at `Replay::stop_at`, or no
+    /// rows if that point was not reached.
     Snapshot snapshot;
     Snapshot after_reminders;
     std::map<StoreKey, LoadedGrain> grains;
@@ -109,6 +118,10 @@ struct StepResult {
     std::size_t reminders = 0;
     std::size_t calls = 0;
     std::size_t workflows = 0;
+    /// After `replay`, it has the messages that actors other than grains have sent of their own
+    /// accord.
+    Script script;
+    ReplayProgress progress;
 };
 
 std::string encode_request(StepRequest const& request, Snapshot const& snapshot);

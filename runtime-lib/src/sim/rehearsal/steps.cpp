@@ -65,6 +65,18 @@ try {
             result =
                 finish_work(snapshot, request.seed, with_settings_of(snapshot.test, jobs, options));
             break;
+        case Step::script: {
+            ProgramJob const& job = jobs.at(request.test);
+            result = write_script(job, settings, with_settings_of(job.title, {job}, options));
+            break;
+        }
+        case Step::replay: {
+            std::string const& test = request.replay.script.test;
+            auto const job = std::ranges::find(jobs, test, &ProgramJob::title);
+            result = replay_script(request, snapshot, job != jobs.end() ? &*job : nullptr,
+                                   with_settings_of(test, jobs, options));
+            break;
+        }
         }
         result.snapshot.test = result.after_reminders.test = snapshot.test;
         return encode_result(result);

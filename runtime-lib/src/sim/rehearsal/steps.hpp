@@ -16,5 +16,9 @@ StepResult record_test(ProgramJob const& job, std::uint64_t seed, SimSettings co
                        Options const& options);
 StepResult load_grains(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
 StepResult finish_work(Snapshot const& snapshot, std::uint64_t seed, Options const& options);
+StepResult write_script(ProgramJob const& job, SimSettings const& settings, Options const& options);
+/// `job` is this version's test with the title of the script, or null if there is none.
+StepResult replay_script(StepRequest const& request, Snapshot const& snapshot,
+                         ProgramJob const* job, Options const& options);
 
 } // namespace janus::detail::rehearsal

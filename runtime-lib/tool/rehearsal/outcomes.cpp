@@ -1,0 +1,445 @@
+#include "outcomes.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "../workflow_diff.hpp"
+#include "trace_match.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+// A difference counts only if it appears under this many seeds.
+constexpr std::uint64_t outcome_seeds = 8;
+// Two restarts of a version are enough to show which of their values vary.
+constexpr std::uint64_t restart_seeds = 2;
+// Of the instances that take the same steps in a test, only this many are handed over.
+constexpr std::size_t max_alike_instances = 3;
+// An instance is handed over in so many iterations of a loop, and after so many messages in a step.
+constexpr std::int64_t max_repeated_points = 2;
+
+std::string place_of_step(std::string const& type, std::string const& step)
+{
+    return type + '.' + step;
+}
+
+std::set<std::string> step_set(Version const& version, std::string const& type)
+{
+    Schema const* const schema = version.schema_of(type);
+    std::vector<std::string> const all =
+        schema != nullptr ? steps_of(*schema) : std::vector<std::string>();
+    return {all.begin(), all.end()};
+}
+
+InstanceTrace const* trace_in(ReplayProgress const& progress, StoreKey const& instance)
+{
+    auto const found = progress.traces.find(instance);
+    return found != progress.traces.end() ? &found->second : nullptr;
+}
+
+// The script of one test, which either version can replay.
+class Scenario {
+public:
+    Scenario(Script script, std::string origin)
+        : script_(std::move(script)), origin_(std::move(origin))
+    {}
+
+    Script const& script() const { return script_; }
+    std::string const& origin() const { return origin_; }
+
+    // An actor that the test has started runs in a replay too, so its messages leave the script.
+    void remove_live_inputs(Version const& author)
+    {
+        StepResult first = author.run({Step::replay, 0, 0, {script_}});
+        std::set<std::pair<StoreKey, std::string>> live;
+        for (ScriptInput const& input : first.script.inputs) {
+            live.emplace(input.receiver, input.case_name);
+        }
+        std::vector<ScriptInput> rest = script_.inputs;
+        std::erase_if(rest, [&](ScriptInput const& input) {
+            return !input.is_from_test && live.contains({input.receiver, input.case_name});
+        });
+        if (rest.size() == script_.inputs.size() || rest.empty()) {
+            alone_[{&author, 0}] = std::move(first.progress);
+        } else {
+            script_.inputs = std::move(rest);
+        }
+    }
+
+    ReplayProgress const& alone(Version const& version, std::uint64_t seed)
+    {
+        if (!alone_.contains({&version, seed})) {
+            ReplayProgress progress = version.run({Step::replay, seed, 0, {script_}}).progress;
+            alone_[{&version, seed}] = std::move(progress);
+        }
+        return alone_.at({&version, seed});
+    }
+
+    // Returns nothing unless `from` reaches the point with all messages that the test has sent.
+    std::optional<InstanceTrace> hand_over(Version const& from, Version const& to,
+                                           HandoverPoint const& point, std::uint64_t seed) const
+    {
+        StepResult const first = from.run({Step::replay, seed, 0, {script_, point}});
+        if (first.snapshot.rows.empty() || !first.progress.unreadable_input.empty()) {
+            return std::nullopt;
+        }
+        return to
+            .run({Step::replay, seed, 0, {script_, {}, first.progress, point.instance}},
+                 first.snapshot)
+            .progress.traces.at(point.instance);
+    }
+
+private:
+    Script script_;
+    std::string origin_;
+    std::map<std::pair<Version const*, std::uint64_t>, ReplayProgress> alone_;
+};
+
+struct PointVerdict {
+    enum Kind : std::uint8_t { same, different, unknown, not_reached };
+
+    Kind kind;
+    std::string text = {}; // the difference, or the reason why it is unknown
+};
+
+// Judges one handover, with as few replays as it takes to find a match.
+class PointCheck {
+public:
+    PointCheck(Scenario& scenario, Version const& from, Version const& to, HandoverPoint point)
+        : scenario_(scenario), from_(from), to_(to), point_(std::move(point))
+    {
+        successor_.own_steps = step_set(to, point_.instance.type);
+        for (std::string const& step : step_set(from, point_.instance.type)) {
+            successor_.own_steps.erase(step);
+        }
+    }
+
+    PointVerdict run()
+    {
+        for (std::uint64_t seed = 0; seed < outcome_seeds; ++seed) {
+            add_runs(seed);
+            if (handed_.empty()) {
+                return {PointVerdict::not_reached};
+            }
+            // The step `work` judges an instance that the old version pauses.
+            if (match(0) == TraceMatch::full || (from_.is_new && handed_[0].fate == Fate::stuck)) {
+                return {PointVerdict::same};
+            }
+            if (seed != 0 && seed <= restart_seeds) {
+                add_restarts(seed - 1);
+            }
+            if (seed >= restart_seeds && match(0) != TraceMatch::none) {
+                break;
+            }
+        }
+        if (match(0) == TraceMatch::full) {
+            return {PointVerdict::same};
+        }
+        if (std::string reason = reason_for_doubt(); !reason.empty()) {
+            return {PointVerdict::unknown, std::move(reason)};
+        }
+        return {PointVerdict::different, to_.is_new
+                                             ? show_traces(handed_, predecessor_, successor_)
+                                             : show_traces(handed_, successor_, predecessor_)};
+    }
+
+    bool has_failed_attempt() const { return handed_.front().has_failed_attempt; }
+
+private:
+    std::array<std::pair<Version const*, Baseline*>, 2> baselines()
+    {
+        return {{{&from_, &predecessor_}, {&to_, &successor_}}};
+    }
+
+    void add_runs(std::uint64_t seed)
+    {
+        if (std::optional<InstanceTrace> trace = scenario_.hand_over(from_, to_, point_, seed)) {
+            handed_.push_back(*std::move(trace));
+        }
+        for (auto const& [version, baseline] : baselines()) {
+            if (auto const* const trace =
+                    trace_in(scenario_.alone(*version, seed), point_.instance)) {
+                baseline->runs.push_back(*trace);
+            }
+        }
+    }
+
+    // A restart loses what is not in the store, such as the state of a stand-in, in one version
+    // too.
+    void add_restarts(std::uint64_t seed)
+    {
+        for (auto const& [version, baseline] : baselines()) {
+            if (auto trace = scenario_.hand_over(*version, *version, point_, seed)) {
+                baseline->runs.push_back(*std::move(trace));
+            }
+        }
+    }
+
+    TraceMatch match(std::size_t index) const
+    {
+        return std::max(match_trace(handed_, index, predecessor_),
+                        match_trace(handed_, index, successor_));
+    }
+
+    // Returns why a missing match proves nothing, or an empty string.
+    std::string reason_for_doubt()
+    {
+        std::string const& title = handed_.front().title;
+        for (Version const* const version : {&from_, &to_}) {
+            ReplayProgress const& alone = scenario_.alone(*version, 0);
+            if (!alone.unreadable_input.empty()) {
+                return fmt::format("{} cannot read the test's {}", version->title(),
+                                   alone.unreadable_input);
+            }
+            if (trace_in(alone, point_.instance) == nullptr) {
+                return fmt::format("{} does not start {}", version->title(), title);
+            }
+        }
+        if (match(0) == TraceMatch::partial) {
+            return fmt::format("{} {} in {} alone, {} in {} alone, and {} with the handover", title,
+                               describe_end(predecessor_.runs.front()), from_.title(),
+                               describe_end(successor_.runs.front()), to_.title(),
+                               describe_end(handed_.front()));
+        }
+        for (std::size_t index = 1; index < handed_.size(); ++index) {
+            if (match(index) != TraceMatch::none) {
+                return fmt::format("what {} does depends on chance", title);
+            }
+        }
+        return {};
+    }
+
+    Scenario& scenario_;
+    Version const& from_;
+    Version const& to_;
+    HandoverPoint const point_;
+    TraceRuns handed_;
+    Baseline predecessor_;
+    Baseline successor_;
+};
+
+class OutcomeCheck {
+public:
+    OutcomeCheck(Version const& older, Version const& newer, Report& report,
+                 RehearsalProgress& progress)
+        : old_(older), new_(newer), report_(report), progress_(progress)
+    {}
+
+    void run(std::vector<RehearsedTest> const& tests)
+    {
+        for (RehearsedTest const& test : tests) {
+            ++test_counts_[test.title];
+            add_scenario(test);
+        }
+        for (Scenario& scenario : scenarios_) {
+            check(scenario, old_, new_);
+        }
+        note_gaps();
+        for (Scenario& scenario : scenarios_) {
+            if (!report_.fails_upgrade()) {
+                check(scenario, new_, old_);
+            }
+        }
+        for (auto const& [place, reason] : doubts_) {
+            report_.note(fmt::format("outcome {} {}", place.second, place.first),
+                         fmt::format("the outcome of {} at {} could not be compared, because {}",
+                                     place.first ? "an upgrade" : "a rollback", place.second,
+                                     reason));
+        }
+    }
+
+private:
+    using DirectedPlace = std::pair<bool, std::string>; // the flag is true for an upgrade
+
+    void add_reached(Version const& version, Traces const& traces)
+    {
+        for (auto const& [instance, trace] : traces) {
+            for (auto const& entry : trace.visits) {
+                reached_[&version].insert(place_of_step(instance.type, entry.first));
+            }
+        }
+    }
+
+    void add_scenario(RehearsedTest const& test)
+    {
+        Version const& author = *test.version;
+        std::string const origin = fmt::format("in {}'s test \"{}\"", author.title(), test.title);
+        progress_.show(fmt::format("recording the test \"{}\"", test.title));
+        try {
+            StepResult const written = author.run({Step::script, 0, test.index});
+            add_reached(author, written.progress.traces);
+            if (written.script.inputs.empty()) {
+                return;
+            }
+            Scenario scenario(written.script, origin);
+            scenario.remove_live_inputs(author);
+            if (std::ranges::count(scenarios_, scenario.script(), &Scenario::script) == 0) {
+                add_reached(old_, scenario.alone(old_, 0).traces);
+                add_reached(new_, scenario.alone(new_, 0).traces);
+                scenarios_.push_back(std::move(scenario));
+            }
+        } catch (StepEnded const& ended) {
+            report_.note("outcomes " + origin, fmt::format("no outcomes were compared {}: {}",
+                                                           origin, ended.defect.text));
+        }
+    }
+
+    // Instances are alike if they take the same steps as each other, in both versions.
+    static std::vector<HandoverPoint> choose_points(Scenario& scenario, Version const& from,
+                                                    Version const& to)
+    {
+        std::vector<HandoverPoint> points;
+        std::map<std::string, std::size_t> alike;
+        for (auto const& [instance, trace] : scenario.alone(from, 0).traces) {
+            std::set<std::string> const known = step_set(to, instance.type);
+            std::string path = instance.type;
+            for (InstanceTrace const* one : {&trace, trace_in(scenario.alone(to, 0), instance)}) {
+                for (auto const& [step, count] : (one != nullptr ? *one : trace).visits) {
+                    path += fmt::format("\n{} {}", step, std::min(count, max_repeated_points));
+                }
+            }
+            if (known.empty() || ++alike[path] > max_alike_instances) {
+                continue;
+            }
+            for (HandoverPoint const& point : trace.points) {
+                bool const is_last =
+                    trace.fate != Fate::loops && point.visit == trace.visits.at(point.step);
+                if ((point.visit <= max_repeated_points || is_last) &&
+                    point.signals <= max_repeated_points &&
+                    (to.is_new || known.contains(point.step))) {
+                    points.push_back(point);
+                }
+            }
+        }
+        return points;
+    }
+
+    void check(Scenario& scenario, Version const& from, Version const& to)
+    {
+        std::vector<HandoverPoint> const points = choose_points(scenario, from, to);
+        for (std::size_t index = 0; index < points.size(); ++index) {
+            HandoverPoint const& point = points[index];
+            DirectedPlace const place{to.is_new, place_of_step(point.instance.type, point.step)};
+            if (to.is_new && (report_.has_finding_at(place.second) ||
+                              report_.has_finding_at(point.instance.type))) {
+                decided_.insert(place);
+            }
+            if (!decided_.contains(place)) {
+                progress_.show(fmt::format("{} {} of {} in \"{}\"",
+                                           to.is_new ? "upgrade" : "rollback", index + 1,
+                                           points.size(), scenario.script().test));
+                check_point(scenario, {from, to}, point, place);
+            }
+        }
+    }
+
+    struct VersionPair {
+        Version const& from;
+        Version const& to;
+    };
+
+    void check_point(Scenario& scenario, VersionPair versions, HandoverPoint const& point,
+                     DirectedPlace const& place)
+    {
+        Defect defect{DefectKind::changed_outcome, place.second, "", "", point.instance.type};
+        try {
+            PointCheck check(scenario, versions.from, versions.to, point);
+            PointVerdict verdict = check.run();
+            if (verdict.kind == PointVerdict::different && check.has_failed_attempt() &&
+                test_counts_[scenario.script().test] == 1) {
+                verdict = {PointVerdict::unknown,
+                           "an effect fails, and only one version has the test and its stand-ins"};
+            }
+            if (verdict.kind == PointVerdict::unknown) {
+                doubts_.try_emplace(place, fmt::format("{}, {}", scenario.origin(), verdict.text));
+            } else if (verdict.kind != PointVerdict::not_reached) {
+                ++report_.totals.outcomes;
+                compared_.insert(place);
+            }
+            if (verdict.kind != PointVerdict::different) {
+                return;
+            }
+            defect.text = fmt::format(
+                "{}, handed over at the step \"{}\", does what neither version does alone{}",
+                scenario.alone(versions.from, 0).traces.at(point.instance).title, point.step,
+                verdict.text);
+        } catch (StepEnded const& ended) {
+            defect.kind = ended.defect.kind;
+            defect.text = ended.defect.text;
+        }
+        decided_.insert(place);
+        doubts_.erase(place);
+        report_.add(place.first ? Direction::upgrade : Direction::rollback, defect,
+                    scenario.origin());
+    }
+
+    // A step of the new version is named only if the old version's list does not have it.
+    void note_gaps()
+    {
+        std::set<std::string> named;
+        for (Version const* const version : {&old_, &new_}) {
+            for (Schema const& schema : version->schemas) {
+                std::vector<std::string> unreached;
+                for (std::string const& step : steps_of(schema, false)) {
+                    DirectedPlace const place{true, place_of_step(schema.name(), step)};
+                    if (!reached_[version].contains(place.second)) {
+                        if (named.insert(place.second).second) {
+                            unreached.push_back('"' + step + '"');
+                        }
+                    } else if (!version->is_new && !compared_.contains(place) &&
+                               !decided_.contains(place)) {
+                        doubts_.try_emplace(place, "no replay of a test stores an instance there");
+                    }
+                }
+                if (!unreached.empty()) {
+                    report_.note(fmt::format("steps {} {}", schema.name(), version->is_new),
+                                 fmt::format("in {}, no test reaches these steps of {}: {}",
+                                             version->title(), schema.name(),
+                                             fmt::join(unreached, ", ")));
+                }
+            }
+        }
+    }
+
+    Version const& old_;
+    Version const& new_;
+    Report& report_;
+    RehearsalProgress& progress_;
+    std::vector<Scenario> scenarios_;
+    std::map<std::string, int> test_counts_; // how many of the two versions have each title
+    std::map<Version const*, std::set<std::string>> reached_;
+    std::set<DirectedPlace> compared_;
+    std::set<DirectedPlace> decided_; // these have a finding
+    std::map<DirectedPlace, std::string> doubts_;
+};
+
+} // namespace
+
+std::vector<std::string> steps_of(Schema const& schema, bool includes_retired)
+{
+    std::vector<std::string> names;
+    if (is_workflow(schema)) {
+        for (json::value const& step : schema.facts.at("workflow").at("steps").as_array()) {
+            std::string name = string_of(step.at("name"));
+            if (!name.empty() && (includes_retired || !step.as_object().contains("retired"))) {
+                names.push_back(std::move(name));
+            }
+        }
+    }
+    return names;
+}
+
+void compare_outcomes(Version const& older, Version const& newer,
+                      std::vector<RehearsedTest> const& tests, Report& report,
+                      RehearsalProgress& progress)
+{
+    if (std::ranges::any_of(older.schemas, &is_workflow)) {
+        OutcomeCheck(older, newer, report, progress).run(tests);
+    }
+}
+
+} // namespace janus::tool
