@@ -69,10 +69,11 @@ act lenient watch f $'ship 1\nship 2\ndone 6 3'
 
 rehearse() {
     cp "$1/order.jan" order.jan
-    run test --upgrade-from old --seeds 10 --filter order order.jan
+    run test --upgrade-from old --seeds 10 --filter order "${@:2}" order.jan
 }
-rehearse new
-expect_report 0 'check: is a new step.*the upgrade and the rollback passed'
+# An instance that is past the declaration of `tax` checks another value than a new instance.
+rehearse new --accept order.Order
+expect_report 0 'accepted .*"approval".*check 103 -1.*the upgrade and the rollback passed'
 rehearse needy
 expect_report 1 "is stuck at the step \"approval\": this version needs the variable 'fee'"
 rehearse panicky
