@@ -22,7 +22,7 @@
 #include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
 #include "schema_view.hpp"
-#include "workflow_census.hpp"
+#include "workflow_diff.hpp"
 
 namespace janus::tool {
 
@@ -42,20 +42,59 @@ try {
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }
 
-int diff(std::string const& older, std::string const& newer, char const* store, bool as_json)
+// Turns the differences that need a review into notes, if they are at the place or in its workflow.
+// An empty place stands for all.
+void accept(std::string const& place, json::array const& schemas, std::vector<Difference>& found)
 {
-    json::array const before = schemas_in(older);
-    WorkflowCensus census;
-    if (store != nullptr) {
-        OpenStore opened(store, OpenStore::Access::read);
-        census.add_all(opened, before);
+    auto const is_inside = [](std::string const& inner, std::string const& outer) {
+        return (inner + '.').starts_with(outer + '.');
+    };
+    if (!place.empty() && std::ranges::none_of(schemas, [&](json::value const& facts) {
+            return is_workflow({facts}) && is_inside(place, Schema{facts}.name());
+        })) {
+        throw Problem(fmt::format("--accept '{}' names no workflow; write a place from the report, "
+                                  "such as main.Order.charge, or put a bare --accept last",
+                                  place));
     }
-    std::vector<Difference> const found =
-        differences(before, schemas_in(newer), store != nullptr ? &census : nullptr);
-    for (auto const& [loses_data, place, text, refusal] : found) {
-        std::cout << (as_json
-                          ? text_of({{"loses_data", loses_data}, {"place", place}, {"text", text}})
-                          : fmt::format("{}: {}: {}", loses_data ? "error" : "note", place, text))
+    for (Difference& one : found) {
+        if (one.needs_review && one.loses_data && (place.empty() || is_inside(one.place, place))) {
+            one.loses_data = false;
+            one.text = "has no proof, but was accepted";
+        }
+    }
+}
+
+json::object json_of(Difference const& one)
+{
+    json::object described{
+        {"loses_data", one.loses_data}, {"place", one.place}, {"text", one.text}};
+    if (!one.steps.empty()) {
+        described["verdict"] = one.needs_review ? "review" : "refused";
+        described["steps"] = json::array(one.steps.begin(), one.steps.end());
+    }
+    return described;
+}
+
+// The words are OLD NEW [--store] [--accept=PLACE]...
+int diff(std::span<std::string const> words, bool as_json)
+{
+    json::array const before = schemas_in(words[0]);
+    std::optional<WorkflowCensus> census;
+    if (std::ranges::count(words.subspan(2), "--store") != 0) {
+        OpenStore opened(std::getenv("JANUS_STORE"), OpenStore::Access::read);
+        census.emplace().add_all(opened, before);
+    }
+    std::vector<Difference> found =
+        differences(before, schemas_in(words[1]), census ? &*census : nullptr);
+    for (std::string const& word : words.subspan(2)) {
+        if (word != "--store") {
+            accept(word.substr(word.find('=') + 1), before, found);
+        }
+    }
+    for (Difference const& one : found) {
+        std::cout << (as_json ? text_of(json_of(one))
+                              : fmt::format("{}: {}: {}", one.loses_data ? "error" : "note",
+                                            one.place, one.text))
                   << '\n';
     }
     return std::ranges::any_of(found, &Difference::loses_data) ? 1 : 0;
@@ -112,8 +151,7 @@ int run(std::span<std::string const> words)
     bool const reveals = !words.empty() && words[0] == "--reveal";
     words = words.subspan(reveals ? 1 : 0);
     if (words.size() >= 4 && words[1] == "diff") {
-        return diff(words[2], words[3], words.size() > 4 ? std::getenv("JANUS_STORE") : nullptr,
-                    words[0] == "json");
+        return diff(words.subspan(2), words[0] == "json");
     }
     if (words.size() == 4 && words[1] == "sql") {
         print_view_scripts(schemas_in(words[3]), words[2], words[0] == "json");

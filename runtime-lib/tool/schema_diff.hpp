@@ -15,6 +15,9 @@ struct Difference {
     std::string text;
     // Says whether the old version has code that would be refused because of a new field.
     enum class Refusal { none, possible, expected } refusal = Refusal::none;
+    // The rest is only for the steps and variables of a workflow.
+    bool needs_review = false;           // nothing is known to be wrong, but there is no proof
+    std::vector<std::string> steps = {}; // the old steps whose instances are affected
 };
 
 class WorkflowCensus;

@@ -7,20 +7,6 @@
 
 namespace janus::tool {
 
-namespace {
-
-// The part of a frame that all workflows have.
-struct FrameHead {
-    Set<String> defined;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("defined", defined);
-    }
-};
-
-} // namespace
-
 void WorkflowCensus::add(std::string const& type, std::string_view state)
 {
     Option<detail::StoredWorkflow> workflow;
@@ -28,13 +14,14 @@ void WorkflowCensus::add(std::string const& type, std::string_view state)
     if (workflow.is_none() || !workflow->is_live()) {
         return;
     }
-    FrameHead frame;
-    StateReader(state, Unknown::skip).read_field(detail::field_tag("frame"), frame);
-    InstancePlace place{workflow->step.name.to_std(),
-                        std::string(detail::name_of_step_kind(workflow->step.kind)),
-                        {}};
-    for (String const& name : frame.defined) {
-        place.defined.insert(name.to_std());
+    detail::StoredStep const& step = workflow->step;
+    InstancePlace place{
+        step.name.to_std(), std::string(detail::name_of_step_kind(step.kind)), {}, {}, step.hashes};
+    for (String const& name : workflow->variables) {
+        place.variables.insert(name.to_std());
+    }
+    for (String const& name : workflow->deferred) {
+        place.deferred.insert(name.to_std());
     }
     ++by_type_[type][place];
 }

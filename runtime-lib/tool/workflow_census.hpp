@@ -5,6 +5,7 @@
 #include <set>
 
 #include "open_store.hpp"
+#include "parts/workflows/upgrade_proof.hpp"
 
 namespace janus::tool {
 
@@ -12,7 +13,9 @@ namespace janus::tool {
 struct InstancePlace {
     std::string step; ///< Is empty before the first step.
     std::string kind;
-    std::set<std::string> defined; ///< Its variables, and the marks of its deferred blocks.
+    std::set<std::string> variables;
+    std::set<std::string> deferred; ///< The steps of the deferred blocks that it has registered.
+    detail::CodeHashes hashes;
 
     friend auto operator<=>(InstancePlace const&, InstancePlace const&) = default;
 };

@@ -3,39 +3,19 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "changed_lines.hpp"
+#include "commands.hpp"
 #include "state_diff.hpp"
-#include "step_graph.hpp"
+#include "workflow_schema.hpp"
 
 namespace janus::tool {
 
 namespace {
 
-bool is_mark(std::string const& name)
-{
-    return name.starts_with("defer ") || name.starts_with("errdefer ");
-}
-
-// These variables are set when a block is left, and so just before its deferred code runs.
-bool is_exit_variable(std::string const& name)
-{
-    return name.ends_with(".return.error") || name.ends_with(".defer.exit");
-}
-
-bool have_common_name(NameSet const& some, NameSet const& others)
-{
-    return std::ranges::find_first_of(some, others) != some.end();
-}
-
-bool is_deferred(ResumePoint const& step)
-{
-    return have_common_name({"defer " + step.name, "errdefer " + step.name}, step.has);
-}
-
-bool reads(ResumePoint const& step, std::string const& variable)
-{
-    return step.needs.contains(variable) || step.optional.contains(variable);
-}
+using detail::CodeHashes;
+using detail::Proof;
 
 // Returns `price` for the variables `price` and `book.price`.
 std::string without_function(std::string const& variable)
@@ -43,57 +23,76 @@ std::string without_function(std::string const& variable)
     return variable.substr(variable.find_last_of("./") + 1);
 }
 
-// A reason why an instance could not continue correctly.
+Type frame_type(Schema const& schema)
+{
+    Type const state = schema.state();
+    Member const* const frame = member_named(state, "frame");
+    return frame != nullptr ? frame->type : throw Problem("the schema of a workflow has no frame");
+}
+
+// A reason why an instance could not continue, or might not end as one of the versions would.
 struct Hazard {
     std::string subject; // the step or variable that has changed
-    std::string text;
+    std::string problem;
+    std::string advice;
+    bool needs_review = false;
+    std::string lines = {};
 
     friend auto operator<=>(Hazard const&, Hazard const&) = default;
 };
 
+// The old steps at which each hazard applies.
+using Hazards = std::map<Hazard, NameSet>;
+
+// Returns an instance that has run only this version, and perhaps an earlier one that has
+// registered the retired blocks.
+InstancePlace instance_at(SchemaStep const& step, NameSet const& retired_steps)
+{
+    InstancePlace instance{step.name, step.kind, step.variables, {}, {}};
+    for (SchemaStep::PendingBlock const& pending : step.pending) {
+        instance.deferred.insert(pending.block->steps.begin(), pending.block->steps.end());
+        std::ranges::set_intersection(pending.block->retired_steps, retired_steps,
+                                      std::inserter(instance.deferred, instance.deferred.end()));
+    }
+    instance.hashes = step.hashes_with(instance.deferred);
+    return instance;
+}
+
 class StepComparison {
 public:
-    StepComparison(Schema const& before, Schema const& now) : old_(before), new_(now)
-    {
-        find_reordered_steps();
-        Type const old_state = before.state();
-        Type const new_state = now.state();
-        for (Member const& field : new_state.members()) {
-            if (member_with(old_state, field.tag) == nullptr) {
-                new_fields_.insert({field.name, field.stored_name});
-            }
-        }
-    }
+    StepComparison(Schema const& before, Schema const& now) : old_(before), new_(now) {}
 
     // Returns what can happen to any instance that the old version has started or may be running.
-    std::set<Hazard> possible_hazards() const
+    Hazards possible_hazards() const
     {
-        std::set<Hazard> found;
-        for (ResumePoint const& step : old_.steps) {
-            check({step.name, step.kind, step.has}, found);
+        NameSet all_retired;
+        for (SchemaBlock const& block : old_.blocks) {
+            all_retired.insert(block.retired_steps.begin(), block.retired_steps.end());
+        }
+        Hazards found;
+        for (SchemaStep const& step : old_.steps) {
+            check(instance_at(step, {}), found);
+            check(instance_at(step, all_retired), found);
         }
         return found;
     }
 
     // The instance may move on in the old version until the new one takes over.
-    std::set<Hazard> hazards_of(InstancePlace const& instance) const
+    Hazards hazards_of(InstancePlace const& instance) const
     {
-        std::set<Hazard> found;
-        NameSet const ahead = old_.after(instance.step, &ResumePoint::next);
+        Hazards found;
+        SchemaStep const* const present = old_.find(instance.step);
         if (!instance.step.empty()) {
             check(instance, found);
         }
-        ResumePoint const* const present = old_.find(instance.step);
-        for (ResumePoint const& step : old_.steps) {
-            NameSet defined = step.has;
-            std::erase_if(defined, [&](std::string const& name) {
-                return is_mark(name) && !instance.defined.contains(name) && !old_.registers(name);
-            });
-            bool const can_enter =
-                !step.is_retired || (present != nullptr && present->is_retired) ||
-                have_common_name({"defer " + step.name, "errdefer " + step.name}, defined);
-            if (can_enter && (instance.step.empty() || ahead.contains(step.name))) {
-                check({step.name, step.kind, defined}, found);
+        NameSet const ahead = present != nullptr ? old_.steps_after(*present) : NameSet();
+        for (SchemaStep const& step : old_.steps) {
+            bool const can_enter = !step.is_retired || instance.deferred.contains(step.name) ||
+                                   (present != nullptr && present->is_retired);
+            if (can_enter && instance.step.empty()) {
+                check(instance_at(step, {}), found);
+            } else if (can_enter && ahead.contains(step.name)) {
+                check(moved_on(instance, *present, step), found);
             }
         }
         return found;
@@ -102,15 +101,15 @@ public:
     void add_notes(std::string const& grain, std::vector<Difference>& all) const
     {
         NameSet options;
-        for (ResumePoint const& step : new_.steps) {
-            ResumePoint const* const old = old_.find(step.name);
+        for (SchemaStep const& step : new_.steps) {
+            SchemaStep const* const old = old_.find(step.name);
             if (old == nullptr) {
                 all.push_back({false, grain + '.' + step.name,
                                "is a new step; instances that are past it skip it, and the old "
                                "version pauses those that are at it or have deferred it",
                                Difference::Refusal::possible});
             } else {
-                std::ranges::set_difference(step.optional, old->has,
+                std::ranges::set_difference(step.optional, old->variables,
                                             std::inserter(options, options.end()));
             }
         }
@@ -121,151 +120,117 @@ public:
     }
 
 private:
-    void check(InstancePlace const& instance, std::set<Hazard>& found) const
+    static InstancePlace moved_on(InstancePlace const& instance, SchemaStep const& from,
+                                  SchemaStep const& to)
     {
-        ResumePoint const* const old = old_.find(instance.step);
-        ResumePoint const* const step = new_.find(instance.step);
+        InstancePlace later = instance_at(to, instance.deferred);
+        std::erase_if(later.variables, [&](std::string const& name) {
+            return from.variables.contains(name) && !instance.variables.contains(name) &&
+                   !to.needs.contains(name) && !to.optional.contains(name);
+        });
+        if (prove_continuation(instance.hashes, from.hashes_with(instance.deferred), false) !=
+            Proof::as_running) {
+            later.hashes.before = 0;
+        }
+        return later;
+    }
+
+    void check(InstancePlace const& instance, Hazards& found) const
+    {
+        std::vector<Hazard> hazards = refusals_of(instance);
+        if (hazards.empty()) {
+            hazards = doubts_about(instance, *new_.find(instance.step));
+        }
+        for (Hazard const& hazard : hazards) {
+            found[hazard].insert(instance.step);
+        }
+    }
+
+    // -- The exact checks, which the running program makes too
+
+    std::vector<Hazard> refusals_of(InstancePlace const& instance) const
+    {
+        SchemaStep const* const step = new_.find(instance.step);
         if (step == nullptr) {
-            found.insert(missing_step(instance.step));
-            return;
+            return {missing_step(instance.step)};
         }
+        std::vector<Hazard> found;
+        SchemaStep const* const old = old_.find(instance.step);
         if (auto const change = changed_outcome(instance, old, *step)) {
-            found.insert({step->name, *change + "; give it a new name, and keep the old step under "
-                                                "`if step.retired do … end`"});
+            found.push_back(
+                {step->name, *change,
+                 "give it a new name, and write `if step.retired do OLD else NEW end`"});
         }
-        if (auto const reordered = reordered_.find(step->name); reordered != reordered_.end()) {
-            found.insert(reordered->second);
+        NameSet needs = step->needs;
+        for (std::string const& name : instance.deferred) {
+            SchemaBlock const* const block = step->pending_block_with(name);
+            if (block == nullptr) {
+                found.push_back(lost_block(name));
+            } else if (!block->has_step(step->name)) { // Inside it, only the step's needs count.
+                needs.insert(block->needs.begin(), block->needs.end());
+            }
         }
-        if (old != nullptr && !keeps_loops(*old, *step)) {
-            found.insert({step->name,
-                          "is in loops that were merged, split, swapped or removed, so an instance "
-                          "could repeat or skip iterations; retire the old loop, and give the "
-                          "steps of the new one new names"});
-        } else if (old != nullptr &&
-                   (may_have_swapped_loops(*old, *step) || has_swapped_changes(*old, *step) ||
-                    old_.has_reordered_loop(*old, new_))) {
-            found.insert({step->name,
-                          "is in nested loops that may have been swapped, because several have "
-                          "changed; change one loop in each release, or retire them"});
-        }
-        for (std::string const& name : step->needs) {
-            if (!instance.defined.contains(name)) {
-                found.insert(missing_variable(name));
+        for (std::string const& name : needs) {
+            if (!instance.variables.contains(name)) {
+                found.push_back(missing_variable(name));
             }
         }
         if (old != nullptr) {
-            check_namesakes(*old, *step, found);
-            check_moved_changes(*old, *step, found);
+            check_exits(*old, *step, found);
         }
-        check_renamed_options(instance, *step, *step, found);
-        check_deferred(instance, *step, found);
-        check_new_fields(instance, *step, found);
-        for (std::string const& name : step->has) {
-            // A `defer` may be running after a `return` that had no value yet.
-            if (name.ends_with(".return.value") && old != nullptr && !old->has.contains(name)) {
-                found.insert(missing_variable(name));
-            }
-        }
-    }
-
-    // A further loop is allowed, because an instance is then in its first iteration.
-    bool keeps_loops(ResumePoint const& old, ResumePoint const& step) const
-    {
-        std::vector<LoopShape> const present = new_.loops_around(step, old_);
-        auto next = present.begin();
-        for (LoopShape const& loop : old_.loops_around(old, new_)) {
-            next = std::find(next, present.end(), loop);
-            if (next == present.end()) {
-                return false;
-            }
-            ++next;
-        }
-        return true;
-    }
-
-    // A statement has moved if each version has as many like it, but not as many after the step.
-    void check_moved_changes(ResumePoint const& old, ResumePoint const& step,
-                             std::set<Hazard>& found) const
-    {
-        auto const before = old_.changes_after(old);
-        auto const now = new_.changes_after(step);
-        for (std::string const& change : old_.changes) {
-            auto const gained =
-                std::ranges::count(now, change) - std::ranges::count(before, change);
-            if (gained != 0 && std::ranges::count(old_.changes, change) ==
-                                   std::ranges::count(new_.changes, change)) {
-                found.insert(
-                    {step.name,
-                     fmt::format("a {} has moved across this step, so an instance would {} it; "
-                                 "retire the step together with that statement",
-                                 change, gained > 0 ? "repeat" : "skip")});
-            }
-        }
-    }
-
-    // When a function is inlined or extracted, a name can come to mean another stored variable.
-    void check_namesakes(ResumePoint const& old, ResumePoint const& step,
-                         std::set<Hazard>& found) const
-    {
-        for (std::string const& name : step.has) {
-            if (!reads(step, name) || reads(old, name) || std::ranges::count(name, '.') > 1 ||
-                (step.needs.contains(name) && !old.has.contains(name))) {
-                continue;
-            }
-            for (std::string const& other : old.has) {
-                if (reads(old, other) && without_function(other) == without_function(name) &&
-                    (!reads(step, other) || !old.has.contains(name))) {
-                    found.insert({"frame." + name,
-                                  fmt::format("would be read in place of `{}`; keep the function "
-                                              "around the step, or move the variable with @was",
-                                              other)});
-                }
-            }
-        }
-    }
-
-    void check_new_fields(InstancePlace const& instance, ResumePoint const& step,
-                          std::set<Hazard>& found) const
-    {
-        for (std::string const& name : instance.defined) {
-            if (!step.has.contains(name) && std::ranges::count(name, '.') < 2 &&
-                new_fields_.contains(without_function(name))) {
-                found.insert({"frame." + name,
-                              "has become a field, which would begin with its initial value; keep "
-                              "the variable, and copy it to a field with another name"});
-            }
-        }
+        return found;
     }
 
     Hazard missing_step(std::string const& name) const
     {
-        ResumePoint const* const old = old_.find(name);
-        return {name,
-                old != nullptr && old->is_retired ? "is a retired step that is gone; remove it "
-                                                    "once --store finds no instance that needs it"
-                : old != nullptr && is_deferred(*old)
-                    ? "is a deferred step that is gone; keep its block, and mark that `@retired`"
-                    : "is a step that is gone; keep it under `if step.retired do … end` until no "
-                      "instance is there"};
+        SchemaStep const* const old = old_.find(name);
+        if (old != nullptr && old->is_retired) {
+            return {name, "is a retired step that is gone",
+                    "remove it once --store finds no instance that needs it"};
+        }
+        std::string const renaming = fmt::format("if it was renamed, write @was(step: \"{}\") "
+                                                 "before its statement; otherwise ",
+                                                 name);
+        if (old != nullptr && old->is_deferred) {
+            return {name, "is a deferred step that is gone",
+                    renaming + "keep its block, and mark that `@retired`"};
+        }
+        return {name, "is a step that is gone",
+                renaming + "keep it under `if step.retired do … end`, and put any step that "
+                           "replaces it into the `else`"};
+    }
+
+    Hazard lost_block(std::string const& step) const
+    {
+        if (new_.find(step) == nullptr) {
+            return missing_step(step);
+        }
+        return {step,
+                "is no longer deferred at every step, so instances that have registered it would "
+                "not run it",
+                "write `if step.retired do OLD else NEW end` from there to the end of the block, "
+                "with new names for the steps in NEW"};
     }
 
     static Hazard missing_variable(std::string const& name)
     {
         bool const is_written = !name.starts_with("for.") && name.find("/for.") == name.npos &&
                                 std::ranges::count(name, '.') < 2;
-        return {
-            "frame." + name,
-            is_written
-                ? "is read after a step at which running instances have not set it; make it an "
-                  "option, set it after the step or inside its closure, or write @was if it was "
-                  "renamed"
-                : "is missing in running instances, because the loop, function or deferred block "
-                  "around a step has changed; keep its form and names, or retire the step"};
+        if (is_written) {
+            return {"frame." + name,
+                    "is read after a step at which running instances have not set it",
+                    "write @was if it was renamed or has moved, and otherwise set it after the "
+                    "step"};
+        }
+        return {"frame." + name,
+                "is missing in running instances, because the loop, call or expression around a "
+                "step has changed",
+                "write @was if a loop variable or a function was renamed, and otherwise write `if "
+                "step.retired do OLD else NEW end`"};
     }
 
     static std::optional<std::string> changed_outcome(InstancePlace const& instance,
-                                                      ResumePoint const* old,
-                                                      ResumePoint const& step)
+                                                      SchemaStep const* old, SchemaStep const& step)
     {
         if (instance.kind != step.kind) {
             return fmt::format("was a `step.{}`, is a `step.{}`", instance.kind, step.kind);
@@ -285,124 +250,97 @@ private:
         return std::nullopt;
     }
 
-    // A renamed option would look like a new one, and silently become null.
-    void check_renamed_options(InstancePlace const& instance, ResumePoint const& step,
-                               ResumePoint const& reader, std::set<Hazard>& found) const
+    static void check_exits(SchemaStep const& old, SchemaStep const& step,
+                            std::vector<Hazard>& found)
     {
-        for (std::string const& name : reader.optional) {
-            for (std::string const& other : instance.defined) {
-                if (!instance.defined.contains(name) && !step.has.contains(other) &&
-                    old_.type_of(other) == new_.type_of(name)) {
-                    found.insert(
-                        {"frame." + name,
-                         fmt::format("would be null, whereas `{0}` of the same type is gone; write "
-                                     "@was(\"{0}\"), or remove `{0}` in a later release",
-                                     other)});
-                }
+        SchemaBlock const* const before = old.pending_block_with(step.name);
+        SchemaBlock const* const now = step.pending_block_with(step.name);
+        for (std::string const& exit : before != nullptr ? before->exits : NameSet()) {
+            if (now != nullptr && !now->exits.contains(exit)) {
+                found.push_back({step.name,
+                                 fmt::format("may be running because its block was left by `{}`, "
+                                             "which is no longer possible",
+                                             exit),
+                                 "keep that exit after a retired step"});
             }
         }
     }
 
-    void check_deferred(InstancePlace const& instance, ResumePoint const& step,
-                        std::set<Hazard>& found) const
+    // -- The proof
+
+    std::vector<Hazard> doubts_about(InstancePlace const& instance, SchemaStep const& step) const
     {
-        for (std::string const& mark : instance.defined) {
-            if (is_mark(mark) && !step.has.contains(mark)) {
-                std::string const name = step_of_mark(mark);
-                found.insert(
-                    new_.find(name) == nullptr
-                        ? missing_step(name)
-                        : Hazard{name, "is no longer deferred in the same way at every step, so "
-                                       "instances that have registered it would not run it; keep "
-                                       "its block in place as `@retired`"});
-            }
+        CodeHashes const running = step.hashes_with(instance.deferred);
+        // Whether the step will be retried is unknown.
+        if (prove_continuation(instance.hashes, running, false) == Proof::none ||
+            prove_continuation(instance.hashes, running, true) == Proof::none) {
+            return {unproven_change(instance, step)};
         }
-        for (ResumePoint const& block : new_.blocks) {
-            if (!have_common_name(block.marks, instance.defined)) {
-                continue;
-            }
-            // An instance that is inside the block needs only what its step needs.
-            if (block.marks.contains(block.kind + ' ' + step.name)) {
-                check_exits(block, step, found);
-                continue;
-            }
-            for (std::string const& name : block.needs) {
-                if (!instance.defined.contains(name) && !is_exit_variable(name)) {
-                    found.insert(missing_variable(name));
-                }
-            }
-            check_renamed_options(instance, step, block, found);
-            for (std::string const& mark : block.marks) {
-                ResumePoint const* const old = old_.find(step.name);
-                if (old != nullptr && !old->has.contains(mark) && old_.registers(mark)) {
-                    found.insert({step_of_mark(mark),
-                                  "has moved into an earlier deferred block, so it would undo what "
-                                  "an instance has not done; keep the blocks apart"});
-                }
-            }
-        }
+        return instance.hashes.after == running.after && instance.hashes.step == running.step
+                   ? std::vector<Hazard>()
+                   : unset_fields(step);
     }
 
-    void check_exits(ResumePoint const& block, ResumePoint const& step,
-                     std::set<Hazard>& found) const
+    Hazard unproven_change(InstancePlace const& instance, SchemaStep const& step) const
     {
-        for (ResumePoint const& old : old_.blocks) {
-            for (std::string const& exit : old.exits) {
-                if (old.marks.contains("defer " + step.name) && !block.exits.contains(exit)) {
-                    found.insert(
+        Hazard hazard{step.name, {}, {}, true};
+        SchemaStep const* const old = old_.find(step.name);
+        std::vector<std::string_view> parts;
+        if (old != nullptr) {
+            CodeHashes const before = old->hashes_with(instance.deferred);
+            CodeHashes const now = step.hashes_with(instance.deferred);
+            auto const add = [&](char const* part, char const* word, bool has_changed) {
+                if (has_changed) {
+                    parts.push_back(word);
+                    hazard.lines +=
+                        changed_lines(fmt::format("{} the step", word), old_.lines_of(*old, part),
+                                      new_.lines_of(step, part));
+                }
+            };
+            add("before", "before", before.before != now.before);
+            add("step", "in", before.step != now.step);
+            add("after", "after", before.after != now.after);
+        }
+        hazard.problem =
+            parts.size() < 2
+                ? "an instance at this step has run the code of an earlier release, and what it "
+                  "would run now differs too"
+                : fmt::format("the code has changed {} and {} this step",
+                              fmt::join(parts.begin(), parts.end() - 1, ", "), parts.back());
+        hazard.problem +=
+            parts.size() < 2 ? "" : ", so an instance here may end as neither version would";
+        hazard.advice = step.is_deferred
+                            ? "keep the old block as `@retired`, and add the new one beside it"
+                            : "write `if step.retired do OLD else NEW end` around the step and the "
+                              "changes after it, with new names for the steps in NEW";
+        return hazard;
+    }
+
+    // The hashes do not cover arms, which may have handled a message before they stored this field.
+    std::vector<Hazard> unset_fields(SchemaStep const& step) const
+    {
+        SchemaStep const* const old = old_.find(step.name);
+        std::vector<Hazard> found;
+        for (auto const& [handler, fields] : new_.handlers) {
+            auto const former = old_.handlers.find(handler);
+            for (std::string const& field : former != old_.handlers.end() ? fields : NameSet()) {
+                if (step.fields.contains(field) && !former->second.contains(field) &&
+                    (old == nullptr || !old->fields.contains(field))) {
+                    found.push_back(
                         {step.name,
-                         fmt::format("may be running because its block was left by `{}`, which is "
-                                     "no longer possible; keep that exit after a retired step",
-                                     exit)});
+                         fmt::format(
+                             "later code uses the field `{}`, which an instance lacks if it "
+                             "has handled `{}` in the old version",
+                             field, handler),
+                         "set the field in the arm for a new message", true});
                 }
             }
         }
+        return found;
     }
 
-    // Returns whether the new version runs the step, other than as a compensation.
-    bool is_in_use(std::string const& name) const
-    {
-        ResumePoint const* const step = new_.find(name);
-        return step != nullptr && !step->is_retired && !is_deferred(*step);
-    }
-
-    void find_reordered_steps()
-    {
-        std::map<std::string, NameSet> before;
-        std::map<std::string, NameSet> now;
-        for (ResumePoint const& step : old_.steps) {
-            before[step.name] = old_.after(step.name, &ResumePoint::forward);
-            now[step.name] = new_.after(step.name, &ResumePoint::forward);
-        }
-        for (ResumePoint const& first : old_.steps) {
-            for (ResumePoint const& second : old_.steps) {
-                if (before[first.name].contains(second.name) &&
-                    now[second.name].contains(first.name)) {
-                    Hazard const hazard{
-                        first.name,
-                        fmt::format(
-                            "has changed places with `{}`, so an instance could repeat one step "
-                            "and skip the other; retire both, and add them under new names",
-                            second.name)};
-                    reordered_.emplace(first.name, hazard);
-                    reordered_.emplace(second.name, hazard);
-                } else if (before[first.name].contains(second.name) &&
-                           !now[first.name].contains(second.name) && is_in_use(second.name)) {
-                    reordered_.emplace(
-                        first.name,
-                        Hazard{first.name,
-                               fmt::format("no longer leads to `{}`, which an instance would skip; "
-                                           "keep their order, also under `if step.retired`",
-                                           second.name)});
-                }
-            }
-        }
-    }
-
-    StepGraph const old_;
-    StepGraph const new_;
-    NameSet new_fields_;
-    std::map<std::string, Hazard> reordered_; // by each step at which it applies
+    WorkflowSchema const old_;
+    WorkflowSchema const new_;
 };
 
 // Variables may come and go, so the rules for fields apply only to those of both versions.
@@ -441,7 +379,7 @@ void compare_stored_types(Schema const& before, Schema const& now, std::vector<D
                    "is a new element of a tuple, which running instances have not "
                    "set; give the variable another name"};
         }
-        advise("frame", "; give the new variable or field another name");
+        advise("frame", "; keep it, and add a variable or field with another name");
         advise("input", "; keep the type, or declare a new workflow");
         advise("output", "; keep the type, or declare a new workflow");
         all.push_back(std::move(one));
@@ -460,25 +398,38 @@ void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus c
     }
     compare_stored_types(before, now, all);
     StepComparison const steps(before, now);
-    std::map<Hazard, std::size_t> affected;
-    for (Hazard const& hazard : steps.possible_hazards()) {
-        affected[hazard] = 0;
-    }
+    Hazards possible = steps.possible_hazards();
+    Hazards real;
+    std::map<Hazard, std::size_t> counts;
     for (auto const& [instance, count] :
          census != nullptr ? census->instances_of(now) : WorkflowCensus::Counts()) {
-        for (Hazard const& hazard : steps.hazards_of(instance)) {
-            affected[hazard] += count;
+        for (auto const& [hazard, at] : steps.hazards_of(instance)) {
+            real[hazard].insert(at.begin(), at.end());
+            counts[hazard] += count;
         }
     }
-    for (auto const& [hazard, count] : affected) {
-        std::string text = hazard.text;
+    real.merge(possible);
+    std::set<std::string> shown_lines;
+    for (auto const& [hazard, at] : real) {
+        std::string const place = now.name() + '.' + hazard.subject;
+        std::size_t const count = counts[hazard];
+        std::string text = (hazard.needs_review ? "needs review: " : "") + hazard.problem + "; ";
         if (census != nullptr && count == 0) {
-            text = text.substr(0, text.find(';')) + "; no running instance is affected";
-        } else if (census != nullptr) {
+            all.push_back({false, place, hazard.problem + "; no running instance is affected"});
+            continue;
+        }
+        text += hazard.advice;
+        if (hazard.needs_review) {
+            text += fmt::format(", or pass `--accept {}` if that outcome is right", place);
+        }
+        if (census != nullptr) {
             text += fmt::format(" ({} running {} affected)", count,
                                 count == 1 ? "instance is" : "instances are");
         }
-        all.push_back({census == nullptr || count != 0, now.name() + '.' + hazard.subject, text});
+        if (shown_lines.insert(hazard.lines).second) {
+            text += hazard.lines;
+        }
+        all.push_back({true, place, text, {}, hazard.needs_review, {at.begin(), at.end()}});
     }
     steps.add_notes(now.name(), all);
 }

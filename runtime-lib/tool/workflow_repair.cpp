@@ -24,8 +24,8 @@ StoredWorkflow workflow_in(StoreRow const& row)
 
 bool waits_for_grain(StoredWorkflow const& workflow)
 {
-    return workflow.is_at(detail::StepKind::ask, detail::StepPhase::in_flight) ||
-           workflow.is_at(detail::StepKind::join, detail::StepPhase::waiting);
+    return workflow.is_at(StepKind::ask, detail::StepPhase::in_flight) ||
+           workflow.is_at(StepKind::join, detail::StepPhase::waiting);
 }
 
 } // namespace

@@ -230,8 +230,8 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "end\n"},
     {Code::S7002,
      "A running workflow stores the name of its step, and continues at that name in any later\n"
-     "version. The name must therefore be a literal that is unique in the workflow. To call a\n"
-     "function with steps twice, put each call into a `step.scope`.",
+     "version. The name must therefore be a literal that is unique in the workflow. To\n"
+     "rename a step, keep its stored name with `@was`.",
      "grain Order(id: String) implements Workflow[i64, void] do\n"
      "    on_run(count) do\n"
      "        step.sleep(\"wait\", 1.days)?\n"
@@ -239,12 +239,11 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "end\n"},
     {Code::S7003,
-     "A workflow stores only variables when it pauses, so no other part of the statement may\n"
-     "have been evaluated by then. Bind the result of the step with `let`. Steps belong in\n"
-     "`on_run` and the functions that it calls, outside closures, guards and nurseries.",
+     "A workflow stores only its variables when it pauses, so it cannot pause inside a closure,\n"
+     "a guard or a nursery. Steps belong in `on_run` and in the functions that it calls.",
      "grain Order(id: String) implements Workflow[i64, void] do\n"
      "    on_run(count) do\n"
-     "        println(count + step.run(\"price\", || 5)?)\n"
+     "        [1, 2].each(|days| do _ = step.sleep(\"wait\", days.days) end)\n"
      "    end\n"
      "end\n"},
     {Code::S7004,
@@ -300,8 +299,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end\n"
      "end\n"},
     {Code::W0080,
-     "An `errdefer` ends with its block, so one at the end of a branch or of the body of a\n"
-     "loop never runs. Put it before the loop, and let it undo what the loop has recorded.",
+     "An `errdefer` ends with its block, such as a branch, the body of a loop or a function. An\n"
+     "error after that block therefore does not run it. Put it before the block, and let it\n"
+     "undo what a variable has recorded. To undo only an error inside the block, use `catch`.",
      "grain Order(id: String) implements Workflow[i64, void] do\n"
      "    on_run(count) do\n"
      "        for seat in 0..<count do\n"

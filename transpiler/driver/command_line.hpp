@@ -67,6 +67,7 @@ struct CommandLine {
     std::string action;                         // cache, state, schema and api
     std::vector<std::string> operands;          // the arguments after the action or the name
     std::vector<std::string> call_options;      // call: the options that janus-state reads
+    std::vector<std::string> accepted;          // schema diff --accept; an empty one means all
     std::string call_timeout = "5s";            // call --timeout
 };
 

@@ -86,9 +86,9 @@ int print_sql(CommandLine const& line)
 
 /// Returns the grain's schema, with the member `api` if clients can reach the grain.
 std::string whole_schema(semantics::Program const& program, semantics::Actor const& actor,
-                         api::Description const& exposed)
+                         api::Description const& exposed, source::SourceSet const& sources)
 {
-    std::string schema = semantics::schema_with_messages_of(program, actor);
+    std::string schema = semantics::schema_with_messages_of(program, actor, sources);
     auto const grain =
         std::ranges::find(exposed.grains, actor.options.stored_name, &api::Grain::stored_name);
     if (grain != exposed.grains.end()) {
@@ -113,7 +113,8 @@ bool write_schemas(CommandLine const& line, Words const& files, std::ostream& ou
     std::string all;
     for (semantics::Actor const& actor : result->program->actors) {
         if (actor.grain) {
-            all += (all.empty() ? "" : ", ") + whole_schema(*result->program, actor, exposed);
+            all += (all.empty() ? "" : ", ") +
+                   whole_schema(*result->program, actor, exposed, result->loaded.sources);
         }
     }
     out << '[' << all << ']' << std::endl;
@@ -163,6 +164,9 @@ int schema_command(CommandLine const& line)
     if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);
         files.emplace_back("--store");
+    }
+    for (std::string const& place : line.accepted) {
+        files.push_back("--accept=" + place);
     }
     return exec_tool(line, files);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "emit/declaration_text.hpp"
 #include "emit/expression_layout.hpp"
@@ -163,9 +164,6 @@ std::string post_traits(cpp::Actor const& actor)
     } else if (actor.posts) {
         facts += "static constexpr bool posts = true;\n";
     }
-    if (!actor.condition_steps.empty()) {
-        facts += names_text("condition_steps", actor.condition_steps);
-    }
     if (!actor.returned.empty()) {
         facts += fmt::format("using returned = {};\n", actor.returned);
     }
@@ -234,6 +232,31 @@ std::string session_fields(std::vector<cpp::Field> state)
     return stored_text(state);
 }
 
+/// Returns a line break and a row of a step table, in lines that are as full as possible. A line
+/// breaks between initialisers, and inside one only if that is too long by itself.
+std::string table_row_text(cpp::StepTable::Initialisers const& row)
+{
+    constexpr std::size_t max_columns = 96; // leaves room for the braces that close the table
+    std::string const next_line = "\n         ";
+    std::string text = "\n        {";
+    auto const fits = [&](std::size_t size) {
+        return text.size() - text.rfind('\n') + size <= max_columns;
+    };
+    for (std::string_view rest : row) {
+        if (!text.ends_with('{')) {
+            text += fits(rest.size() + 1) ? ", " : "," + next_line;
+        }
+        // Each element of a list begins with a quote, perhaps after a brace.
+        for (std::size_t end = 0; !rest.empty(); rest.remove_prefix(end)) {
+            end = std::min({rest.find(", \"", 1), rest.find(", {\"", 1), rest.size()});
+            text += fits(end) || !rest.starts_with(',')
+                        ? std::string(rest.substr(0, end))
+                        : fmt::format(",{}    {}", next_line, rest.substr(2, end - 2));
+        }
+    }
+    return text + "}";
+}
+
 /// Returns `serialize`, or nothing if the class needs none or inherits it.
 std::string state_text(cpp::Actor const& actor)
 {
@@ -273,6 +296,7 @@ std::string actor_class_text(cpp::Actor const& actor)
     for (cpp::Function const& hook : actor.hooks) {
         open += signature_text(hook, false, ";", 4);
     }
+    open += actor.step_table ? "static janus::WorkflowTable const janus_steps;\n" : "";
     std::string const state = state_text(actor);
     open = std::ranges::count(state, '\n') > 1 ? joined_groups(open, state) : open + state;
     if (std::string const fields = session_fields(actor.state); !fields.empty()) {
@@ -297,6 +321,31 @@ std::string actor_class_text(cpp::Actor const& actor)
     std::string const base =
         base_text("class " + actor.name, actor.base.empty() ? "" : "public " + actor.base);
     return head + class_text(actor.doc, actor.name, base, open, joined_groups(functions, members));
+}
+
+std::string step_table_text(cpp::Actor const& actor)
+{
+    cpp::StepTable const& table = *actor.step_table;
+    std::string text = fmt::format("janus::WorkflowTable const {}::janus_steps{{.hash = {}",
+                                   actor.name, table.hash);
+    for (auto const& [member, rows] :
+         {std::pair{"steps", &table.steps}, {"deferred", &table.deferred}}) {
+        std::vector<std::string> flat;
+        std::string lines;
+        for (cpp::StepTable::Initialisers const& row : *rows) {
+            flat.push_back(fmt::format("{{{}}}", fmt::join(row, ", ")));
+            lines += (lines.empty() ? "" : ",") + table_row_text(row);
+        }
+        std::string const line = fmt::format("    .{} = {{{}}}", member, fmt::join(flat, ", "));
+        if (!rows->empty()) {
+            text += line.size() <= 98 ? ",\n" + line
+                                      : fmt::format(",\n    .{} = {{{}}}", member, lines);
+        }
+    }
+    std::string const head = fmt::format("enum class {} {{", table.position_type);
+    std::string const line = fmt::format("{} {} }};\n", head, fmt::join(table.positions, ", "));
+    return text + "};\n" +
+           (line.size() <= 101 ? line : filled_list_text(head, table.positions, "};", 0));
 }
 
 std::string grain_type_text(cpp::Actor const& actor, std::string_view prefix)

@@ -12,6 +12,8 @@ std::string actor_class_text(lowering::cpp::Actor const& actor);
 std::string actor_traits_text(lowering::cpp::Actor const& actor);
 /// Returns the definition of `run`.
 std::string actor_run_text(lowering::cpp::Actor const& actor);
+/// Returns the definitions of a workflow's `janus_steps` and of the enum of its positions.
+std::string step_table_text(lowering::cpp::Actor const& actor);
 
 std::string supervisor_class_text(lowering::cpp::Supervisor const& supervisor);
 std::string supervisor_traits_text(lowering::cpp::Supervisor const& supervisor);

@@ -33,8 +33,6 @@ constexpr std::array headers{
     Header{"detail/foreign/stand_in.hpp", " Replaceable begin_stand_ins "},
     Header{"detail/foreign/zig_call.hpp", " ZigFrame call_zig "},
     Header{"detail/grain/make_grain_ref.hpp", " grain_ref "},
-    Header{"detail/grain/workflow_frame.hpp",
-           " frame_allow frame_keep frame_null_if_missing frame_require "},
     Header{"detail/grain/workflow_grain.hpp", " WorkflowGrain WorkflowTraits workflow_handle "},
     Header{"detail/message/module_variables.hpp", " ModuleVariables node_local "},
     Header{"detail/message/run_strip.hpp", " hoist hoist_row loop_counter promote run_strip "},

@@ -17,7 +17,7 @@ namespace cpp = lowering::cpp;
 
 namespace {
 
-/// Joins the fields and the columns of a schema, each of which has a line of its own.
+/// Joins the short lines of a schema, such as those of its fields and columns.
 std::string join_json_rows(std::string json)
 {
     constexpr std::string_view gap = "\n    ";
@@ -25,6 +25,10 @@ std::string join_json_rows(std::string json)
     for (std::size_t at = json.find(row); at != json.npos; at = json.find(row, at)) {
         json.replace(at, gap.size(), json[at - 1] == ',' ? " " : "");
     }
+    for (std::string_view const start : {"\n  \"key\"", "\n  \"types\""}) {
+        json.replace(json.find(start), 3, " ");
+    }
+    json.erase(json.rfind('\n'), 1);
     return json;
 }
 
@@ -208,6 +212,9 @@ void define_actor(Writer& writer, cpp::Actor const& actor)
     writer.blank();
     if (actor.template_head.empty()) {
         writer.text(fmt::format("// {}\n{}", actor.section, lines_text(actor.comments)));
+    }
+    if (actor.step_table) {
+        writer.text(step_table_text(actor) + (actor.loop.empty() ? "" : "\n"));
     }
     if (!actor.loop.empty()) {
         writer.text(actor_run_text(actor));

@@ -261,7 +261,9 @@ private:
             scope = scope || statement.kind == StmtKind::declare;
         }
         std::string_view const end = scope ? ": {" : ":";
-        if (entry.labels.empty()) {
+        if (!entry.jump_label.empty()) {
+            line(entry.jump_label, entry.labels.empty() ? end : ":");
+        } else if (entry.labels.empty()) {
             line("default", end);
         }
         for (std::size_t i = 0; i < entry.labels.size(); ++i) {

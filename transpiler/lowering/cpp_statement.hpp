@@ -33,11 +33,12 @@ enum class StmtKind : std::uint8_t {
 };
 
 struct Stmt;
-/// Represents `case a: case b: body`, or `default: body` if there are no labels.
+/// Represents `case a: case b: body`, or `default: body` if there is no label of either kind.
 struct SwitchCase {
     std::vector<std::string> labels;
     std::vector<Stmt> body;
     std::vector<std::string> comments;
+    std::string jump_label = {}; // the target of a `goto`, or empty
 };
 
 struct Stmt {

@@ -142,6 +142,17 @@ struct Api {
     bool authorizes_after_activation = false;
 };
 
+/// The `janus::WorkflowTable` of a workflow, and the enum over which `janus_resume` switches.
+struct StepTable {
+    using Initialisers = std::vector<std::string>; // designated, as in ".needs = {\"hold\"}"
+
+    std::string hash;
+    std::vector<Initialisers> steps;
+    std::vector<Initialisers> deferred;
+    std::string position_type;
+    std::vector<std::string> positions;
+};
+
 struct Actor {
     std::string name;
     std::string qualified;
@@ -180,7 +191,7 @@ struct Actor {
     bool posts = false;
     std::string returned; // the type of the message in `on_returned`; empty without that hook
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor
-    std::vector<std::string> condition_steps; // the names of its `step.until`s
+    std::optional<StepTable> step_table;
     std::string max_post_attempts;
     std::string key_retention_ms;
     std::string idle_timeout_ms;

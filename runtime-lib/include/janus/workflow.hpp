@@ -1,10 +1,10 @@
 #pragma once
 // A workflow is a grain whose hook `on_run` has been turned into a state machine. The generated
 // member `janus_resume` runs one segment: it takes the outcome of the step at which the workflow
-// is, and continues until it enters the next step or ends. The member `janus_workflow` ties the
-// stored fields for the status, the step, the error, the input and the output, and `actor_traits`
-// names the protocol as `workflow` and lists the names of the `condition_steps`. See
-// docs/internals/workflow-runtime.md.
+// is, and continues until it enters the next step or ends. The static member `janus_steps` is its
+// `WorkflowTable`, and the member `frame` has its variables. `janus_workflow` ties the stored
+// fields for the status, the step, the error, the input and the output, and `actor_traits` names
+// the protocol as `workflow`. See docs/internals/workflow-runtime.md.
 //
 // These functions are used by generated code. They act on the running grain, and never wait.
 
@@ -64,58 +64,72 @@ template <class Out> void workflow_result(Reply<Out> const& reply)
 /// Handles `Cancel`. Does nothing if the workflow has ended.
 void workflow_cancel();
 
-// -- Entering a step. One that `is_deferred` belongs to deferred code, and is never cancelled.
+// -- Beginning a segment
 
-/// Returns the name of the step at which the workflow is, or an empty string before the first.
-String workflow_position();
-/// Enters `step.run`. `timeout` applies to each attempt. If it is not positive, the step fails with
-/// `Timeout` without an attempt. Panics unless `attempts` is positive.
-void workflow_run(String name, bool is_deferred, std::int64_t attempts = 10,
-                  Duration timeout = minutes(1));
+/// Returns where `janus_resume` continues. Position 0 is the start, and the next ones continue with
+/// the outcomes of the steps, in the order of the table. Each step that `can_restart` then has a
+/// further position, at which the code must enter that step again, with newly evaluated arguments.
+/// Makes the workflow `Stuck` unless this version has the instance's step and deferred blocks, and
+/// the instance has the variables that the step needs.
+template <class Position> Position workflow_position()
+{
+    return static_cast<Position>(detail::position_of_workflow());
+}
+
+// -- Entering a step, which is named as in the table. The segment then returns, unless it has a
+// condition to evaluate.
+
+/// Enters `step.run`, or prepares its next attempt. `effect` must own its captures, because it runs
+/// on any thread while the grain handles messages. `timeout` applies to each attempt. If it is not
+/// positive, the step fails with `Timeout` instead. Panics unless `attempts` is positive.
+template <class F>
+void workflow_run(std::string_view name, F effect, std::int64_t attempts = 10,
+                  Duration timeout = minutes(1))
+{
+    detail::enter_effect(name, std::make_unique<detail::StepEffectOf<F>>(std::move(effect)),
+                         attempts, timeout);
+}
 /// Enters `step.ask`. `grain` is a `GrainRef` or an `ActorRef`, and `message` is as for `ask`.
-template <class Ref, class P>
-void workflow_ask(String name, bool is_deferred, Ref const& grain, P message)
+template <class Ref, class P> void workflow_ask(std::string_view name, Ref const& grain, P message)
 {
     using Protocol = typename detail::ProtocolFor<typename Ref::message, P>::type;
     detail::GrainId const receiver = detail::id_of_reference(grain);
-    detail::enter_call(std::move(name), is_deferred, receiver,
-                       detail::make_envelope<Protocol>(std::move(message)));
+    detail::enter_call(name, receiver, detail::make_envelope<Protocol>(std::move(message)));
 }
 /// Enters `step.sleep` for a length of time.
-void workflow_sleep(String name, bool is_deferred, Duration time);
+void workflow_sleep(std::string_view name, Duration time);
 /// Enters `step.sleep` until a point in time, which may have passed.
-void workflow_sleep(String name, bool is_deferred, Timestamp time);
+void workflow_sleep(std::string_view name, Timestamp time);
 /// Enters `step.until`, which fails with `Timeout` after `timeout` if there is one.
-void workflow_until(String name, bool is_deferred, Option<Duration> timeout = none);
+void workflow_until(std::string_view name, Option<Duration> timeout = none);
 /// Enters `step.join`. `child` is a `GrainRef` or an `ActorRef`.
-template <class Ref> void workflow_join(String name, bool is_deferred, Ref const& child)
+template <class Ref> void workflow_join(std::string_view name, Ref const& child)
 {
-    detail::enter_join(std::move(name), is_deferred, detail::id_of_reference(child));
+    detail::enter_join(name, detail::id_of_reference(child));
 }
 
-// -- Being at a step. These return whether the segment may take the outcome, which is never so in
-// the segment that has entered the step. They panic if the stored step has another kind.
+// -- Continuing after a step
 
-/// Returns whether `step.run` has ended. Otherwise `effect` serves for the next attempt. It must
-/// own its captures, because it runs on any thread while the grain handles messages.
-template <class F> bool workflow_ran(F effect)
-{
-    if (detail::has_step_outcome(detail::StepKind::run)) {
-        return true;
-    }
-    detail::offer_step_effect(std::make_unique<detail::StepEffectOf<F>>(std::move(effect)));
-    return false;
-}
-/// Returns whether `step.ask` has ended.
-bool workflow_replied();
-/// Returns whether `step.sleep` has ended.
-bool workflow_slept();
 /// Returns whether `step.until` still needs the value of its condition.
 bool workflow_is_waiting();
-/// Returns whether `step.until` has ended, given the present value of its condition.
+/// Returns whether the segment may take the outcome of `step.until`, given the present value of its
+/// condition. That is never so in the segment that has entered the step.
 bool workflow_reached(bool condition);
-/// Returns whether `step.join` has ended.
-bool workflow_joined();
+/// Returns whether the step has ended with an error.
+bool workflow_has_failed();
+/// Returns the error of a step that has failed.
+Error workflow_error();
+/// Returns whether the step has ended with an error, and if so assigns that to `error`.
+inline bool workflow_has_failed(Error& error)
+{
+    if (!workflow_has_failed()) {
+        return false;
+    }
+    error = workflow_error();
+    return true;
+}
+/// Calls `workflow_deferred_failed` if the step has failed.
+void workflow_require_success();
 /// Returns the outcome of the step that has ended. Panics if the stored value is not a `T`.
 template <class T> Result<T, Error> workflow_outcome()
 {
@@ -126,6 +140,22 @@ template <class T> Result<T, Error> workflow_outcome()
     }
     return Result<T, Error>(std::move(value));
 }
+/// Returns the result of a step that has succeeded. Panics if the stored value is not a `T`.
+template <class T> T workflow_value()
+{
+    return *workflow_outcome<T>();
+}
+
+// -- Deferred blocks, each of which is named by one of its steps
+
+/// Registers the block, unless it is retired.
+void workflow_defer(std::string_view name);
+/// Returns whether the instance has registered the block, and so must run it now. Makes the
+/// workflow `Stuck` if it has, but lacks a variable of the block.
+bool workflow_is_deferred(std::string_view name);
+
+// -- Effects and loops
+
 /// Implements `step.id()`, which is the same in all attempts at one step and differs between all
 /// others. Panics unless the caller is the effect of `step.run`, or one of its tasks.
 String workflow_step_id();

@@ -1,6 +1,7 @@
 #include "lowering/bodies/control.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/resume_body.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/program/places.hpp"
@@ -118,6 +119,10 @@ void ControlFlow::jump(Expr& expression)
     bool const leaves = expression.kind == ExprKind::break_;
     if (parts_.regions.leave_loop(made)) {
         return;
+    }
+    if (made.value) { // a transition of a workflow
+        return add(cpp::go_to(
+            label_of_position(*as<EnumCase>(*made.value).case_, *made.value->type->variants)));
     }
     if (body_.loop_stack.empty() || made.loop == body_.loop_stack.back()) {
         return add(cpp::statement(leaves ? cpp::StmtKind::break_ : cpp::StmtKind::continue_));

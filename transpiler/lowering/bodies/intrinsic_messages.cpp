@@ -25,7 +25,6 @@ cpp::Expr Intrinsics::send(Expr& expression)
     if (is_durable_call(made)) {
         body_.bare_case = made.arguments[1];
         return cpp::call("janus::workflow_ask", operands({{made.arguments[2], use_pass},
-                                                          {made.arguments[3], use_pass},
                                                           {made.arguments[0], use_read},
                                                           {made.arguments[1], use_take}},
                                                          OperandOrder::unspecified));

@@ -68,7 +68,8 @@ bool Regions::leave_loop(Jump const& jump)
     }
     std::size_t exit_number = 0;
     while (exit_number < region.jumps.size() && (region.jumps[exit_number].loop != jump.loop ||
-                                                 region.jumps[exit_number].kind != jump.kind)) {
+                                                 region.jumps[exit_number].kind != jump.kind ||
+                                                 region.jumps[exit_number].value != jump.value)) {
         ++exit_number;
     }
     if (exit_number == region.jumps.size()) {

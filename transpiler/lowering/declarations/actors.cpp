@@ -5,13 +5,14 @@
 #include "lowering/declarations/data_types.hpp"
 #include "lowering/declarations/exposed_grains.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "lowering/declarations/resume_body.hpp"
+#include "lowering/declarations/step_table.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/view.hpp"
-#include "semantics/program/workflow.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -79,6 +80,7 @@ public:
         }
         if (actor_.workflow) {
             inherit_workflow_fields();
+            made_.step_table = lower_step_table(module_, *actor_.workflow->translated);
         }
         if (actor_.cache_key) {
             cache();
@@ -149,8 +151,9 @@ private:
                                                          "input",  "output", "frame"};
         auto const types = actor_.workflow->protocol->arguments;
         auto const frame = std::ranges::find(made_.state, "frame", &cpp::Field::stored_name);
-        made_.base = fmt::format("janus::WorkflowGrain<{}, {}, {}>", module_.spell(types[0]),
-                                 module_.spell(types[1]), frame->type);
+        bool const has_variables = !actor_.state.back().type->structure->fields.empty();
+        made_.base = fmt::format("janus::WorkflowGrain<{}, {}{}>", module_.spell(types[0]),
+                                 module_.spell(types[1]), has_variables ? ", " + frame->type : "");
         std::erase_if(made_.state, [](cpp::Field const& field) {
             bool const is_inherited = std::ranges::count(inherited, field.stored_name) != 0;
             assert(!is_inherited || (field.name == field.stored_name && !field.is_secret));
@@ -236,6 +239,9 @@ private:
                 {module_.spell(parameter->type), name, !usage.uses(parameter)});
         }
         made.body = body.lower(*hook.body);
+        if (hook.kind == ast::HookKind::on_run) {
+            flatten_resume_body(made.body, *actor_.workflow->translated);
+        }
         made.written = hook.declaration;
         return made;
     }
@@ -392,7 +398,7 @@ private:
         }
         made_.api = lower_api(module_, actor_);
         if (actor_.workflow) {
-            workflow_traits();
+            made_.workflow = module_.spell_global(actor_.workflow->protocol);
         }
         made_.revision = std::to_string(actor_.options.revision);
         if (actor_.options.persist_interval_ms) {
@@ -439,16 +445,6 @@ private:
             auto const first = view.columns.begin() + std::ssize(actor_.parameters);
             *first = "status_column, step_column, error_column";
             view.columns.erase(first + 1, first + count);
-        }
-    }
-
-    void workflow_traits()
-    {
-        made_.workflow = module_.spell_global(actor_.workflow->protocol);
-        for (WorkflowPlace const& step : actor_.workflow->translated->steps) {
-            if (step.kind == "until") {
-                made_.condition_steps.push_back(step.name);
-            }
         }
     }
 

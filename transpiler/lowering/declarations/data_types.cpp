@@ -3,6 +3,7 @@
 #include "lowering/declarations/actors.hpp"
 #include "lowering/declarations/field_defaults.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "lowering/declarations/step_table.hpp"
 #include "lowering/declarations/trait_objects.hpp"
 #include "lowering/declarations/type_order.hpp"
 #include "lowering/values/operations.hpp"
@@ -264,6 +265,9 @@ void lower_data_types(ModuleContext& module, std::vector<Module const*> const& t
     }
     for (OrderedType const& entry : ordered_types(shown)) {
         Declaration const& declared = *entry.declaration;
+        if (is_omitted_workflow_type(module.program, declared)) {
+            continue;
+        }
         Types types(context(entry.module), unit);
         if (entry.forward) {
             types.forward(declared);

@@ -124,6 +124,7 @@ constexpr auto owned_names = std::to_array<std::string_view>({
     "janus_serialize",
     "janus_session",
     "janus_settings",
+    "janus_steps",
     "janus_text",
     "janus_workflow",
     "WorkflowGrain",

@@ -60,11 +60,13 @@ Effect of_intrinsic(IntrinsicCall& call)
     // These references stay the same, even across restarts.
     bool const is_reference =
         call.intrinsic == Intrinsic::self_ref || call.intrinsic == Intrinsic::supervisor_child;
-    if (!is_reference && !effects_of_node(call).effects.empty()) {
+    // Naming a grain does not activate it, but needs a running node.
+    bool const may_panic =
+        call.intrinsic == Intrinsic::abs || call.intrinsic == Intrinsic::grain_reference;
+    if (!is_reference && !may_panic && !effects_of_node(call).effects.empty()) {
         return Effect::any;
     }
-    return std::max(call.intrinsic == Intrinsic::abs ? Effect::panics : Effect::none,
-                    of_children(call));
+    return std::max(may_panic ? Effect::panics : Effect::none, of_children(call));
 }
 
 Effect of_binary(Binary& binary)

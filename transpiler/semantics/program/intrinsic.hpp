@@ -21,8 +21,7 @@ enum class Intrinsic : std::uint8_t {
     send,     // target, message; suspends if `in_loop`; `text` is "publish" for a group
     try_send, // target, message
     /// A `GrainRef`, message. In a `step.ask`, `text` is "step", and the translation of the
-    /// workflow
-    /// appends the name of the step and whether it is deferred.
+    /// workflow appends the name of the step.
     post,
     send_after, // milliseconds, target, message
     ask,        // target, case, timeout in milliseconds or null, [key]; suspends

@@ -1,47 +1,81 @@
-//! Describes the steps of a workflow for its schema. Plain values.
+//! Describes the steps of a workflow for the runtime and for `janusc schema diff`. Steps and
+//! variables appear under their stored names. Plain values.
 #pragma once
 
 #include <cctype>
+#include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "semantics/program/type.hpp"
+#include "source/span.hpp"
 
 namespace janus::semantics {
 
-/// A place at which an instance that another version has stored can continue. It is a step, or the
-/// beginning of a deferred block. Variables appear under their stored names.
-struct WorkflowPlace {
-    using Names = std::vector<std::string>;
+using StoredNames = std::vector<std::string>;
+
+/// The stored variables that are in scope at one place. Each is in exactly one of the lists.
+struct WorkflowVariables {
+    StoredNames needs = {};    ///< An instance cannot continue without these.
+    StoredNames optional = {}; ///< These options are null if an instance has never set them.
+    StoredNames optional_in_loop = {}; ///< The same for options that are declared repeatedly.
+    StoredNames unused = {};           ///< No later code reads these.
+};
+
+/// A `defer` or an `errdefer` with steps. An instance registers it by the names of those steps.
+struct WorkflowBlock {
+    std::string name;
+    StoredNames steps = {}; ///< Is empty if the block is retired.
+    StoredNames retired_steps = {};
+    WorkflowVariables variables = {};
+    StoredNames exits = {}; ///< The ways in which the block around a `defer` can be left.
+};
+
+struct WorkflowStep {
+    struct PendingBlock {
+        std::string name;
+        std::uint64_t hash = 0;
+    };
 
     std::string name;
-    std::string kind;       ///< The function of `step`, or "defer" or "errdefer".
-    TypeRef type = nullptr; ///< The result of a step.
+    std::string shown_name; ///< The name in the source, which `@was` lets differ from `name`.
+    std::string_view kind;  ///< The function of `step`.
+    TypeRef type = nullptr; ///< The result.
     bool is_retired = false;
-    Names has = {};      ///< The variables and the marks of deferred blocks that are in scope.
-    Names needs = {};    ///< The variables without which an instance cannot continue.
-    Names optional = {}; ///< The options that are null if an instance lacks them.
-    Names next = {};     ///< The steps that can follow directly.
-    Names forward = {};  ///< The part of `next` that needs no further iteration of a loop.
-    Names marks = {};    ///< The entries of `defined` that register a deferred block.
-    Names exits = {};    ///< The ways in which the block around a `defer` can be left.
-    /// The loops around a step, the outermost first. Each entry is `while` or `for.VARIABLE`, a
-    /// space, and the first step in the loop.
-    Names loops = {};
-    /// The condition or the iterable of each of these loops. It is empty unless there are several.
-    Names headers = {};
-    /// The texts in `Workflow::changes`, once for each of these loops that has such a statement. It
-    /// is empty unless there are several loops.
-    Names repeats = {};
-    /// The positions in `Workflow::changes` that can follow a step before any of `forward`.
-    std::vector<std::size_t> changes = {};
+    bool is_deferred = false;
+    WorkflowVariables variables = {};
+    StoredNames next = {}; ///< The steps that can follow directly.
+
+    // workflow/code_hashes.hpp defines the hashes and the parts of the code that they cover.
+    std::uint64_t before_hash = 0;
+    std::uint64_t step_hash = 0;
+    std::uint64_t after_hash = 0;
+    std::vector<PendingBlock> pending = {}; ///< In the order of their registration.
+    /// These have a flag for each entry of `WorkflowSteps::sources`.
+    std::vector<bool> is_before = {}, is_in_step = {}, is_after = {};
+    std::set<std::string_view> fields = {}; ///< The fields that the step or later code uses.
+};
+
+struct Case;
+
+/// A state of the machine that has an arm in `janus_resume`.
+struct WorkflowPosition {
+    Case const* name = nullptr;
+    bool begins_segment = false; ///< `janus::workflow_position` can return it.
+    bool may_yield = false;      ///< It begins a loop that can repeat without a step.
 };
 
 struct WorkflowSteps {
-    std::vector<WorkflowPlace> steps = {};
-    std::vector<WorkflowPlace> deferred = {};
-    /// The statements between steps that change or send something, such as "message `Debit`".
-    std::vector<std::string> changes = {};
+    std::vector<WorkflowStep> steps = {};
+    std::vector<WorkflowBlock> deferred = {};
+    std::uint64_t hash = 0;                              ///< Covers all of `on_run`.
+    std::vector<std::vector<source::Span>> sources = {}; ///< The source of each piece of code.
+    /// The fields that each case of a message, `on_reminder` and `on_returned` may change.
+    std::map<std::string_view, std::set<std::string_view>> handlers = {};
+    Variants const* positions = nullptr;       ///< The enum over which `janus_resume` switches.
+    std::vector<WorkflowPosition> states = {}; ///< In the order of the arms.
 };
 
 /// Turns the name of a step or of a stored variable into an identifier, such as `cooling_off`.

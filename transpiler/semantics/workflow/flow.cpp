@@ -4,8 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "semantics/program/text/expression_dump.hpp"
-
 namespace janus::semantics::workflow {
 
 State* Flow::add_state(std::string name, Variable* extra)
@@ -21,14 +19,6 @@ State* Flow::add_state(std::string name, Variable* extra)
     return &machine.states.emplace_back(State{std::move(name), head_of(span), std::move(scope)});
 }
 
-Loop Flow::add_loop(Stmt const& statement)
-{
-    Loop const loop{&statement, add_state("next"), add_state("after loop"), machine.steps.size(),
-                    machine.changes.size()};
-    loop.next->after_loop = loop.after;
-    return loop;
-}
-
 void Flow::begin(State* state)
 {
     assert(state->code.empty());
@@ -37,16 +27,16 @@ void Flow::begin(State* state)
     code_ = &state->code;
 }
 
-void Flow::check_variables()
+Point Flow::here() const
 {
-    state_->check = nodes.block({});
-    append(state_->check);
+    return {state_, state_->transitions.size(), machine.failures.size()};
 }
 
 void Flow::defer(Deferred& deferred)
 {
     if (code_ && !deferred.statement->is_retired) {
         state_->registers.push_back(deferred.body);
+        deferred.registered_at = here();
     }
     push(&deferred);
 }
@@ -65,11 +55,10 @@ void Flow::append(Stmt* statement)
     }
 }
 
-void Flow::note_change(std::string text)
+void Flow::note_failure()
 {
     if (code_) {
-        state_->changes.push_back(machine.changes.size());
-        machine.changes.push_back(std::move(text));
+        machine.failures.push_back({state_, span, routine().final_error, enclosing<Deferred*>()});
     }
 }
 
@@ -88,9 +77,16 @@ Block* Flow::nested(std::function<void()> const& generate)
     State* const state = state_;
     Statements* const outer = std::exchange(code_, code_ ? &inner : nullptr);
     Span const around = span;
+    std::size_t const outer_blocks = machine.deferred.size();
     generate();
     TypeKind const kind = code_ == &inner ? TypeKind::void_ : TypeKind::never;
     state_ = state;
+    for (std::size_t at = outer_blocks; at < machine.deferred.size(); ++at) {
+        Deferred& block = machine.deferred[at];
+        if (kind == TypeKind::never && block.registered_at.state == state && !block.branch_end) {
+            block.branch_end = here();
+        }
+    }
     code_ = outer;
     span = around;
     return nodes.block(inner, kind);
@@ -110,6 +106,14 @@ Variable* Flow::add_control(std::string const& name, TypeRef type)
     return &machine.variables.emplace_back(Variable{local, Variable::Origin::control, name, name});
 }
 
+std::string Flow::qualified(std::string_view name) const
+{
+    std::string const& prefix =
+        name.find('.') == name.npos ? routine().variable_prefix : routine().step_prefix;
+    name.remove_prefix(name.starts_with("on_run.") ? name.find('.') + 1 : 0);
+    return prefix + std::string(name);
+}
+
 void Flow::declare(Local* local)
 {
     // The checker has copied a `mut` parameter into a variable, which now takes its name.
@@ -124,47 +128,10 @@ void Flow::declare(Local* local)
     if (local->name.empty() || local->name == "_") {
         return;
     }
-    auto const qualified = [&](std::string_view name) {
-        // A name from `@was` may say from which function the variable has moved here.
-        std::string const& prefix =
-            name.find('.') == name.npos ? routine().variable_prefix : routine().step_prefix;
-        name.remove_prefix(name.starts_with("on_run.") ? name.find('.') + 1 : 0);
-        // The frame has a member `defined` of its own.
-        return prefix.empty() && name == "defined" ? "on_run.defined" : prefix + std::string(name);
-    };
     made.origin = Variable::Origin::written;
     made.is_in_loop = !enclosing<Loop const*>().empty();
     made.name = qualified(local->name);
     made.stored_name = local->stored_as.empty() ? made.name : qualified(local->stored_as);
-}
-
-void Flow::describe_loops(Step& step) const
-{
-    for (Loop const* const loop : enclosing<Loop const*>()) {
-        std::string kind = "while";
-        if (loop->statement->kind == StmtKind::for_) {
-            For const& header = as<For>(*loop->statement);
-            kind = "for." + name_of_loop(header, step.loops.size() + 1);
-            step.headers.push_back(dump_expression(header.iterable, 0));
-        } else {
-            step.headers.push_back(dump_expression(as<While>(*loop->statement).condition, 0));
-        }
-        step.loops.push_back(kind + ' ' + machine.steps[loop->first_step].name);
-    }
-    if (step.headers.size() < 2) {
-        step.headers.clear();
-    }
-}
-
-void Flow::describe_changes(Loop const& loop)
-{
-    auto const inside = std::span(machine.changes).subspan(loop.first_change);
-    std::set<std::string> const changes(inside.begin(), inside.end());
-    for (std::size_t at = loop.first_step; at < machine.steps.size(); ++at) {
-        if (Step& step = machine.steps[at]; step.loops.size() > 1) {
-            step.repeats.insert(step.repeats.end(), changes.begin(), changes.end());
-        }
-    }
 }
 
 Loop const* Flow::find_loop(Stmt const* statement) const
@@ -178,23 +145,57 @@ Loop const* Flow::find_loop(Stmt const* statement) const
     return nullptr;
 }
 
-void Flow::leave(Exit exit, Transition::Kind kind)
+Flow::Entry Flow::destination_of(Exit exit) const
 {
     bool const fails = exit.kind == Exit::Kind::error;
-    for (auto entry = entries_.rbegin(); !std::holds_alternative<Routine*>(*entry); ++entry) {
-        if (auto const* const loop = std::get_if<Loop const*>(&*entry);
-            loop && *loop == exit.loop) {
-            return go(exit.kind == Exit::Kind::break_ ? exit.loop->after : exit.loop->next, kind);
+    return *std::find_if(entries_.rbegin(), entries_.rend(), [&](Entry const& entry) {
+        if (Deferred* const* const deferred = std::get_if<Deferred*>(&entry)) {
+            return fails || !(*deferred)->statement->on_error;
         }
-        Deferred* const* const deferred = std::get_if<Deferred*>(&*entry);
-        if (deferred && !(*deferred)->statement->on_error) {
-            return enter_defer(**deferred, exit, kind);
+        if (Routine* const* const routine = std::get_if<Routine*>(&entry)) {
+            return !(fails && (*routine)->shares_error);
         }
-        if (deferred && fails) {
-            return go((*deferred)->entry, kind);
-        }
+        auto const* const loop = std::get_if<Loop const*>(&entry);
+        return loop && *loop == exit.loop;
+    });
+}
+
+bool Flow::ends_workflow(Exit exit) const
+{
+    Entry const destination = destination_of(exit);
+    return std::holds_alternative<Routine*>(destination) &&
+           std::get<Routine*>(destination) == enclosing<Routine*>().front();
+}
+
+void Flow::end_workflow(Exit exit, Expr* value)
+{
+    if (exit.kind == Exit::Kind::error) {
+        append(nodes.runtime("workflow_fail", {value}));
+    } else if (value) {
+        append(nodes.runtime("workflow_return<>", {value}, nullptr, routine().value->local->type));
+    } else {
+        append(nodes.runtime("workflow_return", {}));
     }
-    go(fails ? routine().failed : routine().returned, kind);
+    append(nodes.return_());
+}
+
+void Flow::leave(Exit exit, Transition::Kind kind)
+{
+    Entry const destination = destination_of(exit);
+    if (Deferred* const* const deferred = std::get_if<Deferred*>(&destination)) {
+        return (*deferred)->statement->on_error ? go((*deferred)->entry, kind)
+                                                : enter_defer(**deferred, exit, kind);
+    }
+    if (std::holds_alternative<Loop const*>(destination)) {
+        return go(exit.kind == Exit::Kind::break_ ? exit.loop->after : exit.loop->next, kind);
+    }
+    Routine const& left = *std::get<Routine*>(destination);
+    bool const fails = exit.kind == Exit::Kind::error;
+    if (!ends_workflow(exit)) {
+        return go(fails ? left.failed : left.returned, kind);
+    }
+    Variable const* const held = fails ? left.error : left.value;
+    end_workflow(exit, held ? nodes.read(held->local) : nullptr);
 }
 
 /// An exit is stored as a word. Loops are counted outwards from the `defer`, so that the word keeps
@@ -216,7 +217,7 @@ void Flow::enter_defer(Deferred& deferred, Exit exit, Transition::Kind kind)
     std::string word = words[static_cast<std::size_t>(exit.kind)];
     word += distance > 1 ? fmt::format(" {}", distance) : "";
     deferred.exits[word] = exit;
-    append(nodes.let(routine().exit->local, nodes.text(word)));
+    append(nodes.let(deferred.exit->local, nodes.text(word)));
     go(deferred.entry, kind);
 }
 
@@ -227,23 +228,14 @@ void Flow::continue_after(Deferred& deferred)
     State* const rest = add_state("after " + deferred.entry->name);
     auto const resume = [&](Exit exit) {
         if (exit.kind == Exit::Kind::end) {
-            return go(rest);
+            go(rest);
+        } else {
+            leave(exit);
         }
-        Variable* const pending = exit.kind == Exit::Kind::error     ? routine().error
-                                  : exit.kind == Exit::Kind::return_ ? routine().value
-                                                                     : nullptr;
-        if (pending) {
-            State* const checked = add_state("leave", pending);
-            checked->live.insert(pending);
-            go(checked);
-            begin(checked);
-            check_variables();
-        }
-        leave(exit);
     };
     begin(deferred.after);
     for (auto const& known : deferred.exits) {
-        Expr* const test = nodes.compare(nodes.read(routine().exit->local), BinaryOp::equal,
+        Expr* const test = nodes.compare(nodes.read(deferred.exit->local), BinaryOp::equal,
                                          nodes.text(known.first));
         append(nodes.if_(test, nested([&] { resume(known.second); })));
     }

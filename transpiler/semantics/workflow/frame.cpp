@@ -43,8 +43,6 @@ StoredFrame::StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain)
     type.module = grain.module;
     grain.module->declarations.push_back(
         {.kind = Declaration::Kind::structure, .structure = &type});
-    members_[machine.defined] =
-        &type.fields.emplace_back(Field{"defined", {}, machine.defined->type});
 
     auto const types = grain.workflow->protocol->arguments;
     grain.state_locals.front()->mutable_ = true; // The runtime changes `status`.
@@ -85,17 +83,6 @@ Local* StoredFrame::add_field(std::string_view name, TypeRef type)
     return local;
 }
 
-/// The frame is not passed as `&mut`. It would then count as replaced as a whole, which a version
-/// that lacks some of its members is not allowed to do.
-Stmt* StoredFrame::call(std::string_view function, std::vector<std::string> const& names)
-{
-    std::vector<Expr*> arguments{nodes_.read(frame_)};
-    for (std::string const& name : names) {
-        arguments.push_back(nodes_.text(name));
-    }
-    return nodes_.statement(nodes_.runtime(function, arguments));
-}
-
 Expr* StoredFrame::member(Local const* local, Span span)
 {
     Field const* const field = members_.at(local);
@@ -130,9 +117,6 @@ void StoredFrame::rewrite_let(Let const& let, Statements& code)
         value = nodes_.convert(Conversion::some, value, place->type);
     }
     code.push_back(nodes_.assign(place, value, let.span));
-    code.push_back(nodes_.statement(
-        nodes_.method("insert", {member(machine_.defined, {}), nodes_.text(variable.stored_name)},
-                      nodes_.type(TypeKind::boolean))));
 }
 
 void StoredFrame::rewrite_block(Block& block)

@@ -13,8 +13,6 @@ public:
     /// Declares the struct, and adds the fields of a workflow to the grain.
     StoredFrame(Machine const& machine, Nodes& nodes, Actor& grain);
 
-    /// Returns a call of the function in workflow_frame.hpp that has this name.
-    Stmt* call(std::string_view function, std::vector<std::string> const& names);
     /// Replaces the stored locals in the code with members of the frame.
     void rewrite(Expr*& code) { visit(code); }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "semantics/workflow/code_hashes.hpp"
 #include "semantics/workflow/frame.hpp"
 #include "semantics/workflow/variables.hpp"
 
@@ -17,18 +18,24 @@ public:
         : machine_(machine), nodes_(nodes), grain_(grain), frame_(machine, nodes, grain)
     {}
 
-    void install(Hook& hook)
+    /// Adds the positions to `described`.
+    void install(Hook& hook, WorkflowSteps& described)
     {
-        fill_checks();
+        move_errdefers_to_end();
         choose_positions();
         declare_positions();
         auto* const loop = nodes_.add(While{{StmtKind::while_, hook.span}});
         loop->has_continue = loop->labelled_jump = true;
-        // A loop whose steps are all skipped may run for long.
-        loop->may_yield = std::ranges::any_of(machine_.order, &State::after_loop);
         fill_transitions(loop);
         std::vector<MatchArm> arms;
-        for (State const* const state : positions_) {
+        for (State const* const state : machine_.order) {
+            if (!case_of(state)) {
+                continue;
+            }
+            bool const begins_segment =
+                std::ranges::find(positions_, state) - positions_.begin() < entries_;
+            described.states.push_back({case_of(state), begins_segment, can_spin(*state)});
+            loop->may_yield = loop->may_yield || described.states.back().may_yield;
             Pattern* const pattern = nodes_.add(CasePattern{
                 {PatternKind::case_, {}, position_->type}, case_of(state), {}, nullptr, {}});
             arms.push_back({{}, pattern, nullptr, nodes_.block(code_of(*state))});
@@ -36,71 +43,60 @@ public:
         loop->body = nodes_.block({nodes_.statement(nodes_.match(nodes_.read(position_), arms))});
         frame_.rewrite(loop->body);
 
-        Statements code{nodes_.let(position_, stored_position(), hook.span)};
+        Expr* const stored =
+            nodes_.runtime("workflow_position<>", {}, position_->type, position_->type);
+        Statements code;
         for (Variable const& variable : machine_.variables) {
             if (variable.home == Variable::Home::segment) {
                 variable.local->mutable_ = variable.local->assigned = true;
                 code.push_back(nodes_.let(variable.local, nullptr));
             }
         }
+        code.push_back(nodes_.let(position_, stored, hook.span));
         code.push_back(loop);
         hook.body = nodes_.block(code, TypeKind::never);
         hook.parameters.clear();
         hook.suspends = needs_coroutine(hook.body);
+        described.positions = position_->type->variants;
     }
 
 private:
-    void fill_checks()
+    /// The path without errors then reads from top to bottom, and the `errdefer`s follow in the
+    /// order in which they run.
+    void move_errdefers_to_end()
     {
-        for (Step const& step : machine_.steps) {
-            step.cleanup->statements = nodes_.list(
-                Statements{frame_.call("frame_keep", describe_variables(*step.state).has)});
-        }
-        for (Block* const end : machine_.ends) {
-            end->statements = nodes_.list(Statements{frame_.call("frame_keep", {})});
-        }
-        for (State const* const state : machine_.order) {
-            if (state->check) {
-                state->check->statements = nodes_.list(checks_of(*state));
+        std::vector<State*>& order = machine_.order;
+        for (auto block = machine_.deferred.rbegin(); block != machine_.deferred.rend(); ++block) {
+            auto const first = std::ranges::find(order, block->entry);
+            auto const last = std::find(first, order.end(), block->after);
+            if (block->statement->on_error && last != order.end()) {
+                std::rotate(first, last + 1, order.end());
             }
         }
     }
 
-    Statements checks_of(State const& state)
+    /// Returns whether the state begins a loop whose iterations can skip all their steps.
+    static bool can_spin(State const& head)
     {
-        Statements checks;
-        if (state.is_step) {
-            std::vector<std::string> marks;
-            for (Deferred const* const deferred : state.scope.deferred) {
-                marks.insert(marks.end(), deferred->marks.begin(), deferred->marks.end());
+        std::vector<State const*> open{&head};
+        std::set<State const*> seen;
+        for (std::size_t at = 0; at < open.size(); ++at) {
+            for (Transition const& next : open[at]->transitions) {
+                if (next.target == &head && next.kind == Transition::Kind::repeat) {
+                    return true;
+                }
+                if (!next.target->is_step && seen.insert(next.target).second) {
+                    open.push_back(next.target);
+                }
             }
-            checks.push_back(frame_.call("frame_allow", marks));
         }
-        WorkflowPlace const place = describe_variables(state);
-        if (!place.needs.empty()) {
-            checks.push_back(frame_.call("frame_require", place.needs));
-        }
-        for (std::string const& name : place.optional) {
-            if (is_declared_once(name)) {
-                checks.push_back(frame_.call("frame_restore", {name}));
-            }
-            checks.push_back(frame_.call("frame_null_if_missing", {name}));
-        }
-        return checks;
-    }
-
-    /// Returns whether an instance passes a declaration with this stored name at most once.
-    [[nodiscard]] bool is_declared_once(std::string const& name) const
-    {
-        auto const& all = machine_.variables;
-        return std::ranges::count(all, name, &Variable::stored_name) == 1 &&
-               !std::ranges::find(all, name, &Variable::stored_name)->is_in_loop;
+        return false;
     }
 
     /// Returns whether the state does nothing but pass on to another one.
     [[nodiscard]] bool is_empty(State const& state) const
     {
-        return &state != &machine_.states.front() && state.code.size() == 1 &&
+        return &state != &machine_.states.front() && !state.is_step && state.code.size() == 1 &&
                state.transitions.size() == 1 &&
                state.transitions[0].kind != Transition::Kind::repeat &&
                is_transition(*state.code[0], state.transitions[0]);
@@ -113,25 +109,35 @@ private:
     }
 
     /// A state needs no position if it is empty, or if its code can replace the only way to it.
+    /// The first positions are those that `janus::workflow_position` can return, in its order.
     void choose_positions()
     {
         std::erase_if(machine_.order, [&](State const* state) { return is_empty(*state); });
         std::set<State const*> entered;
-        std::set<State const*> needed{machine_.order.front()};
+        std::set<State const*> needed;
         for (State* const state : machine_.order) {
             for (Transition& transition : state->transitions) {
                 while (is_empty(*transition.target)) {
                     transition.target = transition.target->transitions[0].target;
                 }
                 if (!entered.insert(transition.target).second ||
-                    transition.kind == Transition::Kind::nested) {
+                    transition.kind == Transition::Kind::nested ||
+                    transition.kind == Transition::Kind::repeat) {
                     needed.insert(transition.target);
                 }
             }
         }
-        std::ranges::copy_if(
-            machine_.order, std::back_inserter(positions_),
-            [&](State const* state) { return state->is_step || needed.contains(state); });
+        positions_.push_back(machine_.order.front());
+        std::ranges::transform(machine_.steps, std::back_inserter(positions_), &Step::state);
+        for (Step const& step : machine_.steps) {
+            if (step.restart) {
+                positions_.push_back(step.restart);
+            }
+        }
+        entries_ = std::ssize(positions_);
+        std::ranges::for_each(positions_, [&](State const* state) { needed.erase(state); });
+        std::ranges::copy_if(machine_.order, std::back_inserter(positions_),
+                             [&](State const* state) { return needed.contains(state); });
     }
 
     void declare_positions()
@@ -151,7 +157,7 @@ private:
         }
         grain_.module->declarations.push_back(
             {.kind = Declaration::Kind::variants, .variants = &type});
-        position_ = nodes_.variable("position", environment.types.variants(&type));
+        position_ = nodes_.constant("position", environment.types.variants(&type));
     }
 
     /// Returns null if the state has no position.
@@ -163,9 +169,13 @@ private:
                    : position_->type->variants->cases.data() + (found - positions_.begin());
     }
 
-    Expr* position_of(State const* state)
+    /// Lowering turns a `continue` that has a position as its value into a `goto`.
+    Stmt* jump_to(State const* state, While* loop)
     {
-        return nodes_.add(EnumCase{{ExprKind::enum_case, {}, position_->type}, case_of(state)});
+        Expr* const position =
+            nodes_.add(EnumCase{{ExprKind::enum_case, {}, position_->type}, case_of(state)});
+        return nodes_.statement(nodes_.add(
+            Jump{{ExprKind::continue_, {}, nodes_.type(TypeKind::never)}, position, loop}));
     }
 
     /// Returns the code of the state, followed by that of the states that only it leads to.
@@ -186,45 +196,16 @@ private:
     {
         for (State const* const state : machine_.order) {
             for (Transition const& transition : state->transitions) {
+                if (transition.kind == Transition::Kind::suspend) {
+                    transition.code->statements =
+                        nodes_.list(Statements{nodes_.statement(nodes_.return_())});
+                    continue;
+                }
                 State const* const target = transition.target;
-                Expr* const next = nodes_.add(
-                    Jump{{ExprKind::continue_, {}, nodes_.type(TypeKind::never)}, nullptr, loop});
                 transition.code->statements = nodes_.list(
-                    case_of(target)
-                        ? Statements{nodes_.assign(nodes_.read(position_), position_of(target)),
-                                     nodes_.statement(next)}
-                        : code_of(*target));
+                    case_of(target) ? Statements{jump_to(target, loop)} : code_of(*target));
             }
         }
-    }
-
-    /// Returns the code that finds the position for the name of the stored step.
-    Expr* stored_position()
-    {
-        TypeRef const string = nodes_.environment.string();
-        std::vector<MatchArm> arms;
-        for (State const* const state : positions_) {
-            if (state->is_step || state == positions_.front()) {
-                Pattern* const name =
-                    nodes_.add(LiteralPattern{{PatternKind::literal, {}, string},
-                                              nodes_.text(state->is_step ? state->name : "")});
-                arms.push_back({{}, name, nullptr, position_of(state)});
-            }
-        }
-        Local* const other = nodes_.constant("unknown", string);
-        std::vector<InterpolationPart> const parts{
-            {"this version has no step '", nodes_.read(other), {}}, {"'", nullptr, {}}};
-        Expr* const reason =
-            nodes_.add(Interpolation{{ExprKind::interpolation, {}, string}, nodes_.list(parts)});
-        arms.push_back({{},
-                        nodes_.binding(other),
-                        nullptr,
-                        nodes_.runtime("workflow_stuck", {reason}, nodes_.type(TypeKind::never))});
-        Call* const stored = nodes_.runtime("workflow_position", {}, string);
-        stored->function->name = "stored_step";
-        Expr* const chosen = nodes_.match(stored, arms);
-        chosen->type = position_->type;
-        return chosen;
     }
 
     Machine& machine_;
@@ -232,6 +213,7 @@ private:
     Actor& grain_;
     StoredFrame frame_;
     std::vector<State const*> positions_;
+    std::ptrdiff_t entries_ = 0; // so many of the positions can begin a segment
     Local* position_ = nullptr;
 };
 
@@ -276,10 +258,10 @@ void add_protocol_arms(Nodes& nodes, Actor& grain)
 void install_machine(Machine& machine, Nodes& nodes, Actor& grain, Hook& hook)
 {
     assert(machine.problems.empty());
-    auto const steps = std::make_shared<WorkflowSteps>();
-    describe_machine(machine, *steps);
+    auto const steps = std::make_shared<WorkflowSteps>(describe_machine(machine));
+    add_code_hashes(machine, nodes.environment.program, grain, *steps);
+    Installer(machine, nodes, grain).install(hook, *steps);
     grain.workflow->translated = steps;
-    Installer(machine, nodes, grain).install(hook);
     add_protocol_arms(nodes, grain);
 }
 

@@ -1,10 +1,12 @@
-//! The state machine of one workflow. Its code still uses locals, and has empty blocks in the
-//! places that depend on the whole machine.
+//! The state machine of one workflow. Its code still uses locals, and has an empty block in the
+//! place of each transition.
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <variant>
 
 #include "semantics/program/workflow.hpp"
@@ -53,6 +55,7 @@ struct Transition {
         nested,     ///< Lies inside code that was not split, which no other code may be moved into.
         repeat,     ///< Begins another iteration of a loop.
         registered, ///< Enters a deferred block, which an instance may not have passed.
+        suspend,    ///< Ends the segment. The target runs once the step has its outcome.
     };
 
     State* target = nullptr;
@@ -67,36 +70,32 @@ struct State {
     Statements code = {};
     std::vector<Transition> transitions = {};
     std::vector<State const*> registers = {}; ///< The bodies of the blocks that it defers.
-    std::vector<std::size_t> changes = {};    ///< Positions in `Machine::changes`.
-    State* after_loop = nullptr;              ///< Is set for the state that ends an iteration.
-    /// Receives the check that the instance has the variables in `live`; null if there is none.
-    Block* check = nullptr;
-    std::set<Variable const*> live = {}; ///< The variables that it or a later state uses.
+    State* restart = nullptr;                 ///< See `Step::restart`.
+    std::set<Variable const*> live = {};      ///< The variables that it or a later state uses.
     bool is_step = false;
     bool is_reached = false;
 };
 
 struct Step {
-    std::string name;
+    std::string name; ///< The stored name.
+    std::string shown_name;
     std::string_view kind;
-    Span span;
+    Span call;
+    Span span; ///< Of the name.
     TypeRef result = nullptr;
-    State* state = nullptr;   ///< Waits for the outcome, and continues with it.
-    Block* cleanup = nullptr; ///< Receives the code that clears what has left the scope.
+    Deferred const* block = nullptr; ///< The innermost deferred block around it, or null.
     bool is_retired = false;
-    Deferred const* block = nullptr;       ///< The innermost deferred block around it, or null.
-    std::vector<Span> calls = {};          ///< The calls through which it was inlined.
-    std::vector<std::string> loops = {};   ///< See `WorkflowPlace::loops`.
-    std::vector<std::string> headers = {}; ///< See `WorkflowPlace::headers`.
-    std::vector<std::string> repeats = {}; ///< See `WorkflowPlace::repeats`.
+    State* state = nullptr; ///< Continues with the outcome.
+    /// Evaluates the arguments and enters the step, and does so again for each retry. It is null
+    /// for a step that is never retried.
+    State* restart = nullptr;
+    Expr* entry = nullptr; ///< The call that enters the step.
 };
 
 struct Loop {
     Stmt const* statement = nullptr;
     State* next = nullptr;
     State* after = nullptr;
-    std::size_t first_step = 0;   ///< Its position in `Machine::steps`.
-    std::size_t first_change = 0; ///< Its position in `Machine::changes`.
 };
 
 /// A way to leave a block.
@@ -107,16 +106,38 @@ struct Exit {
     Loop const* loop = nullptr;
 };
 
+/// A place in the code of a state.
+struct Point {
+    State const* state = nullptr;
+    std::size_t transitions = 0; ///< So many of the state's transitions come before it.
+    std::size_t failures = 0;    ///< So many of `Machine::failures` come before it.
+};
+
 /// A `defer` or `errdefer` that contains steps.
 struct Deferred {
     Defer const* statement = nullptr;
     State* entry = nullptr; ///< Tests whether the instance has registered the block.
     State* body = nullptr;
     State* after = nullptr;
-    std::vector<std::string> marks = {};    ///< Its entries in `defined`, one for each step.
-    std::map<std::string, Exit> exits = {}; ///< The exits that pass a `defer`, by stored name.
-    /// It is an `errdefer` that is not retired, in a place where errors trigger such blocks.
-    bool expects_error = false;
+    WorkflowBlock names = {};
+    Expr const* registration = nullptr; ///< The call that registers the block.
+    Expr const* test = nullptr;         ///< The `if` in `entry`, which skips the block.
+    Point registered_at = {};
+    /// Where the branch around that point ends, if the rest of its state cannot follow it.
+    std::optional<Point> branch_end = {};
+    std::vector<Variable*> outer_variables = {}; ///< The variables in scope at that point.
+    Variable* exit = nullptr;                    ///< For a `defer`, the `Routine::exit` around it.
+    std::map<std::string, Exit> exits = {};      ///< The exits that pass a `defer`, by stored name.
+    /// For an `errdefer` that errors are meant to trigger, `Routine::final_error`; otherwise null.
+    Variable const* expected_error = nullptr;
+};
+
+/// A `?` or a `fail`.
+struct Failure {
+    State const* state = nullptr;
+    Span span;
+    Variable const* error = nullptr; ///< See `Routine::final_error`.
+    std::vector<Deferred*> pending = {};
 };
 
 struct Machine {
@@ -125,10 +146,11 @@ struct Machine {
     std::deque<Step> steps;
     std::deque<Deferred> deferred;
     std::deque<Variable> variables;
-    Local* input = nullptr;           ///< The parameter of `on_run`, or null.
-    Local* defined = nullptr;         ///< Stands for that member of the frame.
-    std::vector<Block*> ends;         ///< Receive the code that clears the frame.
-    std::vector<std::string> changes; ///< See `Workflow::changes`.
+    std::unordered_map<Local const*, Expr*> aliases; ///< See aliases.hpp.
+    /// The declaration from which each expression that has replaced an alias comes.
+    std::unordered_map<Expr const*, Span> alias_sources;
+    Local* input = nullptr; ///< The parameter of `on_run`, or null.
+    std::vector<Failure> failures;
     std::vector<Span> idle_errdefers;
     Problems problems;
 };

@@ -37,6 +37,46 @@ Expr* find_node(Expr* code, std::function<bool(Expr const&)> const& test)
     return find_node(&statement, test);
 }
 
+bool makes_reference(Expr const& node)
+{
+    if (node.kind == ExprKind::convert) {
+        Conversion const how = as<Convert>(node).conversion;
+        return how == Conversion::grain_ref || how == Conversion::narrow_ref;
+    }
+    return node.kind == ExprKind::intrinsic &&
+           (as<IntrinsicCall>(node).intrinsic == Intrinsic::grain_reference ||
+            as<IntrinsicCall>(node).intrinsic == Intrinsic::self_ref);
+}
+
+std::vector<Expr**> operands_of(Expr& node)
+{
+    struct Collector final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override { found.push_back(&slot); }
+        void visit_function(Function&) override {}
+        std::vector<Expr**> found;
+    } collector;
+    for_each_child(node, collector);
+    return std::move(collector.found);
+}
+
+std::vector<Expr**> operands_in_order(Expr& node)
+{
+    std::vector<Expr**> operands = operands_of(node);
+    bool const has_names = node.kind == ExprKind::call || node.kind == ExprKind::construct ||
+                           node.kind == ExprKind::construct_case;
+    if (!has_names || node.span.empty() || operands.empty()) {
+        return operands;
+    }
+    // Outside the node there are only defaults, which come last, and the left side of a pipe.
+    Expr** const piped = node.kind == ExprKind::call ? operands.front() : nullptr;
+    std::ranges::stable_sort(operands, {}, [&](Expr** operand) {
+        Span const span = (*operand)->span;
+        return node.span.contains(span) ? span.begin : operand == piped ? 0 : node.span.end;
+    });
+    return operands;
+}
+
 std::vector<LocalRef*> free_locals(Expr* code)
 {
     struct Finder final : Visitor {
@@ -64,13 +104,10 @@ Expr const* borrowed_by(For const& loop)
     });
 }
 
-std::string name_of_loop(For const& loop, std::size_t depth)
+std::string name_of_unnamed_loop(For const& loop, std::size_t depth)
 {
-    std::vector<Local*> const names = locals_bound_by(*loop.pattern);
-    if (!names.empty() && !names[0]->name.empty()) {
-        return std::string(names[0]->name);
-    }
-    std::string name = names.empty() && depth == 1 ? "_" : std::to_string(depth);
+    bool const binds_nothing = locals_bound_by(*loop.pattern).empty();
+    std::string name = binds_nothing && depth == 1 ? "_" : std::to_string(depth);
     for (Expr const* part = borrowed_by(loop); part; part = whole_of(*part)) {
         if (part->kind == ExprKind::field) {
             name = fmt::format("{}.{}", as<FieldAccess>(*part).field->name, name);

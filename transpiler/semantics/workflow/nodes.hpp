@@ -32,6 +32,14 @@ inline Span head_of(Span span)
 Expr* find_node(Stmt* code, std::function<bool(Expr const&)> const& test);
 Expr* find_node(Expr* code, std::function<bool(Expr const&)> const& test);
 
+/// Returns whether the node does nothing but create or convert a reference to a grain.
+bool makes_reference(Expr const& node);
+
+/// Returns the direct operands of the node, without those that are null.
+std::vector<Expr**> operands_of(Expr& node);
+/// Returns the same in the order of evaluation, which for named arguments is that of the source.
+std::vector<Expr**> operands_in_order(Expr& node);
+
 /// Returns the first use of each local that the code does not declare itself.
 std::vector<LocalRef*> free_locals(Expr* code);
 
@@ -41,9 +49,9 @@ bool needs_coroutine(Expr* code);
 /// Returns the collection of `for … in &mut`, or null.
 Expr const* borrowed_by(For const& loop);
 
-/// Returns the name under which the progress of a loop is stored. A loop without a variable, or one
-/// whose variable the checker has replaced, is known by its depth and by what it borrows.
-std::string name_of_loop(For const& loop, std::size_t depth);
+/// Returns what the progress of a loop is named after if the loop has no variable, or if the
+/// checker has replaced that variable. That is its depth and what it borrows.
+std::string name_of_unnamed_loop(For const& loop, std::size_t depth);
 
 class Nodes {
 public:

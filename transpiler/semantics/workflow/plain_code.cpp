@@ -2,9 +2,6 @@
 
 #include <unordered_set>
 
-#include <fmt/format.h>
-
-#include "semantics/program/places.hpp"
 #include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {
@@ -133,6 +130,10 @@ private:
                                   nodes_.type(TypeKind::never));
         }
         return flow_.nested([&] {
+            flow_.note_failure();
+            if (flags_.empty() && flow_.ends_workflow({Exit::Kind::error})) {
+                return flow_.end_workflow({Exit::Kind::error}, error);
+            }
             flow_.append(nodes_.let(held->local, error));
             for (ErrorFlag& flag : flags_) {
                 flag.is_set = true;
@@ -150,6 +151,9 @@ private:
         }
         return flow_.nested([&] {
             if (value && routine.value && has_value(value->type)) {
+                if (flow_.ends_workflow({Exit::Kind::return_})) {
+                    return flow_.end_workflow({Exit::Kind::return_}, value);
+                }
                 flow_.append(nodes_.let(routine.value->local, value));
             } else if (value) {
                 flow_.append(value);
@@ -220,57 +224,6 @@ private:
     std::vector<ErrorFlag> flags_;
 };
 
-/// Notes what the program's own code changes and sends.
-class ChangeFinder final : public Visitor {
-public:
-    explicit ChangeFinder(Flow& flow) : flow_(flow) {}
-
-    using Visitor::visit;
-    void visit(Stmt*& slot) override
-    {
-        if (slot->kind == StmtKind::assign && !slot->span.empty()) {
-            note_place(*as<Assign>(*slot).target);
-        }
-        for_each_child(*slot, *this);
-    }
-    void visit(Expr*& slot) override
-    {
-        for (Expr const* const changed : changed_arguments(*slot)) {
-            note_place(*changed);
-        }
-        if (slot->kind == ExprKind::call &&
-            as<Call>(*slot).function->kind == FunctionKind::actor_method) {
-            flow_.note_change(fmt::format("call of `{}`", as<Call>(*slot).function->name));
-        } else if (slot->kind == ExprKind::intrinsic) {
-            note_message(as<IntrinsicCall>(*slot));
-        }
-        for_each_child(*slot, *this);
-    }
-    void visit_function(Function&) override {}
-
-private:
-    void note_place(Expr const& place)
-    {
-        if (Local const* const local = changed_local(place);
-            local && !local->name.empty() && !local->span.empty()) {
-            flow_.note_change(fmt::format("change of `{}`", local->name));
-        }
-    }
-    void note_message(IntrinsicCall const& call)
-    {
-        if ((call.intrinsic != Intrinsic::post && call.intrinsic != Intrinsic::send) ||
-            call.text == "step") {
-            return;
-        }
-        Expr const& message = *call.arguments[1];
-        flow_.note_change(message.kind == ExprKind::construct_case
-                              ? fmt::format("message `{}`", as<ConstructCase>(message).case_->name)
-                              : "message");
-    }
-
-    Flow& flow_;
-};
-
 } // namespace
 
 Expr* adapt_plain(Flow& flow, Expr* code)
@@ -281,7 +234,6 @@ Expr* adapt_plain(Flow& flow, Expr* code)
 
 void append_plain(Flow& flow, Stmt* statement)
 {
-    ChangeFinder(flow).visit(statement);
     JumpRewriter(flow).visit(statement);
     flow.append(statement);
 }

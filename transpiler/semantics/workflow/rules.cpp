@@ -11,6 +11,7 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/workflow/aliases.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -150,6 +151,40 @@ bool names_case_of(Pattern const* pattern, TypeRef protocol)
     return pattern && pattern->kind == PatternKind::case_ && pattern->type == protocol;
 }
 
+/// Returns an error that can arise once the block of the `errdefer` has ended without running it,
+/// and that would have triggered it otherwise. Returns null if there is none.
+Failure const* find_uncompensated_failure(Machine const& machine, Deferred const& deferred)
+{
+    struct Visit {
+        Point point;
+        bool has_left; // The path has passed a state in which the block is not pending.
+    };
+    std::vector<Visit> open{{deferred.registered_at, false}};
+    std::set<std::pair<State const*, bool>> seen;
+    for (std::size_t at = 0; at < open.size(); ++at) {
+        auto const [point, has_left] = open[at];
+        Point const whole{point.state, point.state->transitions.size(), machine.failures.size()};
+        Point const end = at == 0 ? deferred.branch_end.value_or(whole) : whole;
+        for (Failure const& failure :
+             std::span(machine.failures).first(end.failures).subspan(point.failures)) {
+            if (failure.state == point.state && failure.error == deferred.expected_error &&
+                (has_left || std::ranges::count(failure.pending, &deferred) == 0)) {
+                return &failure;
+            }
+        }
+        for (Transition const& next : std::span(point.state->transitions)
+                                          .first(end.transitions)
+                                          .subspan(point.transitions)) {
+            bool const leaves =
+                has_left || std::ranges::count(next.target->scope.deferred, &deferred) == 0;
+            if (next.target != deferred.entry && seen.emplace(next.target, leaves).second) {
+                open.push_back({{next.target}, leaves});
+            }
+        }
+    }
+    return nullptr;
+}
+
 } // namespace
 
 void check_segment_node(Program const& program, Expr& node, Problems& problems)
@@ -186,22 +221,18 @@ void check_segment_statement(Stmt const& statement, Problems& problems)
 void check_step(Call const& call, Step const& step, Machine& machine)
 {
     Problems& problems = machine.problems;
-    auto const other = std::ranges::find(machine.steps, step.name, &Step::name);
-    if (other != machine.steps.end() && call.arguments[0]->kind == ExprKind::string) {
-        auto const [second, first] = std::ranges::mismatch(step.calls, other->calls);
-        if (other->span != step.span || second == step.calls.end() || first == other->calls.end()) {
-            problems.push_back(
-                Diagnostic{Code::S7002, step.span,
-                           fmt::format("this workflow has two steps named \"{}\"", step.name)}
-                    .at(other->span, "the other one is here")
-                    .suggest("give each step a name of its own"));
-        } else if (std::ranges::count(problems, *second, &Diagnostic::span) == 0) {
-            problems.push_back(
-                Diagnostic{Code::S7002, *second,
-                           fmt::format("this call repeats the step \"{}\"", step.name)}
-                    .at(*first, "the first call is here")
-                    .suggest("give its steps a prefix: `step.scope(\"second\", || …)`"));
-        }
+    auto const other = std::ranges::find_if(machine.steps, [&](Step const& earlier) {
+        return earlier.name == step.name || earlier.shown_name == step.shown_name;
+    });
+    if (other != machine.steps.end() &&
+        std::ranges::count(problems, step.span, &Diagnostic::span) == 0) {
+        problems.push_back(Diagnostic{
+            Code::S7002, step.span,
+            other->shown_name == step.shown_name
+                ? fmt::format("this workflow has two steps named \"{}\"", step.shown_name)
+                : fmt::format("this workflow stores two steps as \"{}\"", step.name)}
+                               .at(other->span, "the other one is here")
+                               .suggest("give each step a name of its own"));
     }
     if (auto const reason = why_not_storable(step.result)) {
         problems.push_back(
@@ -209,7 +240,8 @@ void check_step(Call const& call, Step const& step, Machine& machine)
                 .note(*reason)
                 .suggest("return only the plain data that the workflow needs"));
     }
-    Expr const* const attempts = step.kind == "run" ? call.arguments[2] : nullptr;
+    Expr const* const attempts =
+        step.kind == "run" ? &resolve_alias(machine, *call.arguments[2]) : nullptr;
     if (attempts && attempts->kind == ExprKind::integer &&
         (as<Integer>(*attempts).low == 0 || as<Integer>(*attempts).high != 0)) {
         problems.push_back(
@@ -326,32 +358,6 @@ void check_borrow(Expr const& place, bool is_matched, Problems& problems)
     }
 }
 
-void check_assignment(Program const& program, Assign& assignment, Problems& problems)
-{
-    std::vector<Local*> const written = written_locals(accesses_of(*assignment.value));
-    auto const may_differ = [&](ReachedNode reached) {
-        Expr const& node = *reached.node;
-        if (node.kind == ExprKind::local) {
-            Local const* const local = as<LocalRef>(node).local;
-            return (local->kind == LocalKind::state && local->mutable_) ||
-                   std::ranges::count(written, local) != 0;
-        }
-        return (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) ||
-               reached.effects.has({EffectKind::clock, EffectKind::io, EffectKind::output,
-                                    EffectKind::sends, EffectKind::unknown});
-    };
-    for (Expr const* part = assignment.target; part; part = whole_of(*part)) {
-        Expr* const index = part->kind == ExprKind::index ? as<Index>(*part).index : nullptr;
-        if (index && (!written_locals(accesses_of(*index)).empty() ||
-                      find_reached({program, Reach::named_calls}, {index}, may_differ))) {
-            problems.push_back(
-                Diagnostic{Code::S7003, index->span,
-                           "this index has an effect, or may change during the step"}
-                    .suggest("write `let index = …` before the assignment, and use `index`"));
-        }
-    }
-}
-
 void check_subject(Expr const& subject, Problems& problems)
 {
     if (subject.kind == ExprKind::tuple) {
@@ -410,7 +416,7 @@ void check_protocol(Actor const& grain, Problems& problems)
     }
 }
 
-void warn_of_idle_errdefers(Machine& machine)
+void warn_of_errdefers(Machine& machine)
 {
     std::vector<State const*> open{&machine.states.front()};
     for (Step const& step : machine.steps) {
@@ -427,8 +433,18 @@ void warn_of_idle_errdefers(Machine& machine)
         }
     }
     for (Deferred const& deferred : machine.deferred) {
-        if (deferred.expects_error && !reached.contains(deferred.entry)) {
+        if (!deferred.expected_error || !deferred.registered_at.state) {
+            continue;
+        }
+        if (!reached.contains(deferred.entry)) {
             machine.idle_errdefers.push_back(deferred.statement->span);
+        } else if (Failure const* const later = find_uncompensated_failure(machine, deferred)) {
+            machine.problems.push_back(
+                Diagnostic{Code::W0080, deferred.statement->span,
+                           "this `errdefer` ends with its block, so a later error does not run it"}
+                    .at(later->span, "an error can arise here")
+                    .suggest("move it before that block, and let it undo what a variable has "
+                             "recorded; to undo only an error inside the block, use `catch`"));
         }
     }
     for (Span const span : machine.idle_errdefers) {

@@ -22,10 +22,6 @@ void check_condition(Program const& program, Expr* condition, Problems& problems
 /// looks into it.
 void check_borrow(Expr const& place, bool is_matched, Problems& problems);
 
-/// Checks an assignment whose value has a step. Its target is evaluated after the step, which must
-/// give the same element as before it.
-void check_assignment(Program const& program, Assign& assignment, Problems& problems);
-
 /// Checks that a method with steps does not borrow its receiver, of which it gets a copy.
 void check_receiver(Call const& call, Problems& problems);
 
@@ -38,6 +34,7 @@ void check_iterable(Expr const& iterable, Problems& problems);
 /// Checks the types of the input and the result, and that no arm handles their messages.
 void check_protocol(Actor const& grain, Problems& problems);
 
-void warn_of_idle_errdefers(Machine& machine);
+/// Warns of each `errdefer` that no error can trigger, or whose block ends before a later error.
+void warn_of_errdefers(Machine& machine);
 
 } // namespace janus::semantics::workflow

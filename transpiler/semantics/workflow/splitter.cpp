@@ -3,22 +3,22 @@
 #include <fmt/format.h>
 
 #include "semantics/analyse/logged_secrets.hpp"
+#include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/plain_code.hpp"
 #include "semantics/workflow/rules.hpp"
 
 namespace janus::semantics::workflow {
 
-/// Returns the operand that is evaluated before everything else in the node, or null if no step is
-/// allowed in the node.
+/// Returns the operand that is evaluated before everything else in a node that branches, or null
+/// for any other node.
 static Expr** leading_operand(Expr& node)
 {
     switch (node.kind) {
-    case ExprKind::propagate:
-        return &as<Propagate>(node).operand;
-    case ExprKind::convert:
-        return &as<Convert>(node).operand;
-    case ExprKind::unary:
-        return &as<Unary>(node).operand;
+    case ExprKind::and_:
+    case ExprKind::or_:
+        return &as<Logical>(node).left;
+    case ExprKind::option_chain:
+        return &as<OptionChain>(node).operand;
     case ExprKind::catch_:
         return &as<Catch>(node).operand;
     case ExprKind::coalesce:
@@ -79,6 +79,10 @@ Expr* Splitter::split_operand(Expr* value)
     if (step == value) {
         return split_call(as<Call>(*value), false);
     }
+    if (value->kind == ExprKind::propagate && step == as<Propagate>(*value).operand &&
+        !as<Propagate>(*value).option) {
+        return split_call(as<Call>(*as<Propagate>(*value).operand), true);
+    }
     if (has_step_in_branch(value)) {
         if (!has_value(value->type)) {
             split_into(value, Discard{});
@@ -89,16 +93,33 @@ Expr* Splitter::split_operand(Expr* value)
         split_into(value, held);
         return nodes_.read(held);
     }
-    Expr** const leading = leading_operand(*value);
-    if (!leading) {
-        refuse_steps(value);
+    if (value->kind == ExprKind::nursery || value->kind == ExprKind::select ||
+        value->kind == ExprKind::spawn_task) {
+        refuse_steps(value, value->kind == ExprKind::select ? "in a `select`" : "in a `spawn`");
         return nodes_.read(nodes_.constant("", value->type));
     }
-    if (step == *leading && value->kind == ExprKind::propagate && !as<Propagate>(*value).option) {
-        return split_call(as<Call>(**leading), true);
+    if (Expr** const leading = leading_operand(*value)) {
+        *leading = split_operand(*leading);
+    } else {
+        split_operands({flow_, *value});
     }
-    *leading = split_operand(*leading);
     return value;
+}
+
+void Splitter::split_operands(SavedOperands operands)
+{
+    operands.split_steps([&](Expr* operand) { return users_.find_step(operand) != nullptr; },
+                         [&](Expr* operand) { return split_operand(operand); });
+}
+
+/// Rewrites an `and` or an `or`.
+Expr* Splitter::as_if(Logical const& node)
+{
+    Expr* const made = node.kind == ExprKind::and_
+                           ? nodes_.if_(node.left, node.right, nodes_.boolean(false))
+                           : nodes_.if_(node.left, nodes_.boolean(true), node.right);
+    made->type = node.type;
+    return made;
 }
 
 Stmt* Splitter::deliver(Expr* value, Destination to)
@@ -140,6 +161,13 @@ void Splitter::split_into(Expr* value, Destination to)
         break;
     case ExprKind::if_:
         split_if(as<If>(*value), to);
+        break;
+    case ExprKind::and_:
+    case ExprKind::or_:
+        split_if(as<If>(*as_if(as<Logical>(*value))), to);
+        break;
+    case ExprKind::option_chain:
+        refuse_steps(as<OptionChain>(*value).body, "after the `?.` of an option");
         break;
     default:
         split_match(value->kind == ExprKind::match ? as<Match>(*value) : as_match(*value), to);
@@ -206,10 +234,8 @@ void Splitter::split_statement(Stmt& statement)
     case StmtKind::for_:
         return split_for(as<For>(statement));
     case StmtKind::assign:
-        if (!refuse_steps(as<Assign>(statement).target)) {
-            check_assignment(nodes_.environment.program, as<Assign>(statement), machine_.problems);
-        }
-        as<Assign>(statement).value = split_operand(as<Assign>(statement).value);
+        split_operands({flow_, as<Assign>(statement)});
+        flow_.span = statement.span;
         return append_plain(flow_, &statement);
     default:
         return split_into(as<ExprStmt>(statement).value, Discard{});
@@ -218,8 +244,10 @@ void Splitter::split_statement(Stmt& statement)
 
 void Splitter::bind(Local* local, Expr* value)
 {
-    append_plain(flow_, nodes_.let(local, value));
-    flow_.declare(local);
+    if (!try_add_alias(flow_, *local, value)) {
+        append_plain(flow_, nodes_.let(local, value));
+        flow_.declare(local);
+    }
 }
 
 void Splitter::bind(Pattern* pattern, Expr* value)
@@ -378,13 +406,12 @@ void Splitter::split_loop(Stmt& statement, std::function<void(Loop const&)> cons
     flow_.span = head_of(statement.span);
     State* const head = flow_.add_state("loop");
     std::size_t const first_step = machine_.steps.size();
-    Loop const loop = flow_.add_loop(statement);
+    Loop const loop{&statement, flow_.add_state("next"), flow_.add_state("after loop")};
     std::size_t const outer = flow_.depth();
     flow_.go(head);
     flow_.begin(head);
     flow_.push(&loop);
     iterate(loop);
-    flow_.describe_changes(loop);
     flow_.pop(outer);
     flow_.span = head->span;
     join_at(loop.next, first_step);
@@ -408,11 +435,23 @@ void Splitter::split_while(While& loop)
 }
 
 /// The name comes from the loop's own variable and not from a step, so that steps can be added.
+std::string Splitter::name_of_progress(For const& loop, std::string_view role) const
+{
+    std::vector<Local*> const names = locals_bound_by(*loop.pattern);
+    if (names.empty() || names[0]->name.empty()) {
+        std::vector<Loop const*> const loops = flow_.enclosing<Loop const*>();
+        bool const is_inside = !loops.empty() && loops.back()->statement == &loop;
+        return fmt::format("{}for.{}.{}", flow_.routine().variable_prefix,
+                           name_of_unnamed_loop(loop, loops.size() + (is_inside ? 0 : 1)), role);
+    }
+    std::string name =
+        flow_.qualified(names[0]->stored_as.empty() ? names[0]->name : names[0]->stored_as);
+    return fmt::format("{}.{}", name.insert(name.find_last_of("./") + 1, "for."), role);
+}
+
 Local* Splitter::add_loop_variable(For const& loop, std::string_view role, Expr* value)
 {
-    std::string const owner = name_of_loop(loop, flow_.enclosing<Loop const*>().size() + 1);
-    Variable* const made = flow_.add_control(
-        fmt::format("{}for.{}.{}", flow_.routine().variable_prefix, owner, role), value->type);
+    Variable* const made = flow_.add_control(name_of_progress(loop, role), value->type);
     made->local->span = loop.pattern->span;
     made->local->is_secret = find_node(loop.iterable, reveals_secret) != nullptr;
     append_plain(flow_, nodes_.let(made->local, value));
@@ -477,9 +516,7 @@ void Splitter::split_for(For& loop)
         }
         // The position of a loop over `&mut` would otherwise be named after the first step.
         if (Variable& last = *flow_.enclosing<Variable*>().back(); last.name.empty()) {
-            last.stored_name = last.name =
-                fmt::format("{}for.{}.position", flow_.routine().variable_prefix,
-                            name_of_loop(loop, flow_.enclosing<Loop const*>().size()));
+            last.stored_name = last.name = name_of_progress(loop, "position");
         }
         split_into(loop.body, Discard{});
     };

@@ -4,6 +4,7 @@
 
 #include "semantics/workflow/cloner.hpp"
 #include "semantics/workflow/flow.hpp"
+#include "semantics/workflow/saved_operands.hpp"
 #include "semantics/workflow/step_users.hpp"
 
 namespace janus::semantics::workflow {
@@ -25,15 +26,18 @@ private:
 
     /// Appends the code up to the last step of `value`, and returns the rest, which has no step.
     Expr* split_operand(Expr* value);
+    void split_operands(SavedOperands operands);
+    Expr* as_if(Logical const& node);
     void split_into(Expr* value, Destination to);
     Stmt* deliver(Expr* value, Destination to);
     [[nodiscard]] bool has_step_in_branch(Expr* value) const;
     /// Reports the first step in the code, if any. Returns whether there is one.
-    bool refuse_steps(Expr* code, std::string_view place = "inside a larger expression");
+    bool refuse_steps(Expr* code, std::string_view place);
 
     void split_block(Block& block, Destination to);
     void split_statement(Stmt& statement);
     void bind(Local* local, Expr* value);
+    [[nodiscard]] std::string name_of_progress(For const& loop, std::string_view role) const;
     void bind(Pattern* pattern, Expr* value);
     void bind(Pattern* pattern, Cloner& matched);
     void split_branch(MatchArm& branch, Destination to, State* join);
@@ -52,16 +56,19 @@ private:
 
     /// With `is_propagated`, it also applies a `?` to the result of the call.
     Expr* split_call(Call& call, bool is_propagated);
-    Expr* split_step(Call& call);
-    std::string step_name(Call const& call);
+    Expr* split_step(Call& call, bool is_propagated);
+    Step& add_step(Call const& call);
+    /// Returns the name in the source and the stored name of a step or a scope, with their prefix.
+    std::pair<std::string, std::string> names_of(Call const& call);
     Expr* enter_step(Call& call, Step const& step);
-    Expr* has_outcome(Call& call, Statements& before);
+    Expr* effect_of(Call& call);
+    void await_condition(Call& call);
+    Expr* take_outcome(Call const& call, bool is_propagated);
     Function* closure_of(Call const& call);
     Expr* inline_function(Call& call, bool is_propagated);
     Expr* inline_body(Routine routine, Expr* body, std::vector<Local*> const& parameters,
                       bool is_propagated);
-    void split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters,
-                       bool can_fail);
+    void split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters);
 
     Machine& machine_;
     Nodes& nodes_;
@@ -69,6 +76,7 @@ private:
     Flow flow_;
     Actor const* grain_ = nullptr; // set by `split_hook`
     bool is_retired_ = false;
+    std::map<std::string, int> call_counts_; // by the stored names of inlined functions
 };
 
 } // namespace janus::semantics::workflow

@@ -1,12 +1,10 @@
 // Splits the code that is a routine or a step: the hook, deferred blocks, and calls.
-#include <numeric>
-
 #include <fmt/format.h>
 
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
-
+#include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/effect.hpp"
 #include "semantics/workflow/plain_code.hpp"
 #include "semantics/workflow/rules.hpp"
@@ -48,18 +46,6 @@ Substitution type_arguments_of(Call const& call)
     return types;
 }
 
-/// Returns the positions of the arguments in the order of evaluation, in which defaults are last.
-std::vector<std::size_t> evaluation_order(Call const& call)
-{
-    std::vector<std::size_t> order(call.arguments.size());
-    std::iota(order.begin(), order.end(), 0);
-    std::ranges::sort(order, {}, [&](std::size_t at) {
-        Span const span = call.arguments[at]->span;
-        return std::pair(call.span.contains(span) ? span.begin : at == 0 ? 0 : call.span.end, at);
-    });
-    return order;
-}
-
 /// Names the arguments that `defer f(…)` has evaluated after the parameters of `f`, so that another
 /// version cannot mistake one for another.
 void name_deferred_arguments(Flow& flow, Defer const& statement, Call const& call)
@@ -98,42 +84,19 @@ void Splitter::split_hook(Actor const& grain, Hook const& hook)
     TypeRef const output = grain.workflow->protocol->arguments[1];
     Cloner cloner(nodes_);
     machine_.input = hook.parameters.empty() ? nullptr : cloner.renew(hook.parameters[0]);
-    machine_.defined = nodes_.variable(
-        "defined", environment.types.structure(environment.builtins.set, {environment.string()}));
     flow_.span = hook.span;
     flow_.begin(flow_.add_state("start"));
     Routine routine{.name = "on_run",
                     .result = environment.result(output, environment.open_error())};
-    split_routine(routine, cloner.copy(hook.body), {}, true);
-
-    flow_.span = {hook.declaration.file, hook.declaration.end - 1, hook.declaration.end};
-    auto const end = [&](State* state, Expr* report) {
-        flow_.begin(state);
-        flow_.append(report);
-        flow_.append(machine_.ends.emplace_back(nodes_.block({})));
-        flow_.append(nodes_.return_());
-    };
-    end(routine.returned, routine.value
-                              ? nodes_.runtime("workflow_return<>",
-                                               {nodes_.read(routine.value->local)}, nullptr, output)
-                              : nodes_.runtime("workflow_return", {}));
-    end(routine.failed, nodes_.runtime("workflow_fail", {nodes_.read(routine.error->local)}));
+    routine.value = has_value(output) ? flow_.add_control("on_run.return.value", output) : nullptr;
+    routine.error = flow_.add_control("on_run.return.error", environment.open_error());
+    routine.final_error = routine.error;
+    split_routine(routine, cloner.copy(hook.body), {});
+    replace_aliases(machine_, nodes_);
 }
 
-void Splitter::split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters,
-                             bool can_fail)
+void Splitter::split_routine(Routine& routine, Expr* body, std::vector<Local*> const& parameters)
 {
-    bool const is_result = routine.result->kind == TypeKind::result;
-    if (TypeRef const value = is_result ? routine.result->arguments[0] : routine.result;
-        has_value(value)) {
-        routine.value = flow_.add_control(routine.name + ".return.value", value);
-    }
-    if (is_result && can_fail) {
-        routine.error =
-            flow_.add_control(routine.name + ".return.error", routine.result->arguments[1]);
-        routine.failed = flow_.add_state(routine.name + " failed", routine.error);
-    }
-    routine.returned = flow_.add_state(routine.name + " returned", routine.value);
     std::size_t const outer = flow_.depth();
     flow_.push(&routine);
     for (Local* const parameter : parameters) {
@@ -148,16 +111,31 @@ Expr* Splitter::inline_body(Routine routine, Expr* body, std::vector<Local*> con
                             bool is_propagated)
 {
     Span const span = flow_.span;
+    Routine const& caller = flow_.routine();
     TypeRef const type = routine.result;
-    routine.block = flow_.routine().block;
+    bool const is_result = type->kind == TypeKind::result;
+    routine.block = caller.block;
+    if (TypeRef const value = is_result ? type->arguments[0] : type; has_value(value)) {
+        routine.value = flow_.add_control(routine.name + ".return.value", value);
+    }
+    routine.returned = flow_.add_state(routine.name + " returned", routine.value);
     // An error that would leave deferred code pauses the workflow where it arises, so that the
     // failed step is the one that is repeated.
-    split_routine(routine, body, parameters, !is_propagated || flow_.routine().error);
+    routine.shares_error =
+        is_propagated && (!caller.error || caller.error->local->type == type->arguments[1]);
+    if (routine.shares_error) {
+        routine.error = caller.error;
+    } else if (is_result) {
+        routine.error = flow_.add_control(routine.name + ".return.error", type->arguments[1]);
+        routine.failed = flow_.add_state(routine.name + " failed", routine.error);
+    }
+    routine.final_error = is_propagated ? caller.final_error : routine.error;
+    split_routine(routine, body, parameters);
     flow_.span = span;
     Expr* const value = nodes_.read(routine.value ? routine.value->local : nullptr);
     Expr* const failure =
-        routine.error ? nodes_.convert(Conversion::fail, nodes_.read(routine.error->local), type)
-                      : nullptr;
+        routine.failed ? nodes_.convert(Conversion::fail, nodes_.read(routine.error->local), type)
+                       : nullptr;
     if (failure && is_propagated) {
         flow_.begin(routine.failed);
         append_plain(flow_, deliver(failure, Return{}));
@@ -199,9 +177,11 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
     check_receiver(call, machine_.problems);
     Cloner cloner(nodes_, type_arguments_of(call));
     std::vector<Local*> parameters;
-    for (std::size_t const at : evaluation_order(call)) {
-        Local* const declared = function.parameters[at];
-        Expr* const argument = call.arguments[at];
+    std::vector<Expr*> const whole_call{&call};
+    for (Expr** const slot : operands_in_order(call)) {
+        Local* const declared =
+            function.parameters[static_cast<std::size_t>(slot - call.arguments.data())];
+        Expr* const argument = *slot;
         if (argument->type->kind == TypeKind::dyn && argument->type->trait->changes_objects) {
             return refuse(argument->span,
                           fmt::format("`{}` has steps, so it cannot change a value through `&dyn`",
@@ -209,11 +189,13 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                           "make the function generic, with a parameter of the type `&mut T`");
         }
         if (!declared->reference && !(declared->self && function.mutates_self)) {
-            Local* const parameter = parameters.emplace_back(cloner.renew(declared));
+            Local* const parameter = cloner.renew(declared);
             parameter->kind = LocalKind::variable;
             parameter->self = false;
             parameter->is_secret = reveals_secret(*argument);
-            append_plain(flow_, nodes_.let(parameter, argument));
+            if (!try_add_alias(flow_, *parameter, argument, &whole_call)) {
+                append_plain(flow_, nodes_.let(parameters.emplace_back(parameter), argument));
+            }
         } else if (is_fixed_place(*argument)) {
             check_borrow(*argument, false, machine_.problems);
             cloner.replace(declared, argument);
@@ -225,9 +207,16 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
                 "borrow a variable or a field, and put any index into a `let` first");
         }
     }
-    std::string const& scope = flow_.routine().step_prefix;
-    std::string const name = scope + std::string(function.name);
-    return inline_body({scope, name + ".", name, &function, call.span, call.type},
+    Routine const& caller = flow_.routine();
+    bool const is_part_of_hook = function.stored_as == "on_run";
+    std::string name = caller.step_prefix;
+    name += function.stored_as.empty() || is_part_of_hook ? function.name : function.stored_as;
+    if (int const count = ++call_counts_[name]; count > 1) {
+        name += fmt::format("#{}", count);
+    }
+    return inline_body({caller.step_prefix, caller.shown_prefix,
+                        is_part_of_hook ? caller.step_prefix : name + ".", name, &function,
+                        call.type},
                        cloner.copy(function.body), parameters, is_propagated);
 }
 
@@ -256,8 +245,11 @@ void Splitter::split_defer(Defer& statement)
         around.exit = flow_.add_control(around.name + ".defer.exit", nodes_.environment.string());
     }
     Deferred& deferred = machine_.deferred.emplace_back(Deferred{&statement});
-    deferred.expects_error =
-        statement.on_error && !statement.is_retired && !is_retired_ && !around.block;
+    deferred.exit = around.exit;
+    deferred.outer_variables = flow_.enclosing<Variable*>();
+    if (statement.on_error && !statement.is_retired && !is_retired_ && !around.block) {
+        deferred.expected_error = around.final_error;
+    }
     std::size_t const outer = flow_.depth();
     Variable* const reason = statement.on_error ? around.error : around.exit;
     for (Variable* const pending : {around.value, around.error}) {
@@ -274,18 +266,17 @@ void Splitter::split_defer(Defer& statement)
     std::size_t const first_step = machine_.steps.size();
     Expr* const test = nodes_.if_(nodes_.boolean(false), nullptr);
     flow_.aside([&] {
-        Routine block{around.step_prefix, around.variable_prefix, around.name + ".defer"};
+        Routine block{around.step_prefix, around.shown_prefix, around.variable_prefix,
+                      around.name + ".defer"};
         block.block = &deferred;
         bool const was_retired = std::exchange(is_retired_, is_retired_ || statement.is_retired);
         flow_.push(&deferred);
         flow_.push(&block);
         flow_.begin(deferred.entry);
-        as<If>(*test).then =
-            flow_.nested([&] { flow_.go(deferred.body, Transition::Kind::registered); });
+        as<If>(*test).then = flow_.nested([&] { flow_.go(deferred.after); });
         flow_.append(test);
-        flow_.go(deferred.after);
+        flow_.go(deferred.body, Transition::Kind::registered);
         flow_.begin(deferred.body);
-        flow_.check_variables();
         split_into(statement.body, Discard{});
         flow_.go(deferred.after);
         flow_.pop(outer);
@@ -318,25 +309,20 @@ void Splitter::register_deferred(Deferred& deferred, std::size_t first_step, If&
                 .suggest("add a step that is not in a further deferred block"));
     }
     bool const has_current_step = !std::ranges::all_of(steps, &Step::is_retired);
-    TypeRef const boolean = nodes_.type(TypeKind::boolean);
+    WorkflowBlock& names = deferred.names;
     for (Step const* const step : steps) {
-        std::string const& mark =
-            deferred.marks.emplace_back(deferred.body->name + " " + step->name);
-        auto const apply = [&](std::string_view method) {
-            return nodes_.method(method, {nodes_.read(machine_.defined), nodes_.text(mark)},
-                                 boolean);
-        };
-        test.condition =
-            step == steps.front()
-                ? apply("contains")
-                : nodes_.add(
-                      Logical{{ExprKind::or_, {}, boolean}, test.condition, apply("contains")});
-        // An earlier iteration of a loop may have left the mark of a retired step.
         bool const is_retired =
             deferred.statement->is_retired || (step->is_retired && has_current_step);
-        flow_.append(apply(is_retired ? "remove" : "insert"));
-        deferred.entry->name = deferred.marks.front();
+        (is_retired ? names.retired_steps : names.steps).push_back(step->name);
     }
+    names.name = steps.empty() ? "" : steps.front()->name;
+    test.condition = nodes_.negate(nodes_.runtime("workflow_is_deferred", {nodes_.text(names.name)},
+                                                  nodes_.type(TypeKind::boolean)));
+    deferred.test = &test;
+    Expr* const registration = nodes_.runtime("workflow_defer", {nodes_.text(names.name)});
+    flow_.append(registration);
+    deferred.registration = registration;
+    deferred.entry->name += " " + names.name;
     deferred.after->name = "end of " + deferred.entry->name;
     flow_.defer(deferred);
 }
@@ -344,24 +330,21 @@ void Splitter::register_deferred(Deferred& deferred, std::size_t first_step, If&
 Expr* Splitter::split_call(Call& call, bool is_propagated)
 {
     std::string_view const kind = step_kind(call);
+    Span const span = flow_.span;
+    split_operands({flow_, call});
+    flow_.span = span;
     Expr* rest = nullptr;
     if (kind == "retired") {
-        refuse_steps(&call);
-    } else if (std::ranges::any_of(call.arguments,
-                                   [&](Expr* argument) { return refuse_steps(argument); })) {
-        // The call has been reported.
+        refuse_steps(&call, {});
     } else if (kind.empty()) {
         rest = call.function->body ? inline_function(call, is_propagated) : nullptr;
     } else if (kind != "scope") {
-        rest = split_step(call);
-        if (is_propagated) {
-            rest = nodes_.add(
-                Propagate{{ExprKind::propagate, call.span, call.type->arguments[0]}, rest});
-        }
+        rest = split_step(call, is_propagated);
     } else if (Function const* const closure = closure_of(call)) {
-        std::string const prefix = step_name(call) + "/";
-        rest = inline_body({prefix, prefix, prefix + "scope", nullptr, {}, call.type},
-                           closure->body, {}, is_propagated);
+        auto const [shown, stored] = names_of(call);
+        rest = inline_body(
+            {stored + "/", shown + "/", stored + "/", stored + "/scope", nullptr, call.type},
+            closure->body, {}, is_propagated);
     }
     return rest ? rest
                 : nodes_.read(
@@ -383,72 +366,95 @@ Function* Splitter::closure_of(Call const& call)
     return nullptr;
 }
 
-std::string Splitter::step_name(Call const& call)
+std::pair<std::string, std::string> Splitter::names_of(Call const& call)
 {
-    Expr const& written = *call.arguments[0];
+    Span const span = call.arguments[0]->span;
+    Expr const& written = resolve_alias(machine_, *call.arguments[0]);
     std::string_view const name = written.kind == ExprKind::string ? as<Text>(written).value : "";
     if (written.kind != ExprKind::string) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7002, written.span, "the name of a step must be a string literal"}
-                .suggest(fmt::format(
-                    "write `step.{}(\"name\", …)`; a step in a loop needs only one name",
-                    step_kind(call))));
-    } else if (name.empty() || name[0] == '#' || name.starts_with("defer ") ||
-               name.starts_with("errdefer ") || std::ranges::any_of(name, [](unsigned char c) {
+            Diagnostic{Code::S7002, span, "the name of a step must be a string literal"}.suggest(
+                fmt::format("write `step.{}(\"name\", …)`; a step in a loop needs only one name",
+                            step_kind(call))));
+    } else if (name.empty() || std::ranges::any_of(name, [](unsigned char c) {
                    return c < ' ' || c == '"' || c == '\\';
                })) {
         machine_.problems.push_back(
-            Diagnostic{Code::S7002, written.span, "this is not a valid name for a step"}
-                .note("a name has no quote, backslash or control character, and does not begin "
-                      "with `#`, `defer` or `errdefer`")
+            Diagnostic{Code::S7002, span, "this is not a valid name for a step"}
+                .note("a name has no quote, backslash or control character")
                 .suggest("use a few words, such as \"charge card\""));
     }
-    return flow_.routine().step_prefix + std::string(name);
+    Routine const& routine = flow_.routine();
+    std::string_view const former = call.stored_as;
+    return {routine.shown_prefix + std::string(name),
+            former.starts_with('/')
+                ? std::string(former.substr(1))
+                : routine.step_prefix + std::string(former.empty() ? name : former)};
 }
 
-Expr* Splitter::split_step(Call& call)
+/// When a function is inlined again, its steps get the suffixes `#2`, `#3` and so on.
+Step& Splitter::add_step(Call const& call)
 {
-    Step step{step_name(call), step_kind(call), call.arguments[0]->span, call.type->arguments[0]};
-    step.is_retired = is_retired_;
-    step.block = flow_.routine().block;
-    for (Routine const* const routine : flow_.enclosing<Routine*>()) {
-        if (routine->function) {
-            step.calls.push_back(routine->call);
-        }
+    auto const [shown, stored] = names_of(call);
+    Step step{stored,
+              shown,
+              step_kind(call),
+              call.span,
+              call.arguments[0]->span,
+              call.type->arguments[0],
+              flow_.routine().block,
+              is_retired_};
+    for (int number = 2; std::ranges::any_of(
+             machine_.steps,
+             [&](Step const& other) { return other.call == step.call && other.name == step.name; });
+         ++number) {
+        step.name = fmt::format("{}#{}", stored, number);
+        step.shown_name = fmt::format("{}#{}", shown, number);
     }
     check_step(call, step, machine_);
-    step.state = flow_.add_state(step.name);
-    step.state->is_step = true;
-    step.cleanup = nodes_.block({});
-    machine_.steps.push_back(step);
-    flow_.describe_loops(machine_.steps.back());
+    return machine_.steps.emplace_back(step);
+}
 
-    append_plain(flow_, nodes_.statement(enter_step(call, step)));
-    flow_.append(step.cleanup);
-    flow_.go(step.state);
+Expr* Splitter::split_step(Call& call, bool is_propagated)
+{
+    Step& step = add_step(call);
+    if (step.kind == "run" || (step.block && step.kind != "sleep")) {
+        SavedOperands(flow_, call).save_side_effects();
+        step.restart = flow_.add_state("enter " + step.shown_name);
+        flow_.go(step.restart);
+        flow_.begin(step.restart);
+    }
+    step.entry = enter_step(call, step);
+    append_plain(flow_, nodes_.statement(step.entry));
+    step.state = flow_.add_state(step.shown_name);
+    step.state->is_step = true;
+    step.state->restart = step.restart;
+    // A condition is tested at once.
+    flow_.go(step.state,
+             step.kind == "until" ? Transition::Kind::plain : Transition::Kind::suspend);
     flow_.begin(step.state);
-    flow_.check_variables();
-    // The copies for an effect end with this block, so that later changes need not copy a list.
-    Statements wait;
-    Expr* const is_over = has_outcome(call, wait);
-    wait.push_back(nodes_.statement(nodes_.if_(nodes_.negate(is_over), nodes_.return_())));
-    flow_.append(nodes_.block(wait));
-    return nodes_.runtime("workflow_outcome<>", {}, call.type, step.result);
+    if (step.kind == "until") {
+        await_condition(call);
+    }
+    return take_outcome(call, is_propagated);
 }
 
 Expr* Splitter::enter_step(Call& call, Step const& step)
 {
-    std::vector<Expr*> arguments{nodes_.text(step.name), nodes_.boolean(step.block != nullptr)};
+    std::vector<Expr*> arguments{nodes_.text(step.shown_name)};
     if (step.kind == "ask") {
         auto& post = as<IntrinsicCall>(*call.arguments[1]);
         arguments.insert(arguments.begin(), post.arguments.begin(), post.arguments.end());
         post.arguments = nodes_.list(arguments);
         return &post;
     }
+    if (step.kind == "run") {
+        arguments.push_back(effect_of(call));
+    }
     bool const has_closure = step.kind == "run" || step.kind == "until";
     // The runtime has the same defaults as the prelude.
     std::size_t given = call.arguments.size();
-    while (call.arguments[given - 1]->span.file == call.function->span.file) {
+    while (given > 2 && call.arguments[given - 1]->span.file == call.function->span.file) {
         --given;
     }
     for (std::size_t at = has_closure ? 2 : 1; at < given; ++at) {
@@ -459,34 +465,38 @@ Expr* Splitter::enter_step(Call& call, Step const& step)
     return nodes_.runtime(fmt::format("workflow_{}", step.kind), arguments);
 }
 
-Expr* Splitter::has_outcome(Call& call, Statements& before)
+/// Appends the copies that the closure of `step.run` captures, and returns that closure.
+Expr* Splitter::effect_of(Call& call)
 {
-    std::string_view const kind = step_kind(call);
-    TypeRef const boolean = nodes_.type(TypeKind::boolean);
-    if (kind != "run" && kind != "until") {
-        return nodes_.runtime(kind == "ask"     ? "workflow_replied"
-                              : kind == "sleep" ? "workflow_slept"
-                                                : "workflow_joined",
-                              {}, boolean);
-    }
     Expr* named = call.arguments[1];
     while (named->kind == ExprKind::convert) {
         named = as<Convert>(*named).operand;
     }
-    if (kind == "run" && named->kind == ExprKind::function_reference &&
+    if (named->kind == ExprKind::function_reference &&
         as<FunctionRef>(*named).function->kind == FunctionKind::free) {
-        return nodes_.runtime("workflow_ran", {named}, boolean);
+        return named;
     }
     Function const* const closure = closure_of(call);
     if (!closure || users_.find_step(closure->body)) {
-        return nodes_.boolean(false); // `StepUsers` reports the step.
+        return nodes_.unit(); // `StepUsers` reports the step.
     }
-    if (kind == "run") {
-        check_effect(nodes_.environment, *grain_, call.arguments[1], machine_.problems);
-        return nodes_.runtime("workflow_ran", {detach_effect(nodes_, call.arguments[1], before)},
-                              boolean);
+    check_effect(nodes_.environment, *grain_, call.arguments[1], machine_.problems);
+    Statements copies;
+    Expr* const effect = detach_effect(nodes_, call.arguments[1], copies);
+    for (Stmt* const copy : copies) {
+        flow_.append(copy);
+    }
+    return effect;
+}
+
+void Splitter::await_condition(Call& call)
+{
+    Function const* const closure = closure_of(call);
+    if (!closure || users_.find_step(closure->body)) {
+        return; // `StepUsers` reports the step.
     }
     check_condition(nodes_.environment.program, closure->body, machine_.problems);
+    TypeRef const boolean = nodes_.type(TypeKind::boolean);
     // A condition that panics must not hold up a step that `Cancel` has ended.
     Expr* const test = nodes_.add(Logical{{ExprKind::and_, {}, boolean},
                                           nodes_.runtime("workflow_is_waiting", {}, boolean),
@@ -494,7 +504,26 @@ Expr* Splitter::has_outcome(Call& call, Statements& before)
     Expr* const holds = leaves(*test)
                             ? inline_body({.name = "condition", .result = boolean}, test, {}, false)
                             : adapt_plain(flow_, test);
-    return nodes_.runtime("workflow_reached", {holds}, boolean);
+    Expr* const is_over = nodes_.runtime("workflow_reached", {holds}, boolean);
+    flow_.append(nodes_.if_(nodes_.negate(is_over), nodes_.return_()));
+}
+
+Expr* Splitter::take_outcome(Call const& call, bool is_propagated)
+{
+    TypeRef const value = call.type->arguments[0];
+    if (!is_propagated) {
+        return nodes_.runtime("workflow_outcome<>", {}, call.type, value);
+    }
+    if (flow_.routine().error) {
+        Expr* const error = nodes_.runtime("workflow_error", {}, call.type->arguments[1]);
+        Expr* const check =
+            nodes_.if_(nodes_.runtime("workflow_has_failed", {}, nodes_.type(TypeKind::boolean)),
+                       nodes_.return_(nodes_.convert(Conversion::fail, error, call.type)));
+        append_plain(flow_, nodes_.statement(check));
+    } else {
+        flow_.append(nodes_.runtime("workflow_require_success", {}));
+    }
+    return has_value(value) ? nodes_.runtime("workflow_value<>", {}, value, value) : nodes_.unit();
 }
 
 } // namespace janus::semantics::workflow

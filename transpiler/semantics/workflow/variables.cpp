@@ -60,7 +60,9 @@ private:
     void find_reached_states()
     {
         std::vector<State*> open{&machine_.states.front()};
-        std::ranges::transform(machine_.steps, std::back_inserter(open), &Step::state);
+        for (Step const& step : machine_.steps) {
+            open.insert(open.end(), {step.state, step.restart ? step.restart : step.state});
+        }
         while (!open.empty()) {
             State& state = *open.back();
             open.pop_back();
@@ -131,6 +133,9 @@ private:
         for (bool has_changed = true; std::exchange(has_changed, false);) {
             for (auto state = machine_.order.rbegin(); state != machine_.order.rend(); ++state) {
                 std::vector<State const*> later = (*state)->registers;
+                if ((*state)->restart) {
+                    later.push_back((*state)->restart);
+                }
                 for (Transition const& transition : (*state)->transitions) {
                     if (transition.kind != Transition::Kind::registered) {
                         later.push_back(transition.target);
@@ -219,51 +224,47 @@ private:
     std::set<Variable const*> reported_;
 };
 
-enum class Iterations : std::uint8_t { this_one, all };
-
-/// Returns `from`, and the states that follow it up to and including the next steps.
-std::vector<State const*> following_states(State const& from, Iterations iterations)
+/// Returns the names of the steps that can follow without another step between them.
+StoredNames next_steps(Machine const& machine, Step const& from)
 {
-    std::vector<State const*> found{&from};
-    std::set<State const*> seen;
-    for (std::size_t at = 0; at < found.size(); ++at) {
-        State const& state = *found[at];
-        if (at != 0 && state.is_step) {
-            continue;
-        }
-        for (Transition const& transition : state.transitions) {
-            bool const ends_loop =
-                transition.kind == Transition::Kind::repeat && iterations == Iterations::this_one;
-            State const* const target = ends_loop ? state.after_loop : transition.target;
-            if (seen.insert(target).second) {
-                found.push_back(target);
+    std::vector<State const*> open{from.state};
+    std::set<State const*> reached;
+    for (std::size_t at = 0; at < open.size(); ++at) {
+        for (Transition const& transition : open[at]->transitions) {
+            if (reached.insert(transition.target).second && !transition.target->is_step) {
+                open.push_back(transition.target);
             }
         }
     }
-    return found;
-}
-
-WorkflowPlace::Names next_steps(State const& from, Iterations iterations)
-{
-    WorkflowPlace::Names names;
-    std::vector<State const*> const states = following_states(from, iterations);
-    for (State const* const state : std::span(states).subspan(1)) {
-        if (state->is_step) {
-            names.push_back(state->name);
+    StoredNames names;
+    for (Step const& step : machine.steps) {
+        if (reached.contains(step.state)) {
+            names.push_back(step.name);
         }
     }
     return names;
 }
 
-std::vector<std::size_t> next_changes(State const& from)
+/// Returns whether an instance passes a declaration with this stored name at most once.
+bool is_declared_once(Machine const& machine, Variable const& variable)
 {
-    std::set<std::size_t> positions;
-    for (State const* const state : following_states(from, Iterations::this_one)) {
-        if (state == &from || !state->is_step) {
-            positions.insert(state->changes.begin(), state->changes.end());
-        }
+    return !variable.is_in_loop &&
+           std::ranges::count(machine.variables, variable.stored_name, &Variable::stored_name) == 1;
+}
+
+WorkflowVariables describe_variables(Machine const& machine, State const& state)
+{
+    WorkflowVariables described;
+    for (Variable const* const variable : stored_variables(state)) {
+        bool const is_used =
+            state.live.contains(variable) || std::ranges::count(state.scope.pending, variable) != 0;
+        StoredNames& names = !is_used                               ? described.unused
+                             : !variable->may_be_missing            ? described.needs
+                             : is_declared_once(machine, *variable) ? described.optional
+                                                                    : described.optional_in_loop;
+        names.push_back(variable->stored_name);
     }
-    return {positions.begin(), positions.end()};
+    return described;
 }
 
 } // namespace
@@ -273,51 +274,38 @@ void choose_stored_variables(Machine& machine)
     VariableChooser(machine).run();
 }
 
-WorkflowPlace describe_variables(State const& state)
+std::vector<Variable const*> stored_variables(State const& state)
 {
-    WorkflowPlace place;
-    for (Variable const* const variable : all_variables(state.scope)) {
-        if (variable->home != Variable::Home::frame) {
-            continue;
-        }
-        place.has.push_back(variable->stored_name);
-        if (state.live.contains(variable)) {
-            (variable->may_be_missing ? place.optional : place.needs)
-                .push_back(variable->stored_name);
-        }
-    }
-    for (Deferred const* const deferred : state.scope.deferred) {
-        place.has.insert(place.has.end(), deferred->marks.begin(), deferred->marks.end());
-    }
-    return place;
+    std::vector<Variable const*> stored;
+    std::ranges::copy_if(all_variables(state.scope), std::back_inserter(stored),
+                         [](Variable const* one) { return one->home == Variable::Home::frame; });
+    return stored;
 }
 
-void describe_machine(Machine const& machine, WorkflowSteps& workflow)
+WorkflowSteps describe_machine(Machine const& machine)
 {
-    workflow.changes = machine.changes;
+    WorkflowSteps workflow;
     for (Step const& step : machine.steps) {
-        WorkflowPlace& place = workflow.steps.emplace_back(describe_variables(*step.state));
-        place.name = step.name;
-        place.kind = step.kind;
-        place.type = step.result;
-        place.is_retired = step.is_retired;
-        place.loops = step.loops;
-        place.headers = step.headers;
-        place.repeats = step.repeats;
-        place.changes = next_changes(*step.state);
-        place.next = next_steps(*step.state, Iterations::all);
-        place.forward = next_steps(*step.state, Iterations::this_one);
+        workflow.steps.push_back({step.name, step.shown_name, step.kind, step.result,
+                                  step.is_retired, step.block != nullptr,
+                                  describe_variables(machine, *step.state),
+                                  next_steps(machine, step)});
     }
     for (Deferred const& deferred : machine.deferred) {
-        WorkflowPlace& place = workflow.deferred.emplace_back(describe_variables(*deferred.body));
-        place.name = deferred.entry->name;
-        place.kind = deferred.body->name;
-        place.is_retired = deferred.statement->is_retired;
-        place.marks = deferred.marks;
+        WorkflowBlock& block = workflow.deferred.emplace_back(deferred.names);
+        block.variables = describe_variables(machine, *deferred.body);
+        block.variables.unused.clear();
+        // The way in which a block is left is set just before its deferred code runs.
+        for (Variable const* const variable : stored_variables(*deferred.body)) {
+            if (std::ranges::count(deferred.outer_variables, variable) == 0) {
+                std::erase(block.variables.needs, variable->stored_name);
+            }
+        }
         for (auto const& exit : deferred.exits) {
-            place.exits.push_back(exit.first);
+            block.exits.push_back(exit.first);
         }
     }
+    return workflow;
 }
 
 } // namespace janus::semantics::workflow

@@ -9,10 +9,10 @@ namespace janus::semantics::workflow {
 /// cannot be stored.
 void choose_stored_variables(Machine& machine);
 
-/// Returns what an instance has and needs at the beginning of the state.
-WorkflowPlace describe_variables(State const& state);
+/// Returns the stored variables that are in scope at the beginning of the state.
+std::vector<Variable const*> stored_variables(State const& state);
 
-/// Describes the steps and the deferred blocks for the schema.
-void describe_machine(Machine const& machine, WorkflowSteps& workflow);
+/// Describes the steps and the deferred blocks, without their hashes.
+WorkflowSteps describe_machine(Machine const& machine);
 
 } // namespace janus::semantics::workflow

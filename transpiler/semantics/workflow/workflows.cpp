@@ -37,7 +37,7 @@ void check_workflows(Environment& environment)
         workflow::Nodes nodes(environment, arena, locals, functions);
         workflow::Machine machine = build_machine(nodes, users, hook);
         if (machine.problems.empty()) {
-            workflow::warn_of_idle_errdefers(machine);
+            workflow::warn_of_errdefers(machine);
         }
         workflow::check_protocol(*hook.actor, machine.problems);
         for (Diagnostic& problem : machine.problems) {

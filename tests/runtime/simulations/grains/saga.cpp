@@ -10,7 +10,7 @@ namespace grain_workload {
 
 namespace {
 
-using janus::detail::StepKind;
+using janus::StepKind;
 using EffectResult = janus::Result<std::int64_t, janus::Error>;
 
 constexpr Duration effect_timeout = janus::seconds(5);
@@ -55,6 +55,16 @@ EffectResult undo_effect(ScriptedStep& step)
 }
 
 } // namespace
+
+janus::WorkflowTable const Saga::janus_steps{
+    .steps = {{.name = "run", .kind = StepKind::run},
+              {.name = "job", .kind = StepKind::ask},
+              {.name = "ask", .kind = StepKind::ask},
+              {.name = "sleep", .kind = StepKind::sleep},
+              {.name = "until", .kind = StepKind::until},
+              {.name = "join", .kind = StepKind::join},
+              {.name = "undo run", .kind = StepKind::run, .is_deferred = true},
+              {.name = "undo", .kind = StepKind::ask, .is_deferred = true}}};
 
 void add_saga_types(Plan const& plan, janus::detail::ProgramTypes& types)
 {
@@ -128,12 +138,15 @@ void Saga::note(char const* event) const
 
 void Saga::janus_resume()
 {
-    Subject::ledger->trace(fmt::format("{}: saga {} resumes at '{}' {}",
-                                       janus::cluster::here().view(), key_,
-                                       janus::workflow_position().view(), index_));
+    auto const position = janus::workflow_position<std::size_t>();
+    Subject::ledger->trace(fmt::format("{}: saga {} resumes at position {} of step {}",
+                                       janus::cluster::here().view(), key_, position, index_));
     Subject::ledger->expect(input_.is_some(), Rule::workflows, "a workflow has lost its input");
-    bool const is_at_start = janus::workflow_position().is_empty();
-    if (!is_at_start && !has_outcome()) {
+    bool const is_at_start = position == 0;
+    if (position > janus_steps.steps.size()) { // a retry
+        return failure_.is_some() ? enter_compensation() : enter_step();
+    }
+    if (!is_at_start && !has_reached()) {
         return;
     }
     ScriptedStep& left = scripted();
@@ -153,34 +166,20 @@ void Saga::janus_resume()
         note("failed");
         return janus::workflow_fail(*failure_);
     } else {
-        compensate();
+        --index_;
+        enter_compensation();
     }
-    has_outcome();
+    has_reached();
     if (left.panics_left-- > 0) {
         janus::panic("", "the segment panics");
     }
 }
 
-bool Saga::has_outcome() const
+// Returns false while the present step is a condition that has not ended.
+bool Saga::has_reached() const
 {
-    ScriptedStep* const step = &scripted();
-    if (failure_.is_some()) {
-        return step->kind == StepKind::run
-                   ? janus::workflow_ran([step] { return undo_effect(*step); })
-                   : janus::workflow_replied();
-    }
-    switch (step->kind) {
-    case StepKind::run:
-        return janus::workflow_ran([step] { return do_effect(step); });
-    case StepKind::ask:
-        return janus::workflow_replied();
-    case StepKind::sleep:
-        return janus::workflow_slept();
-    case StepKind::until:
-        return janus::workflow_reached(is_signalled_ && step->failures == 0);
-    default:
-        return janus::workflow_joined();
-    }
+    return failure_.is_some() || scripted().kind != StepKind::until ||
+           janus::workflow_reached(is_signalled_ && scripted().failures == 0);
 }
 
 void Saga::take_outcome()
@@ -215,31 +214,30 @@ void Saga::take_outcome()
 
 void Saga::enter_step()
 {
-    ScriptedStep const& step = scripted();
+    ScriptedStep& step = scripted();
     if (step.kind == StepKind::run) {
-        janus::workflow_run("run", false, step.max_attempts, effect_timeout);
+        janus::workflow_run(
+            "run", [&step] { return do_effect(&step); }, step.max_attempts, effect_timeout);
     } else if (step.job != nullptr) {
-        janus::workflow_ask("job", false, subject_at(step.job->grain),
-                            JobMsg::Call{{step.job->id}});
+        janus::workflow_ask("job", subject_at(step.job->grain), JobMsg::Call{{step.job->id}});
     } else if (step.kind == StepKind::ask) {
-        janus::workflow_ask("ask", false, diary_of(key_), SagaMsg::Note{key_, "did", index_});
+        janus::workflow_ask("ask", diary_of(key_), SagaMsg::Note{key_, "did", index_});
     } else if (step.kind == StepKind::sleep) {
-        janus::workflow_sleep("sleep", false, step.time);
+        janus::workflow_sleep("sleep", step.time);
     } else if (step.kind == StepKind::until) {
-        janus::workflow_until("until", false, step.failures != 0 ? step.time : janus::days(3));
+        janus::workflow_until("until", step.failures != 0 ? step.time : janus::days(3));
     } else {
         janus::GrainRef<SagaMsg>(saga_at(step.child)).post(SagaMsg::Start{});
-        janus::workflow_join("join", false, saga_at(step.child));
+        janus::workflow_join("join", saga_at(step.child));
     }
 }
 
-void Saga::compensate()
+void Saga::enter_compensation()
 {
-    --index_;
-    if (scripted().kind == StepKind::run) {
-        janus::workflow_run("undo run", true, 2);
+    if (ScriptedStep& step = scripted(); step.kind == StepKind::run) {
+        janus::workflow_run("undo run", [&step] { return undo_effect(step); }, 2);
     } else {
-        janus::workflow_ask("undo", true, diary_of(key_), SagaMsg::Note{key_, "undid", index_});
+        janus::workflow_ask("undo", diary_of(key_), SagaMsg::Note{key_, "undid", index_});
     }
 }
 

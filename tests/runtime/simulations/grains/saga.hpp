@@ -10,7 +10,7 @@
 namespace grain_workload {
 
 struct ScriptedStep {
-    janus::detail::StepKind kind{};
+    janus::StepKind kind{};
     Duration time{}; ///< Of an effect or a sleep.
     int max_attempts = 1;
     int failures = 0;                 ///< So many attempts fail. A call is refused unless it is 0.
@@ -71,6 +71,7 @@ public:
 
     janus::Behaviour run(janus::Mailbox<SagaMsg>& inbox);
     void janus_resume();
+    static janus::WorkflowTable const janus_steps;
     auto janus_workflow() { return std::tie(status_, step_, error_, input_, output_); }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -90,10 +91,10 @@ public:
 private:
     ScriptedStep& scripted() const;
     void note(char const* event) const;
-    bool has_outcome() const;
+    bool has_reached() const;
     void take_outcome();
     void enter_step();
-    void compensate();
+    void enter_compensation();
 
     std::int64_t key_;
     janus::WorkflowStatus status_{};

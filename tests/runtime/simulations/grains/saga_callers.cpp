@@ -11,7 +11,7 @@ namespace grain_workload {
 
 namespace {
 
-using janus::detail::StepKind;
+using janus::StepKind;
 
 constexpr std::size_t max_sagas = 8;
 

@@ -472,10 +472,6 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
-    if (actor.workflow && actor.workflow->translated) {
-        more += workflow_member(*actor.workflow->translated,
-                                [&](TypeRef type) { return writer.type(type, {}); });
-    }
     more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
@@ -522,15 +518,20 @@ std::string schema_of(Program const& program, Actor const& grain)
     return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
 }
 
-std::string schema_with_messages_of(Program const& program, Actor const& grain)
+std::string schema_with_messages_of(Program const& program, Actor const& grain,
+                                    source::SourceSet const& sources)
 {
     SchemaWriter writer;
     writer.marks_defaults = true;
     std::string const messages = writer.reference(grain.message, {});
+    std::string const workflow =
+        grain.workflow ? workflow_member(*grain.workflow->translated, sources,
+                                         [&](TypeRef type) { return writer.type(type, {}); })
+                       : "";
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
-                            instances_member(program, grain) +
+                            instances_member(program, grain) + workflow +
                             places_member("edited", grain.edited) + writer.errors_member(program));
 }
 

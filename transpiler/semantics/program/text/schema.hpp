@@ -8,7 +8,7 @@
 //!               view: {name, columns: [[name, column type, role, since]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
-//!               workflow: {steps: [place…], deferred: [place…]},
+//!               workflow: see workflow_schema.hpp,
 //!               errors: ["union", [stored name, type]…],
 //!               instances: [stored name of an instance of a generic grain…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
@@ -19,13 +19,13 @@
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
 //!            | ["enum" | "flags", [name, number, stored name]…]
 //!   member   = [name, type] | [name, type, stored name, flag…]
-//!   place    = the members of `WorkflowPlace` that are not empty, and `retired: true`
 //!   flag     = "default" | "secret"
 //!   protocol = [type, name, former name…]
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
-//! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`
-//! and `instances` also accompany `messages`. The driver adds `api`; see api/openapi.hpp.
+//! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`,
+//! `instances` and `workflow` also accompany `messages`. The driver adds `api`; see
+//! api/openapi.hpp.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -57,6 +57,7 @@ std::string schema_of(Program const& program, Actor const& grain);
 
 /// Returns the whole schema of a grain, which includes every type that its messages can reach.
 /// It has the member `session` only if the grain has session fields.
-std::string schema_with_messages_of(Program const& program, Actor const& grain);
+std::string schema_with_messages_of(Program const& program, Actor const& grain,
+                                    source::SourceSet const& sources);
 
 } // namespace janus::semantics

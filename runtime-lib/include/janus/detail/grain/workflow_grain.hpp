@@ -33,9 +33,15 @@ template <class In, class Out> void workflow_handle(Workflow<In, Out>& message)
     }
 }
 
+/// Is the frame of a workflow that stores no variables.
+struct EmptyFrame {
+    friend bool operator==(EmptyFrame const&, EmptyFrame const&) = default;
+    void serialize(auto&, unsigned) {}
+};
+
 /// Is the base of a generated workflow, which adds `janus_resume`. A workflow with messages, stored
 /// fields or columns of its own declares its own `run`, `serialize` or `janus_columns`.
-template <class In, class Out, class Frame> class WorkflowGrain {
+template <class In, class Out, class Frame = EmptyFrame> class WorkflowGrain {
 public:
     Behaviour run(Mailbox<Workflow<In, Out>>& inbox)
     {

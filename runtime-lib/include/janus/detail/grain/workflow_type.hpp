@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <span>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -12,6 +11,7 @@
 
 #include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/stored_field.hpp>
+#include <janus/detail/grain/workflow_table.hpp>
 #include <janus/grain.hpp>
 #include <janus/keyed_ask.hpp>
 
@@ -20,9 +20,6 @@ enum class WorkflowStatus : std::int32_t;
 }
 
 namespace janus::detail {
-
-/// The values are stored. `start` is the position before the first step.
-enum class StepKind : std::uint8_t { start, run, ask, sleep, until, join };
 
 /// The result of a step, in a form that another version of the program can read.
 struct StepOutcome {
@@ -102,6 +99,25 @@ struct WorkflowFields {
     void const* result; ///< The value in `output`, or null.
 };
 
+/// An archive that resets some members of a frame, the struct with the variables of a workflow.
+struct FrameEraser {
+    template <class T> void operator&(boost::serialization::nvp<T> const& field) const
+    {
+        if (should_clear(field.name())) {
+            field.value() = T{};
+        }
+    }
+    template <class T> void operator&(StoredField<T> const& field) const
+    {
+        if (should_clear(field.key)) {
+            field.value() = T{};
+        }
+    }
+
+    /// Is called with the stored name of each member.
+    std::function<bool(std::string_view)> should_clear;
+};
+
 struct WorkflowType : PartCode {
     static constexpr std::string_view part_name = "workflows";
 
@@ -112,7 +128,8 @@ struct WorkflowType : PartCode {
     // These two take over a sending reference to the slot of a request for the result.
     void (*send_result)(ReplySlot* request, void const* result);
     void (*ask_again)(Address grain, ReplySlot* request);
-    std::span<std::string_view const> condition_steps; ///< The names of its `step.until`s.
+    void (*clear_variables)(Grain& body, FrameEraser const& eraser);
+    WorkflowTable const& table;
 };
 
 /// Returns null unless the type has `on_run`.
@@ -159,12 +176,10 @@ struct PartCodeOf<T> {
         ActorRef<Protocol>(grain).send(typename Protocol::Result{Reply<Out>::adopt(request)});
     }
 
-    static constexpr std::span<std::string_view const> condition_steps()
+    static void clear_variables(Grain& body, FrameEraser const& eraser)
     {
-        if constexpr (requires { actor_traits<T>::condition_steps; }) {
-            return actor_traits<T>::condition_steps;
-        } else {
-            return {};
+        if constexpr (requires { object(body).frame; }) {
+            object(body).frame.serialize(eraser, 0);
         }
     }
     static void const* constant_field(T& grain)
@@ -180,7 +195,8 @@ struct PartCodeOf<T> {
                                        &resume,
                                        &send_result,
                                        &ask_again,
-                                       condition_steps()};
+                                       &clear_variables,
+                                       T::janus_steps};
     static constexpr PartCode const* table = &type;
 };
 
@@ -192,10 +208,11 @@ void start_workflow(void const* input, std::function<void()> assign);
 void repeat_start(bool has_same_input);
 void await_workflow_result(ReplySlot* request);
 // Frees the envelope.
-void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope* message);
-void enter_join(String name, bool is_deferred, GrainId const& child);
-bool has_step_outcome(StepKind kind);
-void offer_step_effect(std::unique_ptr<StepEffect> effect);
+void enter_call(std::string_view name, GrainId const& receiver, Envelope* message);
+void enter_join(std::string_view name, GrainId const& child);
+void enter_effect(std::string_view name, std::unique_ptr<StepEffect> effect, std::int64_t attempts,
+                  Duration timeout);
+std::size_t position_of_workflow();
 // Returns the step's error, or else decodes its result into `value`.
 Option<Error> read_step_outcome(void* value, WireType const& type);
 void complete_workflow();

@@ -133,6 +133,14 @@ private:
         co_return !pass.is_complete || pass.keys_to_retry != 0;
     }
 
+    // The column has the step's name in the version that has entered it, which may be another.
+    bool may_be_condition(std::string_view name) const
+    {
+        auto const& steps = workflow_type_of(type_)->table.steps;
+        auto const known = std::ranges::find(steps, name, &WorkflowStep::name);
+        return known == steps.end() || !known->was.empty() || known->kind == StepKind::until;
+    }
+
     // A stuck workflow needs no help, because it keeps trying.
     Task<bool> read_page(Pass& pass, std::vector<std::string>& keys)
     try {
@@ -145,10 +153,9 @@ private:
         if (page.is_error()) {
             co_return false;
         }
-        std::span const conditions = workflow_type_of(type_)->condition_steps;
         for (ViewRow const& row : *page) {
             auto const* const step = std::get_if<std::string>(&row.values[column_named("step")]);
-            if (step == nullptr || std::ranges::count(conditions, *step) == 0) {
+            if (step == nullptr || !may_be_condition(*step)) {
                 continue;
             }
             pass.seen.push_back(std::hash<std::string>()(row.key));
@@ -218,7 +225,8 @@ void start_condition_scans(GrainHost& host)
 {
     for (GrainType const* const type : host.types()) {
         if (WorkflowType const* const workflow = workflow_type_of(*type);
-            workflow != nullptr && !workflow->condition_steps.empty()) {
+            workflow != nullptr &&
+            std::ranges::count(workflow->table.steps, StepKind::until, &WorkflowStep::kind) != 0) {
             start_background_scan(host, std::make_unique<ConditionScan>(host, *type));
         }
     }

@@ -249,7 +249,8 @@ std::optional<SpanContext> trace_of_workflow(GrainContext const& grain,
 void describe_step(Span& span, GrainContext const& grain, StoredStep const& step)
 {
     if (span) {
-        span.set_name(fmt::format("step {}.{}", shown_name(grain.type().name), step.name.view()));
+        span.set_name(
+            fmt::format("step {}.{}", shown_name(grain.type().name), step.shown_name().view()));
         span.set("janus.grain", grain.text());
         span.set("janus.step.kind", name_of_step_kind(step.kind));
     }

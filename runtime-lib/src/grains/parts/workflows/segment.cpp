@@ -15,7 +15,8 @@ namespace janus::detail {
 Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
                  std::function<void()> assign_input)
     : grain_(grain), workflow_(workflow), before_(workflow.stored()),
-      resets_before_(workflow.field().resets), assign_input_(std::move(assign_input))
+      resets_before_(workflow.field().resets), assign_input_(std::move(assign_input)),
+      scope_(grain, workflow)
 {
     if (is_probe()) {
         return;
@@ -27,9 +28,41 @@ Segment::Segment(GrainActivation& grain, WorkflowInstance& workflow,
 
 bool Segment::has_outcome() const
 {
-    return !is_probe() && workflow_.stored().is_live() &&
-           workflow_.stored().counter == before_.counter &&
+    return !is_probe() && workflow_.stored().is_live() && entered_ == nullptr &&
            workflow_.stored().step.phase == StepPhase::ended;
+}
+
+std::size_t Segment::choose_position()
+{
+    WorkflowStep const* const step = scope_.open();
+    if (step == nullptr) {
+        return 0;
+    }
+    bool const repeats_step = before_.stuck.is_some() && before_.stuck->repeats_step;
+    restarts_ = step->kind == StepKind::run ? is_probe()
+                                            : step->can_restart() && repeats_step && !is_probe();
+    proof_ = prove_continuation(before_.step.hashes, scope_.hashes_at(*step), restarts_);
+    auto const& steps = workflow_type_of(grain_.type())->table.steps;
+    auto const earlier =
+        restarts_ ? std::count_if(steps.begin(), step, std::mem_fn(&WorkflowStep::can_restart))
+                  : step - steps.begin();
+    return 1 + (restarts_ ? steps.size() : 0) + static_cast<std::size_t>(earlier);
+}
+
+bool Segment::enter(std::string_view name, StoredStep details)
+{
+    bool const is_again = is_restarting();
+    if (!is_again && !has_outcome()) {
+        panic("P004", "the workflow cannot enter a step, because its step has not ended or its "
+                      "state has been erased");
+    }
+    entered_ = &scope_.step_named(name);
+    details.name = String(entered_->stored_name());
+    details.new_name = String(entered_->was.empty() ? "" : entered_->name);
+    details.kind = entered_->kind;
+    details.is_deferred = entered_->is_deferred;
+    return is_again ? workflow_.enter_again(std::move(details))
+                    : workflow_.enter(std::move(details));
 }
 
 Task<> Segment::run()
@@ -40,7 +73,26 @@ Task<> Segment::run()
     }
     Task<> code = workflow_type_of(grain_.type())->resume(*grain_.incarnation().state().object);
     co_await code;
+    record_progress();
     check_result();
+}
+
+void Segment::record_progress()
+{
+    if (workflow_.field().resets != resets_before_) {
+        throw WorkflowStuck{"`on_run` cannot call `erase()`, which would reset its "
+                            "variables; use `@lifecycle(expiry: …)` to remove a workflow"};
+    }
+    if (!is_probe() && (entered_ != nullptr || workflow_.stored().has_ended())) {
+        scope_.close(entered_);
+    }
+    if (entered_ != nullptr) {
+        CodeHashes hashes = scope_.hashes_at(*entered_);
+        hashes.before = proof_ == Proof::as_running ? hashes.before : 0;
+        if (hashes != workflow_.stored().step.hashes) {
+            workflow_.field().edit().step.hashes = hashes;
+        }
+    }
 }
 
 void Segment::finish(std::exception_ptr const& failure)
@@ -51,6 +103,10 @@ void Segment::finish(std::exception_ptr const& failure)
                stuck.is_some() && !stuck->blames_step) {
         workflow_.field().edit().stuck.reset();
     }
+    if (!failure && proof_ == Proof::none &&
+        (entered_ != nullptr || workflow_.stored().has_ended())) {
+        workflow_.report_missing_proof(before_.step);
+    }
     EffectBuffer& effects = grain_.incarnation().committer().effects();
     earlier_effects_.append(effects);
     effects.append(earlier_effects_);
@@ -58,10 +114,6 @@ void Segment::finish(std::exception_ptr const& failure)
 
 void Segment::check_result() const
 {
-    if (workflow_.field().resets != resets_before_) {
-        throw WorkflowStuck{"`on_run` cannot call `erase()`, which would reset its "
-                            "variables; use `@lifecycle(expiry: …)` to remove a workflow"};
-    }
     if (has_outcome()) {
         throw WorkflowStuck{"`janus_resume` has neither entered a step nor ended the workflow"};
     }

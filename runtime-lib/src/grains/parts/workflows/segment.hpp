@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "message/effect_buffer.hpp"
+#include "parts/workflows/stored_scope.hpp"
 #include "parts/workflows/workflow_instance.hpp"
 
 namespace janus::detail {
@@ -34,12 +35,22 @@ public:
     /// waiting for its condition, or has ended the workflow.
     bool has_outcome() const;
     WorkflowInstance& workflow() const { return workflow_; }
+    StoredScope& scope() { return scope_; }
+
+    /// Implements `workflow_position`.
+    std::size_t choose_position();
+    /// Returns true while the code is on its way to enter the present step again.
+    bool is_restarting() const { return restarts_ && entered_ == nullptr; }
+    /// Enters the step with this name in the source, or enters the present step again. `details`
+    /// has the members that depend on its arguments. Returns false if the step has failed at once.
+    bool enter(std::string_view name, StoredStep details);
 
     std::unique_ptr<StepEffect> effect; ///< The closure that the code has offered, if any.
     bool has_repeated = false;    ///< The code has ended an iteration of a `loop` or a `while`.
     bool checks_encoding = false; ///< A state that cannot be stored then counts as a panic.
 
 private:
+    void record_progress();
     void check_result() const;
     void get_stuck(std::exception_ptr const& failure);
 
@@ -49,6 +60,10 @@ private:
     std::uint32_t const resets_before_;
     std::function<void()> const assign_input_;
     EffectBuffer earlier_effects_; // undoing the turn must not drop them
+    StoredScope scope_;
+    WorkflowStep const* entered_ = nullptr;
+    bool restarts_ = false;
+    Proof proof_ = Proof::as_running;
 };
 
 } // namespace janus::detail

@@ -77,7 +77,7 @@ void StoredWorkflow::leave_step(std::int64_t now)
         kept.next();
     }
     // The clocks of nodes may differ.
-    PastStep past{left.name,
+    PastStep past{left.shown_name(),
                   left.kind,
                   left.is_deferred,
                   std::max(left.entered_at, started_at),

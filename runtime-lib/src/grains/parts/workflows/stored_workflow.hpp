@@ -8,6 +8,7 @@
 
 #include "commit/hidden_field.hpp"
 #include "delivery/stored_posts.hpp"
+#include "parts/workflows/upgrade_proof.hpp"
 
 namespace janus::detail {
 
@@ -18,7 +19,7 @@ enum class StepPhase : std::uint8_t {
 };
 
 struct StoredStep {
-    String name;
+    String name; ///< The stored name.
     StepKind kind = StepKind::start;
     bool is_deferred = false;
     StepPhase phase = StepPhase::waiting;
@@ -28,15 +29,20 @@ struct StoredStep {
     std::int64_t attempts = 0;
     std::int64_t max_attempts = 0;
     PostNumber call = 0;
-    Option<StoredPost> request = {}; ///< The post of a join or a deferred step, to be repeated.
+    Option<StoredPost> request = {}; ///< The post of a join, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
-    bool was_lost = false;           ///< The last attempt has ended together with its process.
+    /// The last attempt has ended together with its process, or the reply to the call is lost.
+    bool was_lost = false;
     /// When a change was committed that the step's condition has not seen, or 0 if there is none.
     std::int64_t untested_since = 0;
     /// The `due_at` of a condition that has ended, which applies again if the condition turns
     /// false.
     std::int64_t deadline = 0;
+    String new_name = {};   ///< The name in the source if `@was` has made it differ, or empty.
+    CodeHashes hashes = {}; ///< Of the version that has entered the step last.
     NewerFields newer = {};
+
+    String const& shown_name() const { return new_name.is_empty() ? name : new_name; }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -55,6 +61,8 @@ struct StoredStep {
         archive& stored_field("was_lost", was_lost, "#13");
         archive& stored_field("untested_since", untested_since, "#14");
         archive& stored_field("deadline", deadline, "#15");
+        archive& stored_field("new_name", new_name, "#16");
+        archive& stored_field("hashes", hashes, "#17");
         newer.serialize_with(archive);
     }
 };
@@ -62,9 +70,11 @@ struct StoredStep {
 /// Says why a workflow is stuck.
 struct StoredFailure {
     String reason;
-    std::int64_t count = 0;    ///< Of the consecutive failures.
-    std::int64_t retry_at = 0; ///< It is 0 once the next try has begun.
-    bool blames_step = false;  ///< A deferred step has failed, and not the segment after it.
+    std::int64_t count = 0;      ///< Of the consecutive failures.
+    std::int64_t retry_at = 0;   ///< It is 0 once the next try has begun.
+    bool blames_step = false;    ///< A deferred step has failed, and not the segment after it.
+    bool repeats_step = false;   ///< The try that has begun enters that step again.
+    bool is_by_operator = false; ///< That try may repeat an effect with only one attempt.
     NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -73,6 +83,8 @@ struct StoredFailure {
         archive& stored_field("count", count, "#2");
         archive& stored_field("retry_at", retry_at, "#3");
         archive& stored_field("blames_step", blames_step, "#4");
+        archive& stored_field("repeats_step", repeats_step, "#5");
+        archive& stored_field("is_by_operator", is_by_operator, "#6");
         newer.serialize_with(archive);
     }
 };
@@ -117,6 +129,9 @@ struct StoredWorkflow {
     std::int64_t ignored_cancellations = 0;      ///< How often a loop has repeated since `Cancel`.
     String start_post;                           ///< The `post_id()` of `Start`, or empty.
     HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
+    Set<String> variables; ///< The stored names of the members of the frame that have a value.
+    Set<String> set_aside; ///< The variables whose values a version without them has left in place.
+    Set<String> deferred;  ///< The steps of the deferred blocks that are registered.
     /// The children that have refused the latest `Start` from this grain. Their results belong to
     /// other runs.
     HashMap<GrainId, TurnOutcome> refused_starts;
@@ -165,7 +180,10 @@ struct StoredWorkflow {
         archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
         archive& stored_field("start_post", start_post, "#13");
         archive& stored_field("effect_counts", effect_counts, "#14");
-        archive& stored_field("refused_starts", refused_starts, "#20");
+        archive& stored_field("variables", variables, "#15");
+        archive& stored_field("set_aside", set_aside, "#16");
+        archive& stored_field("deferred", deferred, "#17");
+        archive& stored_field("refused_starts", refused_starts, "#18");
         newer.serialize_with(archive);
     }
 };

@@ -72,8 +72,9 @@ void limit_size(Option<Error>& error)
 
 WorkflowMetrics::WorkflowMetrics(MetricFamily::Registry& registry)
     : events(registry, "janus_workflow_events_total", "What has happened to workflows.",
-             {grain_type_label(),
-              MetricLabel{"event", {"started", "done", "failed", "cancelled", "retried", "stuck"}}})
+             {grain_type_label(), MetricLabel{"event",
+                                              {"started", "done", "failed", "cancelled", "retried",
+                                               "stuck", "unproven"}}})
 {}
 
 WorkflowInstance::WorkflowInstance(GrainActivation& grain)
@@ -102,7 +103,7 @@ void WorkflowInstance::update_columns() const
 {
     WorkflowFields const fields = object_fields();
     fields.status = stored().status();
-    fields.step = stored().step.name;
+    fields.step = stored().step.shown_name();
     fields.error = stored().error_text();
 }
 
@@ -267,7 +268,9 @@ void WorkflowInstance::recover_call()
 {
     if (stored().is_at(StepKind::ask, StepPhase::in_flight) && !has_pending_call()) {
         auto const lost = TurnOutcome::refused(AskError{AskError::NodeLost{}});
-        on_reply(stored().step.call, take_dead_letter(stored().step.call).unwrap_or(lost));
+        Option<TurnOutcome> const refusal = take_dead_letter(stored().step.call);
+        on_reply(stored().step.call, refusal.unwrap_or(lost));
+        field_.edit().step.was_lost = refusal.is_none();
     } else if (stored().is_at(StepKind::join, StepPhase::waiting)) {
         if (Option<TurnOutcome> const refusal = take_refusal_of_join()) {
             end_step(step_outcome_of(*refusal));
@@ -323,7 +326,7 @@ bool WorkflowInstance::enter(StoredStep step)
         workflow.effect_counts.set(name, workflow.effect_counts.get(name).unwrap_or(0) + 1);
     }
     add_to_history(grain_.cell(), [&] {
-        return fmt::format("enters the step \"{}\"", workflow.step.name.view());
+        return fmt::format("enters the step \"{}\"", workflow.step.shown_name().view());
     });
     if (workflow.is_cancelled && (!workflow.step.is_deferred ||
                                   grain_.runtime().should_inject(bugs::cancels_deferred_step))) {
@@ -333,12 +336,49 @@ bool WorkflowInstance::enter(StoredStep step)
     return true;
 }
 
+// A stuck effect that has used up its attempts gets one more with each try.
+bool WorkflowInstance::enter_again(StoredStep step)
+{
+    StoredWorkflow const& workflow = stored();
+    if (step.kind != StepKind::run) {
+        step.entered_at = workflow.step.entered_at;
+        step.attempts = workflow.step.attempts;
+        field_.edit().step = std::move(step);
+        field_.edit().stuck->repeats_step = false;
+        return true;
+    }
+    if (workflow.step.timeout_ms != step.timeout_ms ||
+        workflow.step.max_attempts != step.max_attempts) {
+        field_.edit().step.timeout_ms = step.timeout_ms;
+        field_.edit().step.max_attempts = step.max_attempts;
+    }
+    bool const has_extra_attempt = workflow.stuck.is_some() && workflow.stuck->repeats_step &&
+                                   (workflow.stuck->is_by_operator || !needs_operator());
+    if (workflow.step.attempts < step.max_attempts || has_extra_attempt) {
+        return true;
+    }
+    end_step(workflow.step.outcome);
+    return false;
+}
+
+void WorkflowInstance::report_missing_proof(StoredStep const& step) const
+{
+    count("unproven");
+    warn(
+        &WorkflowWarnings::missing_proofs,
+        fmt::format("the workflow {} has continued at the step '{}' in a version that differs both "
+                    "before and after that step. So far, {} on this node have continued without "
+                    "a proof; see `janusc schema diff`",
+                    grain_.text(), step.shown_name().view(),
+                    ++grain_.runtime().get<WorkflowWarnings>().missing_proof_count));
+}
+
 // The outbox keeps the row due until the receiver has committed the post.
 void WorkflowInstance::call(StoredPost post)
 {
     StoredStep& step = field_.edit().step;
     bool const is_join = step.kind == StepKind::join;
-    if (step.is_deferred || is_join) {
+    if (is_join) {
         step.request = post;
     }
     step.phase = is_join ? StepPhase::waiting : StepPhase::in_flight;
@@ -448,11 +488,13 @@ void WorkflowInstance::finish(Option<Error> error)
     }
 }
 
-// Only an operator may repeat an effect that must run at most once, or that has in fact succeeded.
-bool WorkflowInstance::may_repeat_step() const
+bool WorkflowInstance::needs_operator() const
 {
     StoredStep const& step = stored().step;
-    return step.kind != StepKind::run || (step.max_attempts > 1 && !is_too_large(step.outcome));
+    if (step.kind == StepKind::run) {
+        return step.attempts != 0 && (step.max_attempts == 1 || is_too_large(step.outcome));
+    }
+    return step.was_lost;
 }
 
 void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error)
@@ -463,17 +505,20 @@ void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error
     StoredFailure failure{shorten_error_text(reason), earlier.count + 1};
     failure.retry_at =
         now() + delay_after_failures(failure.count, grain_.runtime().random()).millis();
-    failure.blames_step = is_deferred_error && step.is_deferred && step.outcome.error.is_some();
+    // A try that has failed on its way to repeating the step has yet to repeat it.
+    failure.blames_step = (is_deferred_error || earlier.repeats_step) && step.is_deferred &&
+                          step.outcome.error.is_some();
     workflow.stuck = failure;
     count("stuck");
     if (failure.reason != earlier.reason) {
         grain_.runtime().log().write(
             LogLevel::error,
             fmt::format("the workflow {} is stuck at {}: {}. {}", grain_.text(),
-                        step.name.is_empty() ? "its start"
-                                             : fmt::format("the step '{}'", step.name.view()),
+                        step.name.is_empty()
+                            ? "its start"
+                            : fmt::format("the step '{}'", step.shown_name().view()),
                         failure.reason.view(),
-                        !failure.blames_step || may_repeat_step()
+                        !failure.blames_step || !needs_operator()
                             ? "It tries again with backoff, and continues once the cause is fixed"
                             : "That step is not repeated unless you retry it on the dashboard"));
     }
@@ -502,7 +547,7 @@ void WorkflowInstance::end_attempt(StepOutcome outcome)
         warn(&WorkflowWarnings::failed_attempts,
              fmt::format("attempt {} of {} at the step '{}' of {} has failed with {}",
                          step.attempts, std::max(step.attempts, step.max_attempts),
-                         step.name.view(), grain_.text(),
+                         step.shown_name().view(), grain_.text(),
                          shorten_error_text(outcome.error->name().view()).view()));
     }
     if (outcome.error.is_none() || step.attempts >= step.max_attempts || is_too_large(outcome)) {
@@ -523,23 +568,25 @@ void WorkflowInstance::lose_attempt()
     field_.edit().step.was_lost = true;
 }
 
-// An effect that has used up its attempts gets one more with each try.
+// Only the code knows whether this version gives an effect more than one attempt.
 void WorkflowInstance::resume(bool is_by_operator)
 {
     StoredWorkflow& workflow = field_.edit();
     StoredStep& step = workflow.step;
     workflow.stuck->retry_at = 0;
-    if (!workflow.stuck->blames_step || !(is_by_operator || may_repeat_step())) {
+    bool const asks_code = step.kind == StepKind::run && !is_too_large(step.outcome);
+    if (!workflow.stuck->blames_step || (needs_operator() && !is_by_operator && !asks_code)) {
         return;
     }
     if (grain_.runtime().should_inject(bugs::skips_failed_compensation)) {
         step.outcome = {};
-    } else if (step.request.is_some()) {
-        call(*step.request);
-        wake(grain_.cell()); // the part for posts has already looked at the outbox
-    } else if (step.kind == StepKind::run || step.kind == StepKind::until) {
+        return;
+    }
+    workflow.stuck->repeats_step = true;
+    workflow.stuck->is_by_operator = is_by_operator;
+    if (step.kind == StepKind::run) {
         step.phase = StepPhase::waiting;
-        step.due_at = now() + (step.kind == StepKind::until ? step.timeout_ms : 0);
+        step.due_at = now();
     }
 }
 

@@ -18,10 +18,14 @@ struct WorkflowMetrics {
 
 /// Each kind of warning has its own limit, so that a flood of attempts hides no other warning.
 struct WorkflowWarnings {
-    explicit WorkflowWarnings(Log& log) : failed_attempts(log), failed_workflows(log) {}
+    explicit WorkflowWarnings(Log& log)
+        : failed_attempts(log), failed_workflows(log), missing_proofs(log)
+    {}
 
     LimitedWarnings failed_attempts;
     LimitedWarnings failed_workflows;
+    LimitedWarnings missing_proofs;
+    std::atomic<std::int64_t> missing_proof_count{0};
 };
 
 class WorkflowInstance {
@@ -57,6 +61,11 @@ public:
     // -- Segments
     /// Returns false if the step has failed at once, because the workflow is cancelled.
     bool enter(StoredStep step);
+    /// Gives the present step the arguments that a retry has evaluated. Returns false if they do
+    /// not allow another attempt, and the step has therefore ended.
+    bool enter_again(StoredStep step);
+    /// Logs that the instance has left the step although it may not be a whole run of one version.
+    void report_missing_proof(StoredStep const& step) const;
     void call(StoredPost post);
     void join(GrainId const& child);
     void end_step(StepOutcome outcome);
@@ -90,7 +99,8 @@ private:
     void count(std::string_view event) const;
     void warn(LimitedWarnings WorkflowWarnings::* kind, std::string const& line) const;
     void trace_wait() const;
-    bool may_repeat_step() const;
+    /// Returns true if the failed step may have had its effect, and must not have it twice.
+    bool needs_operator() const;
     /// Returns true while the post of the present step is in the outbox.
     bool has_pending_call() const;
     /// Removes a dead letter, and returns its outcome if there is one with this number.

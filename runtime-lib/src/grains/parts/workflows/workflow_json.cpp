@@ -20,7 +20,7 @@ schema::json::object present_step_json(StoredWorkflow const& workflow)
     StoredStep const& step = workflow.step;
     String const error = step.outcome.error.is_some() ? step.outcome.error->name() : String();
     schema::json::object described = step_json(
-        {step.name, step.kind, step.is_deferred, step.entered_at, 0, step.attempts, error});
+        {step.shown_name(), step.kind, step.is_deferred, step.entered_at, 0, step.attempts, error});
     described["id"] = workflow.effect_id().view();
     described["max_attempts"] = step.max_attempts;
     bool const has_deadline = step.phase == StepPhase::waiting && step.kind != StepKind::join;
@@ -30,32 +30,19 @@ schema::json::object present_step_json(StoredWorkflow const& workflow)
     return described;
 }
 
-// The frame's member `defined` has the stored names of the variables that have a value, and the
-// marks of the deferred blocks that are registered. Returns those marks.
-schema::json::array trim_frame(schema::Type const& type, schema::json::object& frame)
+// Removes the members of the frame that have no value.
+void trim_frame(StoredWorkflow const& workflow, schema::Type const& type,
+                schema::json::object& frame)
 {
-    if (!frame.contains("defined") || !frame.at("defined").is_array()) {
-        return {};
-    }
-    schema::json::array const defined = frame.at("defined").get_array();
     schema::json::object variables;
     for (schema::Member const& member : type.members()) {
         std::string const& stored_name =
             member.stored_name.empty() ? member.name : member.stored_name;
-        if (frame.contains(member.name) &&
-            std::ranges::count(defined, schema::json::value(stored_name)) != 0) {
+        if (frame.contains(member.name) && workflow.variables.contains(String(stored_name))) {
             variables[member.name] = frame.at(member.name);
         }
     }
     frame = std::move(variables);
-    schema::json::array marks;
-    for (schema::json::value const& name : defined) {
-        auto const* const text = name.if_string();
-        if (text != nullptr && (text->starts_with("defer ") || text->starts_with("errdefer "))) {
-            marks.push_back(name);
-        }
-    }
-    return marks;
 }
 
 } // namespace
@@ -82,7 +69,11 @@ schema::json::value extract_workflow_json(std::string_view bytes, schema::Type c
         {"ended_at_ms", workflow->ended_at},       {"step_count", workflow->counter}};
     described["steps"] = std::move(steps);
     if (auto* const frame = fields.if_contains("frame"); frame != nullptr && frame->is_object()) {
-        described["deferred"] = trim_frame(member_named(type, "frame")->type, frame->get_object());
+        trim_frame(*workflow, member_named(type, "frame")->type, frame->get_object());
+    }
+    schema::json::array& deferred = described["deferred"].emplace_array();
+    for (String const& name : workflow->deferred) {
+        deferred.emplace_back(name.view());
     }
     return described;
 }

@@ -252,8 +252,9 @@ bool WorkflowPart::try_prepare_attempt()
     }
     Attempt& permission = active_->effect_permission;
     if (permission.is_empty() && stored().step.was_lost) {
-        permission = Attempt(grain_, {WorkKind::effect, stored().effect_id().to_std(),
-                                      fmt::format("the step '{}' of", stored().step.name.view())});
+        permission =
+            Attempt(grain_, {WorkKind::effect, stored().effect_id().to_std(),
+                             fmt::format("the step '{}' of", stored().step.shown_name().view())});
     }
     return accept_verdict(permission, "effect");
 }

@@ -110,6 +110,11 @@ void refuse_start(AskError const& error)
     }
 }
 
+StoredStep const& ended_step()
+{
+    return advancing_workflow().stored().step;
+}
+
 bool has_timed_out(StoredStep const& step)
 {
     return step.outcome.error.is_some() && step.outcome.error->name().view() == "Timeout";
@@ -222,48 +227,56 @@ void await_workflow_result(ReplySlot* request)
     }
 }
 
-void enter_call(String name, bool is_deferred, GrainId const& receiver, Envelope* message)
+std::size_t position_of_workflow()
+{
+    return own_segment().choose_position();
+}
+
+void enter_call(std::string_view name, GrainId const& receiver, Envelope* message)
 {
     OwnedEnvelope const owned(message);
-    WorkflowInstance& workflow = advancing_workflow();
-    if (!workflow.enter({std::move(name), StepKind::ask, is_deferred})) {
+    Segment& segment = own_segment();
+    if (!segment.enter(name, {})) {
         return;
     }
     std::optional<SpanContext> const span = trace_post(*message, receiver.type);
     StoredMessage stored = store_post(*message, span ? &*span : nullptr, SIZE_MAX);
     if (stored.bytes.view().size() > max_stored_message_bytes) {
-        return workflow.end_step({Error(message_too_large())});
+        return segment.workflow().end_step({Error(message_too_large())});
     }
-    workflow.call({receiver, std::move(stored), PostKind::call});
+    segment.workflow().call({receiver, std::move(stored), PostKind::call});
 }
 
-void enter_join(String name, bool is_deferred, GrainId const& child)
+void enter_join(std::string_view name, GrainId const& child)
 {
-    WorkflowInstance& workflow = advancing_workflow();
-    if (workflow.enter({std::move(name), StepKind::join, is_deferred})) {
-        workflow.join(child);
+    if (Segment& segment = own_segment(); segment.enter(name, {})) {
+        segment.workflow().join(child);
     }
 }
 
-bool has_step_outcome(StepKind kind)
+void enter_effect(std::string_view name, std::unique_ptr<StepEffect> effect, std::int64_t attempts,
+                  Duration timeout)
 {
-    Segment const& segment = own_segment();
-    if (StepKind const stored = segment.workflow().stored().step.kind; stored != kind) {
-        throw WorkflowStuck{
-            fmt::format("it has entered that step as `step.{}`, but this version has `step.{}`",
-                        name_of_step_kind(stored), name_of_step_kind(kind))};
+    if (attempts < 1) {
+        panic("P004", fmt::format("the step '{}' needs at least one attempt", name));
     }
-    return segment.has_outcome();
-}
-
-void offer_step_effect(std::unique_ptr<StepEffect> effect)
-{
-    own_segment().effect = std::move(effect);
+    Segment& segment = own_segment();
+    WorkflowInstance& workflow = segment.workflow();
+    if (!segment.enter(name, {.name = {},
+                              .due_at = workflow.now(),
+                              .timeout_ms = whole_milliseconds(timeout),
+                              .max_attempts = attempts})) {
+        return;
+    }
+    if (timeout <= Duration()) {
+        return workflow.end_step({Error(AskError{AskError::Timeout{}})});
+    }
+    segment.effect = std::move(effect);
 }
 
 Option<Error> read_step_outcome(void* value, WireType const& type)
 {
-    StepOutcome const& outcome = advancing_workflow().stored().step.outcome;
+    StepOutcome const& outcome = ended_step().outcome;
     if (outcome.error.is_none() && &type != &wire_type<Unit> &&
         (outcome.value.view().empty() || !load_reply(outcome.value.view(), value, type))) {
         throw WorkflowStuck{"this version expects another type of result from that step"};
@@ -290,64 +303,29 @@ void workflow_cancel()
     workflow.update_columns();
 }
 
-String workflow_position()
+void workflow_sleep(std::string_view name, Duration time)
 {
-    return detail::own_segment().workflow().stored().step.name;
+    workflow_sleep(name, detail::own_segment().workflow().exact_now() + time);
 }
 
-void workflow_run(String name, bool is_deferred, std::int64_t attempts, Duration timeout)
+void workflow_sleep(std::string_view name, Timestamp time)
 {
-    if (attempts < 1) {
-        panic("P004", fmt::format("the step '{}' needs at least one attempt", name.view()));
-    }
-    detail::WorkflowInstance& workflow = detail::advancing_workflow();
-    bool const is_entered = workflow.enter({.name = std::move(name),
-                                            .kind = detail::StepKind::run,
-                                            .is_deferred = is_deferred,
-                                            .due_at = workflow.now(),
-                                            .timeout_ms = detail::whole_milliseconds(timeout),
-                                            .max_attempts = attempts});
-    if (is_entered && timeout <= Duration()) {
-        workflow.end_step({Error(AskError{AskError::Timeout{}})});
-    }
-}
-
-void workflow_sleep(String name, bool is_deferred, Duration time)
-{
-    workflow_sleep(std::move(name), is_deferred, detail::advancing_workflow().exact_now() + time);
-}
-
-void workflow_sleep(String name, bool is_deferred, Timestamp time)
-{
-    detail::WorkflowInstance& workflow = detail::advancing_workflow();
-    if (workflow.enter({.name = std::move(name),
-                        .kind = detail::StepKind::sleep,
-                        .is_deferred = is_deferred,
-                        .due_at = workflow.due_time_for(time)}) &&
+    detail::Segment& segment = detail::own_segment();
+    detail::WorkflowInstance& workflow = segment.workflow();
+    if (segment.enter(name, {.name = {}, .due_at = workflow.due_time_for(time)}) &&
         workflow.is_due()) {
         workflow.end_step({});
     }
 }
 
-void workflow_until(String name, bool is_deferred, Option<Duration> timeout)
+void workflow_until(std::string_view name, Option<Duration> timeout)
 {
-    detail::WorkflowInstance& workflow = detail::advancing_workflow();
-    detail::StoredStep step{std::move(name), detail::StepKind::until, is_deferred};
-    if (timeout.is_some()) {
-        step.timeout_ms = detail::whole_milliseconds(*timeout);
-        step.due_at = workflow.due_time_for(workflow.exact_now() + *timeout);
-    }
-    workflow.enter(std::move(step));
-}
-
-bool workflow_replied()
-{
-    return detail::has_step_outcome(detail::StepKind::ask);
-}
-
-bool workflow_slept()
-{
-    return detail::has_step_outcome(detail::StepKind::sleep);
+    detail::Segment& segment = detail::own_segment();
+    detail::WorkflowInstance const& workflow = segment.workflow();
+    segment.enter(
+        name,
+        {.name = {},
+         .due_at = timeout.is_some() ? workflow.due_time_for(workflow.exact_now() + *timeout) : 0});
 }
 
 // A message or a new version can come between the end of the step and the segment, so the segment
@@ -355,14 +333,14 @@ bool workflow_slept()
 bool workflow_is_waiting()
 {
     detail::StoredStep const& step = detail::own_segment().workflow().stored().step;
-    return !detail::has_step_outcome(detail::StepKind::until) || step.outcome.error.is_none() ||
+    return !detail::own_segment().has_outcome() || step.outcome.error.is_none() ||
            detail::has_timed_out(step);
 }
 
 bool workflow_reached(bool condition)
 {
     detail::WorkflowInstance& workflow = detail::own_segment().workflow();
-    if (detail::has_step_outcome(detail::StepKind::until)) {
+    if (detail::own_segment().has_outcome()) {
         if (condition && detail::has_timed_out(workflow.stored().step)) {
             workflow.field().edit().step.outcome = {};
         } else if (!condition && workflow.stored().step.outcome.error.is_none()) {
@@ -378,9 +356,31 @@ bool workflow_reached(bool condition)
     return false;
 }
 
-bool workflow_joined()
+bool workflow_has_failed()
 {
-    return detail::has_step_outcome(detail::StepKind::join);
+    return detail::ended_step().outcome.error.is_some();
+}
+
+Error workflow_error()
+{
+    return detail::ended_step().outcome.error.unwrap();
+}
+
+void workflow_require_success()
+{
+    if (workflow_has_failed()) {
+        workflow_deferred_failed(workflow_error());
+    }
+}
+
+void workflow_defer(std::string_view name)
+{
+    detail::own_segment().scope().register_block(name);
+}
+
+bool workflow_is_deferred(std::string_view name)
+{
+    return detail::own_segment().scope().prepare_block(name);
 }
 
 void workflow_repeat()

@@ -1,0 +1,128 @@
+#include "lowering/declarations/resume_body.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <map>
+
+#include "lowering/bodies/value.hpp"
+#include "semantics/program/workflow.hpp"
+
+namespace janus::lowering {
+
+using namespace semantics;
+
+namespace {
+
+using JumpCounts = std::map<std::string, int>; // by label
+
+/// Turns `if (workflow_has_failed()) { e = workflow_error(); … }` into a test that sets `e`.
+void take_error_in_test(cpp::Stmt& test)
+{
+    if (test.kind != cpp::StmtKind::if_ ||
+        test.value != cpp::call("janus::workflow_has_failed", {})) {
+        return;
+    }
+    cpp::Expr const first = test.body.front().value;
+    if (first.kind == cpp::ExprKind::binary &&
+        first.parts[1] == cpp::call("janus::workflow_error", {})) {
+        test.value.parts.push_back(first.parts[0]);
+        test.body.erase(test.body.begin());
+    }
+}
+
+/// Counts the `goto`s, and lets each `return` take the call that has entered a step or ended the
+/// workflow just before it.
+void tidy_jumps(std::vector<cpp::Stmt>& code, JumpCounts& counts)
+{
+    for (std::size_t at = 0; at < code.size(); ++at) {
+        cpp::Stmt& one = code[at];
+        counts[one.name] += one.kind == cpp::StmtKind::goto_ ? 1 : 0;
+        take_error_in_test(one);
+        tidy_jumps(one.body, counts);
+        tidy_jumps(one.otherwise, counts);
+        for (cpp::SwitchCase& entry : one.cases) {
+            tidy_jumps(entry.body, counts);
+        }
+        bool const is_last_call =
+            one.kind == cpp::StmtKind::expression && one.value.kind == cpp::ExprKind::call &&
+            one.value.parts[0].text.starts_with("janus::workflow_") && at + 1 < code.size() &&
+            code[at + 1].kind == cpp::StmtKind::return_;
+        if (is_last_call) {
+            one.kind = cpp::StmtKind::return_;
+            one.keyword = code[at + 1].keyword;
+            code.erase(code.begin() + static_cast<std::ptrdiff_t>(at) + 1);
+        }
+    }
+}
+
+bool declares_variables(cpp::SwitchCase const& entry)
+{
+    return std::ranges::count(entry.body, cpp::StmtKind::declare, &cpp::Stmt::kind) != 0;
+}
+
+/// Lets each state fall into the next one instead of jumping there, and removes the labels that
+/// nothing jumps to.
+void fall_through(std::vector<cpp::SwitchCase>& states, JumpCounts& counts)
+{
+    std::vector<cpp::SwitchCase> kept;
+    for (cpp::SwitchCase& state : states) {
+        cpp::Stmt* const last = kept.empty() ? nullptr : &kept.back().body.back();
+        bool const is_next = last && last->kind == cpp::StmtKind::goto_ &&
+                             last->name == state.jump_label && last->comments.empty();
+        if (is_next && !state.labels.empty()) {
+            *last = cpp::expression(cpp::name("[[fallthrough]]"));
+            --counts[state.jump_label];
+        } else if (is_next && counts[state.jump_label] > 1) {
+            kept.back().body.pop_back();
+        } else if (is_next && !(declares_variables(kept.back()) && declares_variables(state))) {
+            kept.back().body.pop_back();
+            std::ranges::move(state.body, std::back_inserter(kept.back().body));
+            continue;
+        }
+        state.jump_label = counts[state.jump_label] == 0 ? "" : state.jump_label;
+        if (!state.labels.empty() || !state.jump_label.empty()) {
+            kept.push_back(std::move(state));
+        }
+    }
+    states = std::move(kept);
+}
+
+} // namespace
+
+// Loops and regions have labels such as `next_1`.
+std::string label_of_position(Case const& position, Variants const& type)
+{
+    std::string const name = case_name(position, type);
+    std::string_view const stem =
+        std::string_view(name).substr(0, name.find_first_of("0123456789"));
+    return stem == "next_" || stem == "leave_" || stem == "left_" ? "at_" + name : name;
+}
+
+void flatten_resume_body(std::vector<cpp::Stmt>& body, WorkflowSteps const& workflow)
+{
+    auto const loop = std::ranges::find(body, cpp::StmtKind::loop, &cpp::Stmt::kind);
+    assert(loop != body.end());
+    cpp::Stmt choice =
+        std::move(*std::ranges::find(loop->body, cpp::StmtKind::switch_, &cpp::Stmt::kind));
+    JumpCounts counts;
+    for (std::size_t at = 0; at < choice.cases.size(); ++at) {
+        cpp::SwitchCase& state = choice.cases[at];
+        WorkflowPosition const& position = workflow.states.at(at);
+        state.jump_label = label_of_position(*position.name, *workflow.positions);
+        if (!position.begins_segment) {
+            state.labels.clear();
+        }
+        if (position.may_yield) { // The loop begins with `co_await turn`.
+            state.body.insert(state.body.begin(), loop->body.front());
+        }
+        tidy_jumps(state.body, counts);
+    }
+    fall_through(choice.cases, counts);
+    // The variable for the position is declared just before the loop.
+    choice.value = std::move(loop[-1].value);
+    choice.span = loop[-1].span;
+    loop[-1] = std::move(choice);
+    body.erase(loop);
+}
+
+} // namespace janus::lowering

@@ -1,0 +1,291 @@
+#include "semantics/workflow/code_labels.hpp"
+
+#include <bit>
+
+#include "semantics/program/text/operation_names.hpp"
+#include "semantics/program/text/stored_names.hpp"
+
+namespace janus::semantics::workflow {
+
+namespace {
+
+/// Describes a type as far as the operations on its values depend on it.
+Digest label_of_type(TypeRef type)
+{
+    if (type->variants && type->variants->kind == VariantsKind::error) {
+        return digest_of("error", stored_name_of_error(*type->variants));
+    }
+    if (type->kind == TypeKind::result) {
+        return digest_of("result", label_of_type(type->arguments[1]));
+    }
+    if (type->structure && type->structure->builtin) {
+        return digest_of(type->structure->name);
+    }
+    if (type->kind == TypeKind::array) {
+        return digest_of("array", type->number);
+    }
+    bool const has_fixed_name = type->kind <= TypeKind::never ||
+                                type->kind == TypeKind::open_error ||
+                                type->kind == TypeKind::parameter;
+    return has_fixed_name ? digest_of(to_string(type)) : 0;
+}
+
+Digest label_of_case(Case const& one, TypeRef type)
+{
+    return digest_of(stored_name_of(one), static_cast<std::uint64_t>(one.number.value_or(0)),
+                     label_of_type(type));
+}
+
+Digest label_of_callee(Function const& function, NodeList<TypeRef> type_arguments)
+{
+    Digest label = digest_of("call", function.body != nullptr);
+    if (!function.body || is_trait_method(function)) {
+        label = digest_of(label, function.name, function.cpp_name,
+                          function.owner ? label_of_type(function.owner) : 0);
+        for (Local const* const parameter : function.parameters) {
+            label = extended(label, label_of_type(parameter->type));
+        }
+    }
+    // Other type arguments follow from the operands.
+    bool const chooses_by_type = function.module || function.role != LibraryRole::none;
+    for (TypeRef const argument : type_arguments) {
+        label = extended(label, chooses_by_type ? digest_of(to_string(argument))
+                                                : label_of_type(argument));
+    }
+    return label;
+}
+
+Digest label_of_intrinsic(IntrinsicCall const& call)
+{
+    Digest label = digest_of(name_of(call.intrinsic), call.text);
+    if (call.actor) {
+        label = extended(label, call.actor->grain ? call.actor->options.stored_name
+                                                  : std::string(call.actor->name));
+    }
+    if (call.supervisor) {
+        label = extended(label, call.supervisor->name);
+    }
+    for (TypeRef const argument : call.type_arguments) {
+        label = extended(label, to_string(argument));
+    }
+    for (Expr const* const argument : call.arguments) {
+        label = extended(label, argument != nullptr);
+    }
+    return label;
+}
+
+Digest label_of_interpolation(Interpolation const& node)
+{
+    Digest label = digest_of("interpolation");
+    for (InterpolationPart const& part : node.parts) {
+        label = digest_of(label, part.text, part.format, part.value != nullptr);
+    }
+    return label;
+}
+
+} // namespace
+
+Digest label_of_widening(TypeRef from, TypeRef to)
+{
+    return digest_of(name_of(Conversion::error_widen), label_of_type(from), label_of_type(to));
+}
+
+// This switch has no `default`, so that the compiler reports a new kind of node.
+Digest label_of(Expr const& node)
+{
+    switch (node.kind) {
+    case ExprKind::integer:
+    case ExprKind::boolean:
+        return digest_of(label_of_type(node.type), as<Integer>(node).low, as<Integer>(node).high);
+    case ExprKind::floating:
+        return digest_of(label_of_type(node.type),
+                         std::bit_cast<std::uint64_t>(as<Floating>(node).value));
+    case ExprKind::string:
+    case ExprKind::bytes:
+        return digest_of(label_of_type(node.type), as<Text>(node).value);
+    case ExprKind::function_reference:
+        return digest_of("reference", label_of_callee(*as<FunctionRef>(node).function,
+                                                      as<FunctionRef>(node).type_arguments));
+    case ExprKind::call: {
+        auto const& call = as<Call>(node);
+        return digest_of(label_of_callee(*call.function, call.type_arguments),
+                         call.static_owner ? to_string(call.static_owner) : "");
+    }
+    case ExprKind::field: {
+        auto const& access = as<FieldAccess>(node);
+        return digest_of("field", stored_name_of(*access.field),
+                         access.case_ ? stored_name_of(*access.case_) : "");
+    }
+    case ExprKind::tuple_element:
+        return digest_of("element", as<TupleElement>(node).index);
+    case ExprKind::slice: {
+        auto const& slice = as<Slice>(node);
+        return digest_of("slice", slice.low != nullptr, slice.high != nullptr, slice.exclusive,
+                         label_of_type(node.type));
+    }
+    case ExprKind::unary:
+        return digest_of("unary", static_cast<unsigned>(as<Unary>(node).op));
+    case ExprKind::binary:
+        return digest_of("binary", name_of(as<Binary>(node).op));
+    case ExprKind::convert:
+        return digest_of(name_of(as<Convert>(node).conversion),
+                         label_of_type(as<Convert>(node).operand->type), label_of_type(node.type));
+    case ExprKind::construct_case:
+        return label_of_case(*as<ConstructCase>(node).case_, node.type);
+    case ExprKind::enum_case:
+        return label_of_case(*as<EnumCase>(node).case_, node.type);
+    case ExprKind::range:
+        return digest_of("range", as<RangeValue>(node).exclusive);
+    case ExprKind::interpolation:
+        return label_of_interpolation(as<Interpolation>(node));
+    case ExprKind::intrinsic:
+        return label_of_intrinsic(as<IntrinsicCall>(node));
+    case ExprKind::select: {
+        auto const& select = as<Select>(node);
+        Digest label = digest_of("select", select.timeout != nullptr,
+                                 select.default_body != nullptr, select.closed != nullptr);
+        for (SelectCase const& one : select.cases) {
+            label = extended(label, one.value != nullptr);
+        }
+        return label;
+    }
+    case ExprKind::nursery:
+        return digest_of("nursery", static_cast<unsigned>(as<NurseryBlock>(node).form));
+    case ExprKind::unit:
+    case ExprKind::none:
+    case ExprKind::local:
+    case ExprKind::global:
+    case ExprKind::self_reference:
+    case ExprKind::call_value:
+    case ExprKind::index:
+    case ExprKind::and_:
+    case ExprKind::or_:
+    case ExprKind::construct:
+    case ExprKind::tuple:
+    case ExprKind::list:
+    case ExprKind::repeat:
+    case ExprKind::map:
+    case ExprKind::if_:
+    case ExprKind::match:
+    case ExprKind::block:
+    case ExprKind::propagate:
+    case ExprKind::catch_:
+    case ExprKind::coalesce:
+    case ExprKind::option_chain:
+    case ExprKind::closure:
+    case ExprKind::return_:
+    case ExprKind::break_:
+    case ExprKind::continue_:
+    case ExprKind::panic_none:
+    case ExprKind::spawn_task:
+        break;
+    }
+    return digest_of(static_cast<unsigned>(node.kind), label_of_type(node.type));
+}
+
+// This switch has no `default` either.
+Digest label_of(Pattern const* pattern, std::vector<Expr*>& values, std::vector<Local*>& locals)
+{
+    if (!pattern || pattern->kind == PatternKind::wildcard) {
+        return 0;
+    }
+    Digest label = digest_of("pattern", static_cast<unsigned>(pattern->kind));
+    // The alternatives of a pattern bind the same locals, perhaps in another order.
+    auto const add_local = [&](Local* local) {
+        auto const position =
+            static_cast<std::size_t>(std::ranges::find(locals, local) - locals.begin());
+        if (local && position == locals.size()) {
+            locals.push_back(local);
+        }
+        label = extended(label, local ? position + 1 : 0);
+    };
+    auto const add_value = [&](Expr* value) {
+        if (value) {
+            values.push_back(value);
+        }
+        label = extended(label, value != nullptr);
+    };
+    auto const add_all = [&](NodeList<Pattern*> elements) {
+        for (Pattern const* const element : elements) {
+            label = extended(label, label_of(element, values, locals));
+        }
+        label = extended(label, elements.size());
+    };
+    auto const add_fields = [&](auto const& fields, NodeList<Pattern*> elements) {
+        for (std::size_t at = 0; at < elements.size(); ++at) {
+            if (Digest const element = label_of(elements[at], values, locals); element != 0) {
+                label = digest_of(label, stored_name_of(fields[at]), element);
+            }
+        }
+    };
+    switch (pattern->kind) {
+    case PatternKind::wildcard:
+    case PatternKind::none:
+        break;
+    case PatternKind::binding: {
+        add_local(as<BindingPattern>(*pattern).local);
+        Digest const inner = label_of(as<BindingPattern>(*pattern).inner, values, locals);
+        return extended(label, inner);
+    }
+    case PatternKind::literal:
+    case PatternKind::not_literal:
+    case PatternKind::range:
+        add_value(as<LiteralPattern>(*pattern).value);
+        add_value(as<LiteralPattern>(*pattern).high);
+        return extended(label, as<LiteralPattern>(*pattern).exclusive);
+    case PatternKind::tuple:
+    case PatternKind::either:
+    case PatternKind::some:
+    case PatternKind::ok:
+    case PatternKind::error:
+        add_all(as<ManyPattern>(*pattern).elements);
+        break;
+    case PatternKind::case_: {
+        auto const& one = as<CasePattern>(*pattern);
+        label = extended(label, label_of_case(*one.case_, one.error ? one.error : one.type));
+        add_fields(one.case_->fields, one.elements);
+        break;
+    }
+    case PatternKind::structure:
+        add_fields(pattern->type->structure->fields, as<StructPattern>(*pattern).elements);
+        break;
+    case PatternKind::list: {
+        auto const& list = as<ListPattern>(*pattern);
+        add_all(list.front);
+        add_local(list.rest);
+        add_all(list.back);
+        return extended(label, list.has_rest);
+    }
+    case PatternKind::bits: {
+        auto const& bits = as<BitsPattern>(*pattern);
+        for (BitsPart const& part : bits.parts) {
+            add_local(part.local);
+            add_value(part.constant);
+            label = extended(label, static_cast<std::uint64_t>(part.width));
+        }
+        add_local(bits.rest);
+        return extended(label, bits.has_rest);
+    }
+    }
+    return label;
+}
+
+std::vector<Field const*> constructed_fields(Expr const& node)
+{
+    std::vector<Field const*> found;
+    auto const add = [&](auto const& fields, NodeList<Expr*> values) {
+        for (std::size_t at = 0; at < values.size(); ++at) {
+            if (values[at]) {
+                found.push_back(&fields[at]);
+            }
+        }
+    };
+    if (node.kind == ExprKind::construct) {
+        add(node.type->structure->fields, as<Construct>(node).fields);
+    } else if (node.kind == ExprKind::construct_case) {
+        add(as<ConstructCase>(node).case_->fields, as<ConstructCase>(node).fields);
+    }
+    return found;
+}
+
+} // namespace janus::semantics::workflow
