@@ -112,7 +112,23 @@ class Generator:
         if self.pick(True, False):
             return [], call
         scoped = either(f'step.scope("{self.name("again")}", || {call})', call)
-        return [f"_ = {call}"], scoped
+        return [f"_ = {call}"], self.pick(scoped, call)
+
+    def operand(self, place):
+        """Returns a number that may have steps, and that needs no statement before it."""
+        kind = self.pick("number", "step", "step", "function", "choice")
+        if kind == "number" or (kind == "function" and self.budget < 0):
+            return self.pick(f"({self.number(place)})", *place.variables)
+        if kind == "choice":
+            self.budget -= 1
+            word = self.pick("and", "or")
+            return f"weight({self.condition(place)} {word} {self.operand(place)} % 2 == 0)"
+        if kind == "function":
+            call = self.function(place)
+        else:
+            call = self.step(place, self.pick("run", "ask"))[1]
+        call = f"{call}?" if place.can_return and self.pick(True, False) else f"({call} ?? 3)"
+        return call if kind == "function" else f"(ticked() + {call})"
 
     def handled(self, place, start):
         """Returns a statement that begins with `start` and ends with a number."""
@@ -144,6 +160,7 @@ class Generator:
             if self.budget > 0 and place.depth < 5:
                 kinds += [self.if_, self.match, self.loop, self.loop, self.let_else, self.choose]
                 kinds += [self.errdefer, self.errdefer, self.plain_block, self.retired]
+                kinds += [self.expression, self.expression]
                 kinds += [] if last == self.value else [self.defer]
             more, after = self.pick(*kinds)(place)
             is_new = after == place and self.edits.randrange(3) == 0
@@ -168,6 +185,15 @@ class Generator:
         if place.lists and self.pick(True, False):
             return [f"{self.pick(*place.lists)}.push({self.number(place)})"], place
         return self.handled(place, f"{self.pick(*place.variables or '_')} = "), place
+
+    def expression(self, place):
+        if not place.has_steps:
+            return self.note(place)
+        first, second = self.operand(place), self.operand(place)
+        forms = [f"note({first} * 2 - {second})", f"note([{first}, {second}][1])",
+                 f"note(difference(right: {first}, left: {second}))"]
+        forms += [f"{name}.push(({first} + {second}) % 97)" for name in place.lists]
+        return [self.pick(*forms)], place
 
     def note(self, place):
         return [f"note({self.number(place)})"], place
@@ -280,6 +306,11 @@ grain {name}(id: String) implements Workflow[Job, i64], Probe do
         reloads += 1 when is_fresh
         is_fresh = false
         self.deactivate()
+    end
+
+    func ticked() -> i64 do
+        tick()
+        return 0
     end
 
 {members}

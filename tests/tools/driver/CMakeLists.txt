@@ -83,6 +83,7 @@ if(TARGET janus_runtime)
     janus_add_driver_test(rehearsal)
     janus_add_driver_test(rehearsal_wallet)
     janus_add_driver_test(rehearsed_outcomes)
+    janus_add_driver_test(workflow_advice)
     janus_add_driver_test(workflow_schemas)
     janus_add_driver_test(workflow_upgrades)
     set_tests_properties("${JANUS_TEST_PREFIX}driver/rehearsal_wallet" PROPERTIES TIMEOUT 900)
@@ -91,6 +92,7 @@ if(TARGET janus_runtime)
       "${JANUS_TEST_PREFIX}driver/stored_types" "${JANUS_TEST_PREFIX}driver/upgraded_queries"
       "${JANUS_TEST_PREFIX}driver/unknown_fields" "${JANUS_TEST_PREFIX}driver/workflow_upgrades"
       "${JANUS_TEST_PREFIX}driver/rehearsed_outcomes"
+      "${JANUS_TEST_PREFIX}driver/workflow_advice"
       PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   endif()
 endif()

@@ -15,86 +15,129 @@ verdict() { # CODE PATTERN SED_SCRIPT
     [[ "$(<output)" =~ $2 ]] || fail "$3: the report lacks $2: $(<output)"
 }
 safe() { verdict 0 "$@"; }
-unsafe() { verdict 1 "error: order.Order.$1" "$2"; }
+refused() { verdict 1 "error: order.Order.$1" "$2"; }
+review() { verdict 1 "error: order.Order.$1: needs review" "$2"; }
+release() { # Makes the text on standard input the old version.
+    cat >released.jan
+    cp released.jan order.jan
+    "$janusc" schema show order.jan >old.json || fail "the old version has an error"
+}
 undo='errdefer do step.run("undo", || println(tax))? end'
+tax='let tax = count / 5'
+post='Tally("t").post(.Count)'
 
-safe '^$' 's/count \* 2/count * 3/; s/\bcount\b/amount/g; s/1.millis/2.days/'
+safe '^$' 's/count \* 2/count * 3/; s/\bcount\b/amount/g; s/("cooling off", )1.millis/\12.days/'
 safe '^$' 's/done \{hold\}/done {unread}/'
 safe '^$' '/let unread/d'
+safe '^$' 's/count \+ 100/count + 200/'
+safe '^$' 's/ship \{parcel\}/sent {parcel}/; s/(release \{hold\}"\))/\1, attempts: 3/'
+safe '^$' 's,// before,let fee = 7,; s,// after,println(fee),'
 safe 'check: is a new step' 's,// before,step.run("check"\, || log_it(id))?,'
-safe 'label: is a new step' '/"pack"/i step.run("label", || log_it(id))?'
 safe 'tell: is a new step' 's/do step.run\("release"/do step.sleep("tell", 1.days)?; &/; s/; do/;/'
-safe 'undo: is a new step' "s#// before#let tax = 7; $undo#"
-safe 'tax: is null' 's,// before,let tax: ?i64 = 7,; s,// after,println(tax),'
+safe 'undo: is a new step' "s#// before#$tax; $undo#"
 safe 'was renamed to `ticket`' 's/\bhold\b/ticket/g; s/let ticket/@was("hold") &/'
-safe '^$' 's/step.sleep\("cooling.*/if step.retired do & end/; /"refund"/s/errdefer/@retired &/'
+safe '^$' 's/step.sleep\("cooling.*/if step.retired do & end/'
+safe '^$' '/"refund"/s/errdefer/@retired &/'
 
-unsafe 'frame.tax: is read after a step' 's,// before,let tax = 7,; s,// after,println(tax),'
-unsafe 'frame.tax: is read after a step' "s#// before#let tax = 7#; s#// after#$undo#"
-unsafe 'frame.tax: is read after a step' 's/release \{hold/release {tax/; /"reserve"/a let tax = 7'
-unsafe 'frame.ticket: .* @was' 's/\bhold\b/ticket/g'
-unsafe 'frame.present: would be null' 's/\bgift\b/present/g'
-unsafe 'frame.unread: was i64, is String; give' 's/count \+ 100/"text"/'
-unsafe 'cooling off: is a step that is gone' '/"cooling off"/d'
-unsafe 'refund: is a deferred step that is gone' '/"refund"/d'
-unsafe 'refund: is no longer deferred' '/"refund"/{h;d}; /"cooling off"/G'
-unsafe 'refund: has moved into an earlier' \
-    '/"refund"/d; /"release"/s/errdefer do/& step.run("refund", || log_it(id))?;/'
-unsafe 'pack: was a `step.sleep`, is a `step.run`' 's/sleep\("pack".*/run("pack", || log_it(id))?/'
-unsafe 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
-unsafe 'pack: has changed places with `ship`' '/"pack"/{h;d}; /"ship"/G'
-unsafe 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
-unsafe 'frame.unread: has become a field' '/let unread/d; /var may_go/a var unread := 0'
-unsafe 'approval: no longer leads to `cooling off`' \
-    '/"approval"/{h;d}; /"cooling off"/{G;s/step.until.*/if step.retired do & end/}'
-loops='is in loops that were merged, split, swapped or removed'
-unsafe "pack: $loops" '/"ship"/i end; for parcel in [1, 2] do'
-unsafe "ship: $loops" '/"pack"/d; /for parcel/i step.sleep("pack", 1.millis)?'
-safe '^$' 's/step.sleep\("pack".*/loop do &; break end/'
+refused 'frame.tax: is read after a step' "s#// before#$tax#; s#// after#println(tax)#"
+refused 'frame.tax: is read after a step' "s#// before#$tax#; s#// after#$undo#"
+refused 'frame.tax: is read after a step' "s/release \{hold/release {tax/; /\"reserve\"/a $tax"
+refused 'frame.ticket: .* @was' 's/\bhold\b/ticket/g'
+refused 'frame.unread: was i64, is String; keep it' 's/count \+ 100/$"{count}"/'
+refused 'cooling off: is a step that is gone' '/"cooling off"/d'
+refused 'refund: is a deferred step that is gone' '/"refund"/d'
+refused 'refund: is no longer deferred' '/"refund"/{h;d}; /"cooling off"/G'
+refused 'pack: was a `step.sleep`, is a `step.run`' 's/sleep\("pack".*/run("pack", || log_it(id))?/'
+refused 'ship: returned' 's/step.run\("ship".*/_ = step.run("ship", || parcel)?/'
+refused 'frame.for._.end: is missing' 's/step.sleep\("cooling.*/for _ in 0..<3 do & end/'
 
-cat >>released.jan <<'END'
+review approval "s#// before#$post#; s#// after#$post#"
+review approval 's,// before,let tax: ?i64 = count,; s,// after,println(tax),'
+review approval 's/\bgift\b/present/g'
+review approval 's/let unread/unread/; /var may_go/a var unread := 0
+    s/done \{hold/done {unread/'
+review 'cooling off' '/"approval"/{h;d}; /"cooling off"/G'
+review 'cooling off' 's/1.millis/2.days/'
+review pack '/"pack"/{h;d}; /"ship"/G'
+review pack '/"pack"/i step.run("label", || log_it(id))?'
+review pack '/"ship"/i end; for parcel in [1, 2] do'
+review ship '/"pack"/d; /for parcel/i step.sleep("pack", 1.millis)?'
+
+# The report shows the changed lines, and each place can be accepted.
+verdict 1 "before the step:
+    \+ order.jan:14: Tally.*
+  after the step:
+    \+ order.jan:16: Tally" "s#// before#$post#; s#// after#$post#"
+for place in order.Order.approval order.Order ''; do
+    run schema diff old.json order.jan --accept $place
+    expect_code 0
+done
+run schema diff old.json order.jan --accept order.Order.pack --accept order.Order.ship
+expect_code 1
+run schema diff --accept old.json order.jan
+expect_code 2
+sed -i '/"cooling off"/d' order.jan
+run schema diff old.json order.jan --accept
+expect_code 1
+
+# The code that a workflow calls counts too, however it is reached.
+release <<'END'
+const FEE = 1
+struct Price { cents: i64 = 3 }
+impl Display for Price do func to_string(self) -> String do $"{self.cents} cents" end end
+func rounded(n: i64) -> i64 do if n < 10 do n else rounded(n / 10) * 10 end end
+func doubled[T](value: T) -> [T] do [value, value] end
+message LedgerMsg { Note { text: String } }
+grain Ledger implements LedgerMsg do
+    var last := ""
+    receive do | Note { text } => last = text end
+end
+grain Order(id: String) implements Workflow[i64, void] do
+    let currency = "EUR"
+    func report(count: i64) do
+        let scale = |n: i64| n * 4
+        Ledger().post(.Note { text: $"{rounded(count) + FEE} {Price {}} {doubled(5)} {currency}" })
+        Ledger().post(.Note { text: $"{[count].map(scale)}" })
+    end
+    on_run(count) do
+        let deposit = 20
+        report(count)
+        step.run("take", || println(deposit))?
+        step.sleep("wait", 1.days)?
+        step.run("return", || println(deposit))?
+        report(count)
+    end
+end
+END
+for edit in 's/FEE = 1/FEE = 2/' 's/i64 = 3/i64 = 4/' 's/ cents"/ ct"/' 's/n < 10/n < 20/' \
+    's/value, value/value/' 's/EUR/USD/' 's/n \* 4/n * 5/' 's/deposit = 20/deposit = 30/'; do
+    review wait "$edit"
+done
+safe '^$' 's/rounded/floor/g; s/report/tell/; s/scale/times/; s/FEE/CHARGE/; s/\bn\b/number/g'
+safe '^$' '/let deposit/d; s/deposit/20/'
+safe '^$' 's/println\(deposit\)/eprintln(deposit)/'
+
+release <<END
+$(<"$here/workflow_order.jan")
 func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end
 func lock() do
     defer do _ = step.sleep("unlock", 1.days) end
     return
 end
 END
-sed -i 's,// after,defer refund(count + 1\, count + 2); lock()\
+sed 's,// after,defer refund(count + 1\, count + 2); lock()\
         var xs := [1]; var ys := [2]\
         for x in \&mut xs do for y in \&mut ys do step.sleep("both"\, (x + y).days)? end end,' \
-    released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
+    order.jan >next.jan
+release <next.jan
 safe '^$' 's/fee: i64, //; s/count \+ 1, //'
-unsafe 'frame.refund.argument.tip: is missing' 's/fee: i64/tip: i64/'
-unsafe 'frame.for.ys.1.index: is missing' 's/(x in &mut xs)(.*)(y in &mut ys)/\3\2\1/'
-unsafe 'frame.lock.return.value: is missing' \
+refused 'frame.refund.argument.total: is missing' 's/amount: i64\) do _/total: i64) do _/
+    s/amount.days/total.days/'
+refused 'frame.for.ys.1.index: is missing' 's/(x in &mut xs)(.*)(y in &mut ys)/\3\2\1/'
+refused 'frame.lock.return.value: is missing' \
     's/func lock../& -> i64/; s/return$/& 1/; s/; lock/; _ = lock/'
 
-sed -i 's/for x in .*/for a in xs do for b in ys do step.sleep("both", (a + b).days)? end end\
-        for a in xs do step.sleep("each", a.days)? end/' released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe "both: $loops" 's/(a in xs)( do for )(b in ys)/\3\2\1/'
-unsafe "each: $loops" '/"both"/s/ end$//; /"each"/s/for a in xs do//'
-swapped='both: is in nested loops that may have been swapped'
-unsafe "$swapped" 's/(a in )xs( do for b in )ys/\1ys\2xs/'
-
-sed -i '/"both"/{s/a in xs/_ in 0..<2/; s/b in ys/_ in 0..<3/; s/(a + b)/1/}' released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe "$swapped" 's/(0..<2)( do for _ in )(0..<3)/\3\2\1/'
-unsafe "$swapped" 's/(0..<2)( do for _ in )(0..<3)/0..<4\2\1/'
-safe '^$' 's/0..<3/0..<4/'
-safe '^$' '/"both"/s/step.sleep.*\?/loop do &; break end/'
-
-sed -i '/"both"/{s/for _ in 0../while xs.len /; s/for _ in 0../while ys.len /}' released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe "$swapped" 's/(xs.len <2)( do while )(ys.len <3)/\3\2\1/'
-
-# The loops have equal headers, and the conditions of their exits stay as they are.
-cat >released.jan <<'END'
+release <<'END'
 grain Order(id: String) implements Workflow[i64, void] do
     on_run(input) do
         var rows := 0
@@ -108,28 +151,17 @@ grain Order(id: String) implements Workflow[i64, void] do
                 break when is_last
             end
             rows += 1
-            let is_done = rows > input
-            return when is_done
+            return when rows > input
         end
     end
 end
 END
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe "$swapped" '/var/!{s/rows/seats/; t; s/seats/rows/}'
-safe '^$' 's/> input/> 2 * input/'
-safe '^$' '/rows \+= 1/d; /seats \+= 1/s/$/; rows += 1/'
-
-# The inner loop advances both counters.
-sed -i -e '0,/loop do/s//outer: while rows <= input do/' -e '/is_done\|rows += 1/d' \
-    -e 's/break when is_last/if is_last do rows += 1; continue outer end/' released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe "$swapped" '/var/!{s/rows/seats/; t; s/seats/rows/}'
-safe '^$' 's/<= input/< input/'
+review both '/var/!{s/rows/seats/; t; s/seats/rows/}'
+review both 's/> input/> 2 * input/'
+safe '^$' '/let is_last/d; s/when is_last/unless not (seats > input)/; s/rows \+= 1/rows = rows + 1/'
 
 # An error is stored while the deferred block runs, and matched afterwards.
-cat >released.jan <<'END'
+release <<'END'
 error Payment { Declined { code: i64 }, Expired }
 error Unused { Never }
 grain Order(id: String) implements Workflow[i64, void] do
@@ -139,8 +171,6 @@ grain Order(id: String) implements Workflow[i64, void] do
     end
 end
 END
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
 renamed() { verdict 1 "error: order.Payment$1" "$2"; }
 renamed ': is gone, and `order.Charge` is new.*@name\("order.Payment"\)' 's/Payment/Charge/'
 renamed '.Declined: is gone, and `Refused` is new' 's/Declined/Refused/'
@@ -156,7 +186,7 @@ safe '^$' '/Unused/d; s/, Expired//'
 safe '^$' 's/Expired/&, Stolen/; $a error Other { Rare }'
 
 # Any grain can refuse a call with an error, which its caller or a key then keeps.
-cat >released.jan <<'END'
+release <<'END'
 struct Card { code: i64 }
 error Payment { Expired }
 error Refusal[T] { Of(T) }
@@ -165,12 +195,10 @@ grain Till implements TillMsg do
     receive do | Pay(reply) => reply.send(Refusal.Of(Card { code: 1 })) end
 end
 END
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
 renamed ': is gone' 's/Payment/Charge/'
 verdict 1 'Refusal.order.Card.: is gone.*keep the names of its type arguments' 's/Card/Pass/g'
 
-cat >released.jan <<'END'
+release <<'END'
 func quote(count: i64) -> !i64 do
     let price = count * 100
     step.sleep("quote", 1.days)?
@@ -180,25 +208,15 @@ end
 grain Order(id: String) implements Workflow[?i64, i64] do
     on_run(input) do
         let coupon = input
-        let pair = (1, 2)
+        let pair = (input, 2)
         step.sleep("wait", 1.days)?
         let price = (coupon ?? 0) + pair.1
         return quote(price)
     end
 end
 END
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe 'frame.price: would be read in place of `quote.price`' \
-    '1,5d; s/return quote.*/step.sleep("quote", 1.days)?; return price/'
-unsafe 'frame.wait.coupon: would be read in place of `coupon`' \
-    's/step.sleep\("wait".*/let off = wait(coupon)?/; s/\(coupon \?\? 0\)/off/
+review quote '1,5d; s/return quote.*/step.sleep("quote", 1.days)?; return price/'
+safe '^$' 's/step.sleep\("wait".*/let off = wait(coupon)?/; s/\(coupon \?\? 0\)/off/
      1i func wait(coupon: ?i64) -> !i64 do step.sleep("wait", 1.days)?; return coupon ?? 0 end'
-sed -i '/step.sleep("wait"/i Order("next").post(.Cancel)' released.jan
-cp released.jan order.jan
-"$janusc" schema show order.jan >old.json
-unsafe 'wait: a message `Cancel` has moved across this step, so an instance would repeat' \
-    '/Cancel/{h;d}; /"wait"/G'
-safe 'later: is a new step' '/Cancel/s/.*/if step.retired do step.sleep("later", 1.days)? end; &/'
-unsafe 'frame.pair.2: is a new element of a tuple' 's/\(1, 2\)/(1, 0, 2)/'
+refused 'frame.pair.2: is a new element of a tuple' 's/\(input, 2\)/(input, 0, 2)/'
 finish

@@ -23,7 +23,7 @@ version old ''
 version new 's/\bhold\b/ticket/g; s/let ticket/@was("hold") &/; /"release"/s/errdefer/@retired &/
     s#// before#@secret let tax: ?i64 = 7; errdefer do step.run("undo", || log_it("undo"))? end#
     s#// after#step.run("check", || println("check ", unread, " ", tax ?? -1))?#'
-version needy 's,// before,let fee = 7,; s,// after,println(fee),'
+version needy 's,// before,let fee = count * 7,; s,// after,println(fee),'
 version renamed 's/"reserve"/"book"/'
 version short '/"cooling off"/d'
 version panicky '/let unread/d; s/count \* 2/count * 5/; s/^ *for parcel/assert(hold == 15); &/'
@@ -51,7 +51,7 @@ run state --store shop.db get order.Order d
 expect_report 0 '"ticket": ?6.*"tax": ?"'
 compare new clean
 expect_report 0 'release: .*no running instance is affected'
-act old cancel d "the instance has registered 'errdefer undo', which this version would not run"
+act old cancel d "the instance has deferred the step 'undo', which this version would not run"
 act new await d $'undo\nCancelled'
 
 # An option keeps its value through a version that lacks it.
