@@ -6,11 +6,13 @@
 
 #include <unistd.h>
 
+#include "seams/real_world.hpp"
+
 namespace janus::tool {
 
 namespace {
 
-constexpr std::chrono::seconds progress_line_interval{10};
+constexpr Duration progress_line_interval = seconds(10);
 // A line that wraps could not be erased.
 constexpr std::size_t max_progress_text = 70;
 
@@ -30,7 +32,8 @@ void RehearsalProgress::show(std::string const& text)
     if (is_terminal_) {
         erase();
         std::cerr << "janusc: " + text.substr(0, max_progress_text) << std::flush;
-    } else if (auto const now = std::chrono::steady_clock::now(); now >= next_line_at_) {
+    } else if (Duration const now = nanoseconds(detail::RealClock().boot_nanoseconds());
+               now >= next_line_at_) {
         std::cerr << "janusc: " + text + '\n';
         next_line_at_ = now + progress_line_interval;
     }

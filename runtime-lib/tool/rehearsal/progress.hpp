@@ -1,8 +1,9 @@
 #pragma once
 // RehearsalProgress tells on standard error how far a rehearsal has come.
 
-#include <chrono>
 #include <string>
+
+#include <janus/values/time_values.hpp>
 
 namespace janus::tool {
 
@@ -20,7 +21,7 @@ public:
 
 private:
     bool const is_terminal_;
-    std::chrono::steady_clock::time_point next_line_at_;
+    Duration next_line_at_; // on the boot clock
 };
 
 } // namespace janus::tool

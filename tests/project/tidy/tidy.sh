@@ -218,7 +218,7 @@ jwt: values scheduler message task wire node net http encoding
 api: values json encoding seams observe message actor task wire node store grain net http
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
-sim: codec task wire session roles program
+sim: codec task wire session roles program spans foreign
 node: values platform seams observe scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
 roles: placement rebalancing group session client store net

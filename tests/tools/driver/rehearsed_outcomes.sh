@@ -10,9 +10,9 @@ sed '/^old|/d; s/^new|//' "$here/rehearsed_outcomes.txt" >new/shop.jan
 
 # Each pattern may span several lines of one finding.
 expect_report() {
+    tr '\n' ' ' <output | sed -E 's/ +/ /g; s/(FAIL|accepted|note) /\n&/g' >findings
     for pattern in "$@"; do
-        tr '\n' ' ' <output | sed -E 's/ +/ /g; s/(FAIL|accepted|note) /\n&/g' |
-            grep -qE -- "$pattern" || fail "$called: the report lacks $pattern: $(<output)"
+        grep -qE -- "$pattern" findings || fail "$called: the report lacks $pattern: $(<output)"
     done
 }
 differs() { # WORKFLOW STEP WHAT_IT_DOES

@@ -50,12 +50,12 @@ new variable: true tax 20
 changed type: true code c101
 renamed loop: true box 1, box 2
 new loop: true done
-removed exit: true 
+removed exit: true
 moved post: true debit
 unset field: true confirmed
 repaired message: false sorry, paid 100
 repaired attempts: false again
 repaired timeout: true in time
-repaired deadline: false '
+repaired deadline: false'
 ! grep -q 'without a proof' error || fail "a proven change was logged: $(<error)"
 finish

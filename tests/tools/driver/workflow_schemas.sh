@@ -158,7 +158,8 @@ end
 END
 review both '/var/!{s/rows/seats/; t; s/seats/rows/}'
 review both 's/> input/> 2 * input/'
-safe '^$' '/let is_last/d; s/when is_last/unless not (seats > input)/; s/rows \+= 1/rows = rows + 1/'
+safe '^$' '/let is_last/d; s/when is_last/unless not (seats > input)/
+    s/rows \+= 1/rows = rows + 1/'
 
 # An error is stored while the deferred block runs, and matched afterwards.
 release <<'END'

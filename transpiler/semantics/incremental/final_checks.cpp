@@ -18,7 +18,6 @@
 #include "semantics/analyse/grains/posted_messages.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
 #include "semantics/analyse/grains/shared_names.hpp"
-#include "semantics/analyse/grains/step_helpers.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
 #include "semantics/analyse/growing_types.hpp"
 #include "semantics/analyse/imported_methods.hpp"
@@ -26,6 +25,7 @@
 #include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
 #include "semantics/generics/collect_requirements.hpp"
+#include "semantics/workflow/step_helpers.hpp"
 #include "semantics/workflow/workflows.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "semantics/incremental/rechecker.hpp"
 
-#include "semantics/analyse/grains/step_helpers.hpp"
 #include "semantics/incremental/bodies.hpp"
 #include "semantics/program/components.hpp"
+#include "semantics/workflow/step_helpers.hpp"
 
 namespace janus::semantics {
 

@@ -118,6 +118,14 @@ std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor)
     return std::move(finder.found);
 }
 
+diagnostics::Diagnostic post_outside_grain(Span span)
+{
+    return diagnostics::Diagnostic{diagnostics::Code::P0010, span, "only a grain can post"}
+        .note("a post is stored in the commit of the grain that makes it")
+        .suggest("call `post` in a handler, a hook or a function of a grain, or in a function "
+                 "that has steps");
+}
+
 bool is_keyed_ask(IntrinsicCall const& call)
 {
     return call.intrinsic == Intrinsic::ask && call.arguments.size() > 3;

@@ -1,6 +1,7 @@
 //! Finds the durable messages that a grain posts.
 #pragma once
 
+#include "diagnostics/diagnostic.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/substitute.hpp"
 
@@ -22,6 +23,9 @@ struct HelperPost {
 /// Returns the posts of the functions outside the workflow that it calls, directly or indirectly.
 /// Returns nothing for any other actor.
 std::vector<HelperPost> posts_of_helpers(TypeTable& types, Actor& actor);
+
+/// Returns the error for a `post` in code that never runs in the turn of a grain.
+diagnostics::Diagnostic post_outside_grain(Span span);
 
 /// Returns whether the call is an `ask` with a key.
 bool is_keyed_ask(IntrinsicCall const& call);

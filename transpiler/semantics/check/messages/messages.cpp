@@ -1,8 +1,8 @@
 #include "semantics/check/messages/messages.hpp"
 
-#include "semantics/analyse/grains/step_helpers.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
+#include "semantics/program/posts.hpp"
 
 #include <fmt/format.h>
 #include <utility>

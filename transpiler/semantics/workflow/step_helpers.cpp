@@ -1,4 +1,4 @@
-#include "semantics/analyse/grains/step_helpers.hpp"
+#include "semantics/workflow/step_helpers.hpp"
 
 #include "semantics/analyse/grains/posted_messages.hpp"
 #include "semantics/program/posts.hpp"
@@ -33,14 +33,6 @@ void refuse_former_names(Environment& environment, Function const& function)
 }
 
 } // namespace
-
-Diagnostic post_outside_grain(Span span)
-{
-    return Diagnostic{Code::P0010, span, "only a grain can post"}
-        .note("a post is stored in the commit of the grain that makes it")
-        .suggest("call `post` in a handler, a hook or a function of a grain, or in a function "
-                 "that has steps");
-}
 
 void check_step_helpers(Environment& environment)
 {

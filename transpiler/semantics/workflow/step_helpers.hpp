@@ -16,7 +16,4 @@ inline bool is_posting_helper(CheckedBody const& body)
 /// function cannot post for a workflow.
 void check_step_helpers(Environment& environment);
 
-/// Returns the error for a `post` in code that never runs in the turn of a grain.
-Diagnostic post_outside_grain(Span span);
-
 } // namespace janus::semantics
