@@ -238,12 +238,11 @@ void FormerNames::name_step(std::vector<Call*> const& steps, ast::Argument const
 {
     std::string_view const text = text_of(name);
     std::string_view const path = text.substr(text.starts_with('/') ? 1 : 0);
-    if (!is_valid_stored_name(path) || path.starts_with("defer ") ||
-        path.starts_with("errdefer ")) {
+    if (!is_valid_stored_name(path)) {
         return report(
             Diagnostic{Code::S7002, name.value->span, "this is not a valid name for a step"}
                 .note("a name has no quote, backslash or control character, and does "
-                      "not begin with `#`, `defer` or `errdefer`")
+                      "not begin with `#`")
                 .suggest("write the name that the step had first"));
     }
     if (steps.empty()) {
