@@ -64,5 +64,5 @@ export function timeLine(cluster, workflow) {
     { title: "Time line", class: "wide minor", cell: bar },
   ], "The workflow has entered no step."),
   workflow.deferred?.length > 0 && h("div", { class: "card-foot" },
-    h("span", null, "Registered: ", workflow.deferred.map((mark) => [h("code", null, mark), " "]))));
+    h("span", null, "Deferred: ", workflow.deferred.map((name) => [h("code", null, name), " "]))));
 }

@@ -33,7 +33,7 @@ tests({
     await window.value("location.hash = '#/grain?type=Flow&key=o-17'");
     await sees("sleeping, ends in 2 d");
     for (const text of [await window.value("document.body.innerText"), await run("janusc state --store flows.db get service.Flow o-17")]) {
-      assert.match(text, /reserve.*charge.*cooling off.*errdefer refund/s);
+      assert.match(text, /reserve.*charge.*cooling off.*\b[Dd]eferred"?:.*refund/s);
       assert.match(text, /"Ann".*secret.*"receipt 4711"/s);
       assert.doesNotMatch(text, /4000-1234/);
     }
