@@ -80,6 +80,34 @@ sed -i '/"cooling off"/d' order.jan
 run schema diff old.json order.jan --accept
 expect_code 1
 
+# These releases would debit twice, wait forever, charge nothing and charge twice.
+release <<'END'
+message BankMsg { Add { cents: i64 } }
+grain Bank implements BankMsg do
+    var total := 0
+    receive do | Add { cents } => total += cents end
+end
+grain Invoice(id: String) implements Workflow[i64, void] do
+    on_run(_price) do step.sleep("render", 1.days)? end
+end
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(price) do
+        Bank().post(.Add { cents: -price })
+        step.sleep("wait", 1.days)?
+        step.ask("charge", Bank(), .Add { cents: price + price / 5 })?
+    end
+end
+END
+review wait '/post/{h;d}; /"wait"/{G; s/$/; Bank().post(.Add { cents: -1 })/}'
+review wait '/post/a Invoice(id).post(.Start { input: price })
+    /"wait"/a step.join("invoice", Invoice(id))?'
+review wait '/^grain Order/a var due: i64
+    /post/a due = price + price / 5
+    /"charge"/s/price \+ price . 5/due/'
+review charge '/"charge"/{h; s/.*/if step.retired do & end/; p; g; s/charge/charge 2/}'
+safe 'charge 2: is a new step' \
+    '/"charge"/{h; s/.*/if step.retired do & else/; p; g; s/charge(.*)/charge 2\1 end/}'
+
 # The code that a workflow calls counts too, however it is reached.
 release <<'END'
 const FEE = 1
