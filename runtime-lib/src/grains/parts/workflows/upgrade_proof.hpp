@@ -2,8 +2,11 @@
 // Decides whether an instance that continues in another version of its workflow still makes a whole
 // run of one version. The runtime and `janusc schema diff` both use it. Pure; any thread.
 
+#include <compare>
 #include <cstdint>
+#include <tuple>
 
+#include <janus/detail/codec/newer_fields.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 
 namespace janus::detail {
@@ -15,6 +18,7 @@ struct CodeHashes {
     std::uint64_t before = 0;
     std::uint64_t step = 0;
     std::uint64_t after = 0; ///< Includes the deferred blocks that the instance has registered.
+    NewerFields newer = {};  ///< Comparisons ignore these fields.
 
     /// Accounts for a deferred block that is pending at the step. Call it for each, in order.
     void add_block(std::uint64_t hash, bool is_retired, bool is_registered)
@@ -28,13 +32,19 @@ struct CodeHashes {
         }
     }
 
-    friend auto operator<=>(CodeHashes const&, CodeHashes const&) = default;
+    std::strong_ordering operator<=>(CodeHashes const& other) const
+    {
+        return std::tie(whole, before, step, after) <=>
+               std::tie(other.whole, other.before, other.step, other.after);
+    }
+    bool operator==(CodeHashes const& other) const { return std::is_eq(*this <=> other); }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("whole", whole, "#1");
         archive& stored_field("before", before, "#2");
         archive& stored_field("step", step, "#3");
         archive& stored_field("after", after, "#4");
+        newer.serialize_with(archive);
     }
 };
 
