@@ -13,7 +13,9 @@ namespace {
 Digest label_of_type(TypeRef type)
 {
     if (type->variants && type->variants->kind == VariantsKind::error) {
-        return digest_of("error", stored_name_of_error(*type->variants));
+        Variants const& error = *type->variants; // A built-in error has no module.
+        return digest_of("error",
+                         error.module ? stored_name_of_error(error) : std::string(error.name));
     }
     if (type->kind == TypeKind::result) {
         return digest_of("result", label_of_type(type->arguments[1]));
