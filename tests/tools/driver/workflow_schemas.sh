@@ -104,9 +104,9 @@ review wait '/post/a Invoice(id).post(.Start { input: price })
 review wait '/^grain Order/a var due: i64
     /post/a due = price + price / 5
     /"charge"/s/price \+ price . 5/due/'
-review charge '/"charge"/{h; s/.*/if step.retired do & end/; p; g; s/charge/charge 2/}'
+review charge '/"charge"/{h; s/step.*/if step.retired do & end/; p; g; s/charge/charge 2/}'
 safe 'charge 2: is a new step' \
-    '/"charge"/{h; s/.*/if step.retired do & else/; p; g; s/charge(.*)/charge 2\1 end/}'
+    '/"charge"/{h; s/step.*/if step.retired do & else/; p; g; s/charge(.*)/charge 2\1 end/}'
 
 # The code that a workflow calls counts too, however it is reached.
 release <<'END'
