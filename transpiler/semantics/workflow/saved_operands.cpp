@@ -93,12 +93,12 @@ std::size_t SavedOperands::count_until_last(std::function<bool(Expr*)> const& te
 }
 
 void SavedOperands::split_steps(std::function<bool(Expr*)> const& has_step,
-                                std::function<Expr*(Expr*)> const& split)
+                                std::function<Expr*(Expr*)> const& split, bool is_retried)
 {
     std::size_t const count = count_until_last(has_step);
     for (std::size_t at = 0; at < count; ++at) {
         *values_[at] = split(*values_[at]);
-        if (at + 1 < count) {
+        if (at + 1 < count || is_retried) {
             save(at);
         }
     }

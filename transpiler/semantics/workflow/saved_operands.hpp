@@ -14,9 +14,10 @@ public:
     SavedOperands(Flow& flow, Assign& assignment);
 
     /// Lets `split` remove the steps from each operand up to the last one that has a step, and
-    /// saves those before that one.
+    /// saves those before that one. If the operation `is_retried`, it also saves that one, because
+    /// the outcome of a step is gone once the next step has been entered.
     void split_steps(std::function<bool(Expr*)> const& has_step,
-                     std::function<Expr*(Expr*)> const& split);
+                     std::function<Expr*(Expr*)> const& split, bool is_retried);
     /// Saves all operands up to the last one that must not be evaluated twice.
     void save_side_effects();
 

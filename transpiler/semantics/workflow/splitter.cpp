@@ -106,10 +106,10 @@ Expr* Splitter::split_operand(Expr* value)
     return value;
 }
 
-void Splitter::split_operands(SavedOperands operands)
+void Splitter::split_operands(SavedOperands operands, bool saves_last)
 {
     operands.split_steps([&](Expr* operand) { return users_.find_step(operand) != nullptr; },
-                         [&](Expr* operand) { return split_operand(operand); });
+                         [&](Expr* operand) { return split_operand(operand); }, saves_last);
 }
 
 /// Rewrites an `and` or an `or`.

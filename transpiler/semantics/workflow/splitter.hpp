@@ -26,7 +26,7 @@ private:
 
     /// Appends the code up to the last step of `value`, and returns the rest, which has no step.
     Expr* split_operand(Expr* value);
-    void split_operands(SavedOperands operands);
+    void split_operands(SavedOperands operands, bool saves_last = false);
     Expr* as_if(Logical const& node);
     void split_into(Expr* value, Destination to);
     Stmt* deliver(Expr* value, Destination to);
@@ -57,6 +57,8 @@ private:
     /// With `is_propagated`, it also applies a `?` to the result of the call.
     Expr* split_call(Call& call, bool is_propagated);
     Expr* split_step(Call& call, bool is_propagated);
+    /// Returns whether a step of this kind evaluates its arguments again at the current place.
+    [[nodiscard]] bool is_retried(std::string_view kind) const;
     Step& add_step(Call const& call);
     /// Returns the name in the source and the stored name of a step or a scope, with their prefix.
     std::pair<std::string, std::string> names_of(Call const& call);

@@ -331,7 +331,7 @@ Expr* Splitter::split_call(Call& call, bool is_propagated)
 {
     std::string_view const kind = step_kind(call);
     Span const span = flow_.span;
-    split_operands({flow_, call});
+    split_operands({flow_, call}, is_retried(kind));
     flow_.span = span;
     Expr* rest = nullptr;
     if (kind == "retired") {
@@ -415,10 +415,16 @@ Step& Splitter::add_step(Call const& call)
     return machine_.steps.emplace_back(step);
 }
 
+bool Splitter::is_retried(std::string_view kind) const
+{
+    return kind == "run" ||
+           (flow_.routine().block && (kind == "ask" || kind == "until" || kind == "join"));
+}
+
 Expr* Splitter::split_step(Call& call, bool is_propagated)
 {
     Step& step = add_step(call);
-    if (step.kind == "run" || (step.block && step.kind != "sleep")) {
+    if (is_retried(step.kind)) {
         SavedOperands(flow_, call).save_side_effects();
         step.restart = flow_.add_state("enter " + step.shown_name);
         flow_.go(step.restart);
