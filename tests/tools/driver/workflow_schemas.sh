@@ -145,6 +145,19 @@ safe '^$' 's/rounded/floor/g; s/report/tell/; s/scale/times/; s/FEE/CHARGE/; s/\
 safe '^$' '/let deposit/d; s/deposit/20/'
 safe '^$' 's/println\(deposit\)/eprintln(deposit)/'
 
+# A value may come from a declaration that no line of `on_run` shows.
+release <<'END'
+var bonus := 11
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(count) do
+        println(bonus)
+        step.sleep("wait", 1.days)?
+        println(bonus)
+    end
+end
+END
+review wait 's/11/12/'
+
 release <<END
 $(<"$here/workflow_order.jan")
 func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end

@@ -180,10 +180,16 @@ private:
 
     Term const* global_value(Global const& global)
     {
-        if (global.mutable_ || global.deferred || !global.initial) {
+        if (global.deferred || !global.initial) {
             return out_.read(named_variable(digest_of("global", global.name)));
         }
-        return initial_value(*global.initial);
+        // Each process sets a variable to its initial value again.
+        Term const* const initial = initial_value(*global.initial);
+        return global.mutable_
+                   ? out_.operation(
+                         digest_of("transient"),
+                         {initial, out_.read(named_variable(digest_of("global", global.name)))})
+                   : initial;
     }
 
     Term const* initial_value(Expr& initial)
