@@ -149,14 +149,18 @@ safe '^$' 's/println\(deposit\)/eprintln(deposit)/'
 release <<'END'
 var bonus := 11
 grain Order(id: String) implements Workflow[i64, void] do
+    var rate := 21
     on_run(count) do
         println(bonus)
         step.sleep("wait", 1.days)?
-        println(bonus)
+        println(bonus, rate + 1)
     end
 end
 END
 review wait 's/11/12/'
+review wait 's/21/22/; s/rate \+ 1/rate/'
+safe '^$' 's/21/22/'
+safe '' 's/var rate.*/&; var extra := 0/; s/rate \+ 1/& + extra/'
 
 release <<END
 $(<"$here/workflow_order.jan")

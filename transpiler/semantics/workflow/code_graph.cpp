@@ -72,11 +72,13 @@ public:
                 out_.graph.steps[&step].reached = restart;
             }
         }
-        out_.jump(beginnings.at(machine_.order.front()));
         for (State const* const state : machine_.order) {
             out_.branch_from(beginnings.at(state));
             std::ranges::for_each(state->code, [&](Stmt* one) { statement(*one); });
         }
+        out_.move_to(&out_.graph.nodes.front());
+        initialise_fields();
+        out_.jump(beginnings.at(machine_.order.front()));
         return std::move(out_.graph);
     }
 
@@ -190,6 +192,26 @@ private:
                          digest_of("transient"),
                          {initial, out_.read(named_variable(digest_of("global", global.name)))})
                    : initial;
+    }
+
+    /// An instance keeps the initial values of the version that has started it. Zero values are
+    /// left out, so that a field can be added for later code.
+    void initialise_fields()
+    {
+        Terms values;
+        for (Field const& field : context_.grain.state) {
+            std::string_view const name = stored_name_of(field);
+            auto const uses_it = [&](GraphNode const& node) { return node.fields.contains(name); };
+            if (field.mutable_ && !field.transient && field.initial &&
+                !is_zero_literal(*field.initial) &&
+                std::ranges::any_of(out_.graph.nodes, uses_it)) {
+                values.push_back(out_.operation(digest_of(name), {initial_value(*field.initial)}));
+            }
+        }
+        if (!values.empty()) {
+            out_.act(digest_of("fields"),
+                     {out_.operation(digest_of("values"), values, Term::Kind::set)});
+        }
     }
 
     Term const* initial_value(Expr& initial)
