@@ -162,6 +162,22 @@ review wait 's/21/22/; s/rate \+ 1/rate/'
 safe '^$' 's/21/22/'
 safe '' 's/var rate.*/&; var extra := 0/; s/rate \+ 1/& + extra/'
 
+# What an effect gets from outside its closure is not a part of the effect.
+release <<'END'
+const DEPOSIT = 20
+grain Order(id: String) implements Workflow[(i64, i64), void] do
+    on_run(accounts) do
+        let payer = accounts.0
+        let payee = accounts.1
+        step.run("take", || println(payer, payee, DEPOSIT))?
+        step.sleep("wait", 1.days)?
+        step.run("return", || println(payee, payer, DEPOSIT))?
+    end
+end
+END
+review wait 's/accounts.0/accounts.1/; t; s/accounts.1/accounts.0/'
+safe '^$' 's/DEPOSIT\)/DEPOSIT, payer)/'
+
 release <<END
 $(<"$here/workflow_order.jan")
 func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end

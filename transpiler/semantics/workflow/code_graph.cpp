@@ -12,6 +12,7 @@
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/code_labels.hpp"
+#include "semantics/workflow/effect.hpp"
 #include "semantics/workflow/graph_writer.hpp"
 
 namespace janus::semantics::workflow {
@@ -865,27 +866,10 @@ private:
 
     void effect(Expr& code)
     {
-        struct Captures final : Visitor {
-            using Visitor::visit;
-            void visit(Expr*& slot) override
-            {
-                if (std::ranges::count(free, root_of_path(*slot), &LocalRef::local) != 0) {
-                    found.push_back(slot);
-                } else {
-                    for_each_child(*slot, *this);
-                }
-            }
-            std::vector<LocalRef*> free;
-            std::vector<Expr*> found;
-        } captures;
-        captures.free = free_locals(&code);
-        for_each_child(code, captures);
         Terms values;
-        std::ranges::transform(captures.found, std::back_inserter(values),
+        std::ranges::transform(inputs_of_effect(code), std::back_inserter(values),
                                [&](Expr* path) { return value(*path); });
-        out_.append({GraphNode::Kind::captures,
-                     digest_of("captures"),
-                     {out_.operation(digest_of("values"), values, Term::Kind::set)}});
+        out_.append({GraphNode::Kind::captures, digest_of("captures"), values});
         detour(out_.append({GraphNode::Kind::effect, digest_of("effect")}), [&] {
             is_in_effect_ = true;
             Term const* const function = value(code);

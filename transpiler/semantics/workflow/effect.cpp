@@ -1,5 +1,6 @@
 #include "semantics/workflow/effect.hpp"
 
+#include "semantics/program/places.hpp"
 #include "semantics/workflow/cloner.hpp"
 
 namespace janus::semantics::workflow {
@@ -36,6 +37,53 @@ Expr* detach_effect(Nodes& nodes, Expr* effect, Statements& before)
     effect->type =
         nodes.environment.types.composite(TypeKind::function, {function.result}, function.suspends);
     return effect;
+}
+
+static bool is_member(Expr const& node)
+{
+    return node.kind == ExprKind::field || node.kind == ExprKind::tuple_element;
+}
+
+static bool is_same_path(Expr const& left, Expr const& right)
+{
+    if (left.kind != right.kind) {
+        return false;
+    }
+    if (left.kind == ExprKind::local) {
+        return as<LocalRef>(left).local == as<LocalRef>(right).local;
+    }
+    return (left.kind == ExprKind::field
+                ? as<FieldAccess>(left).field == as<FieldAccess>(right).field
+                : as<TupleElement>(left).index == as<TupleElement>(right).index) &&
+           is_same_path(*whole_of(left), *whole_of(right));
+}
+
+std::vector<Expr*> inputs_of_effect(Expr& effect)
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            if (!is_input(*slot)) {
+                for_each_child(*slot, *this);
+            } else if (std::ranges::none_of(
+                           found, [&](Expr* known) { return is_same_path(*known, *slot); })) {
+                found.push_back(slot);
+            }
+        }
+        [[nodiscard]] bool is_input(Expr const& path) const
+        {
+            if (path.kind == ExprKind::local) {
+                return std::ranges::count(free, as<LocalRef>(path).local, &LocalRef::local) != 0;
+            }
+            return is_member(path) && is_input(*whole_of(path));
+        }
+        std::vector<LocalRef*> free;
+        std::vector<Expr*> found;
+    } finder;
+    finder.free = free_locals(&effect);
+    for_each_child(effect, finder);
+    return std::move(finder.found);
 }
 
 } // namespace janus::semantics::workflow
