@@ -176,6 +176,8 @@ grain Order(id: String) implements Workflow[(i64, i64), void] do
 end
 END
 review wait 's/accounts.0/accounts.1/; t; s/accounts.1/accounts.0/'
+review wait 's/= 20/= 30/'
+safe '^$' '1d; s/DEPOSIT/20/'
 safe '^$' 's/DEPOSIT\)/DEPOSIT, payer)/'
 
 release <<END

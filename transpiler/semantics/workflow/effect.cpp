@@ -1,6 +1,7 @@
 #include "semantics/workflow/effect.hpp"
 
 #include "semantics/program/places.hpp"
+#include "semantics/program/sendable.hpp"
 #include "semantics/workflow/cloner.hpp"
 
 namespace janus::semantics::workflow {
@@ -52,6 +53,9 @@ static bool is_same_path(Expr const& left, Expr const& right)
     if (left.kind == ExprKind::local) {
         return as<LocalRef>(left).local == as<LocalRef>(right).local;
     }
+    if (left.kind == ExprKind::global) {
+        return as<GlobalRef>(left).global == as<GlobalRef>(right).global;
+    }
     return (left.kind == ExprKind::field
                 ? as<FieldAccess>(left).field == as<FieldAccess>(right).field
                 : as<TupleElement>(left).index == as<TupleElement>(right).index) &&
@@ -75,6 +79,9 @@ std::vector<Expr*> inputs_of_effect(Expr& effect)
         {
             if (path.kind == ExprKind::local) {
                 return std::ranges::count(free, as<LocalRef>(path).local, &LocalRef::local) != 0;
+            }
+            if (path.kind == ExprKind::global) {
+                return !as<GlobalRef>(path).global->mutable_ && !why_not_storable(path.type);
             }
             return is_member(path) && is_input(*whole_of(path));
         }

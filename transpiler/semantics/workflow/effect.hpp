@@ -9,8 +9,8 @@ namespace janus::semantics::workflow {
 /// uses.
 Expr* detach_effect(Nodes& nodes, Expr* effect, Statements& before);
 
-/// Returns the variables and the fields of variables that an effect takes from outside its closure,
-/// each once and in the order of their first use.
+/// Returns the variables, the constants of modules and the fields of either that an effect takes
+/// from outside its closure, each once and in the order of their first use.
 std::vector<Expr*> inputs_of_effect(Expr& effect);
 
 } // namespace janus::semantics::workflow
