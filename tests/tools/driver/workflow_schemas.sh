@@ -180,6 +180,34 @@ review wait 's/= 20/= 30/'
 safe '^$' '1d; s/DEPOSIT/20/'
 safe '^$' 's/DEPOSIT\)/DEPOSIT, payer)/'
 
+# Code may depend on the declaration of a type, and on the way in which a function ends.
+release <<'END'
+enum Level { Low, High }
+enum Colour { Red }
+struct Job { level: Level, colour: Colour }
+struct Row { size: i64 }
+struct Tagged[T] { value: T }
+impl[T] Display for Tagged[T] do func to_string(self) -> String do "tag" end end
+func tagged[T](value: T) -> String do $"{Tagged { value: value }}" end
+func attempt() -> !void do
+    errdefer println("undo")
+    fail Error.refused()
+end
+func report(job: Job) do
+    var flag: bool
+    println(job.level as i64, $"{job.colour}", json.encode(Row { size: 1 }), tagged(1), flag)
+    _ = attempt()
+end
+grain Order(id: String) implements Workflow[Job, void] do
+    on_run(job) do
+        report(job)
+        step.sleep("wait", 1.days)?
+        report(job)
+    end
+end
+END
+review wait 's/"tag"/"label"/'
+
 release <<END
 $(<"$here/workflow_order.jan")
 func refund(fee: i64, amount: i64) do _ = step.sleep("repay", amount.days) end

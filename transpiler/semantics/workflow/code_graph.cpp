@@ -284,7 +284,8 @@ private:
         Terms found;
         auto const add_code_of = [&](TypeRef part) {
             for (Impl const& impl : context_.program.impls) {
-                if (!impl.trait || !impl.type || part->open || !may_be_same(part, impl.type)) {
+                if (!impl.trait || !impl.type || part->kind == TypeKind::parameter ||
+                    !may_be_same(part, impl.type)) {
                     continue;
                 }
                 // A module that is translated by itself must get the same hashes.
