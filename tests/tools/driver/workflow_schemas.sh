@@ -207,6 +207,11 @@ grain Order(id: String) implements Workflow[Job, void] do
 end
 END
 review wait 's/"tag"/"label"/'
+review wait 's/Low, High/High, Low/'
+review wait 's/Red/@was("Red") Pink/'
+review wait 's/size: i64/@json("n") &/'
+review wait 's/flag: bool/flag: i64/'
+safe '' 's/Red/&, Green/'
 
 release <<END
 $(<"$here/workflow_order.jan")

@@ -932,9 +932,9 @@ private:
             for (Expr* const initial : defaults_in_zero(node.local->type)) {
                 defaults.push_back(called({initial}));
             }
-            declare(node.local, defaults.empty()
-                                    ? out_.operation(digest_of("zero"))
-                                    : out_.result_of(out_.act(digest_of("zero"), defaults)));
+            Digest const zero = label_of_zero(node.local->type);
+            declare(node.local, defaults.empty() ? out_.operation(zero)
+                                                 : out_.result_of(out_.act(zero, defaults)));
         }
     }
 

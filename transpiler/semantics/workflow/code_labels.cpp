@@ -1,9 +1,13 @@
 #include "semantics/workflow/code_labels.hpp"
 
+#include <algorithm>
+#include <array>
 #include <bit>
 
+#include "semantics/program/containment.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/stored_names.hpp"
+#include "semantics/workflow/nodes.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -85,15 +89,93 @@ Digest label_of_interpolation(Interpolation const& node)
     return label;
 }
 
-} // namespace
+/// Says how much an operation can tell about the declarations of the types of its values.
+enum class Insight : std::uint8_t {
+    none,
+    text,      ///< It writes or reads the names of fields and cases.
+    everything ///< It may also depend on the order and the numbers of cases.
+};
 
-Digest label_of_widening(TypeRef from, TypeRef to)
+Insight insight_of(Function const& callee)
 {
-    return digest_of(name_of(Conversion::error_widen), label_of_type(from), label_of_type(to));
+    if (callee.role == LibraryRole::encodes_json || callee.role == LibraryRole::decodes_json) {
+        return Insight::text;
+    }
+    if (!is_native(callee)) {
+        bool const is_generic = !callee.generics.empty() || (callee.owner && callee.owner->open);
+        return is_generic ? Insight::everything : Insight::none;
+    }
+    auto const is_named = [&](std::string_view stem) {
+        return callee.name.find(stem) != stem.npos;
+    };
+    return std::ranges::any_of(std::array{"sort", "min", "max", "search", "compare"}, is_named)
+               ? Insight::everything
+           : is_named("join") || is_named("to_string") ? Insight::text
+                                                       : Insight::none;
+}
+
+Insight insight_of(Expr const& node)
+{
+    switch (node.kind) {
+    case ExprKind::interpolation:
+        return Insight::text;
+    case ExprKind::call:
+        return insight_of(*as<Call>(node).function);
+    case ExprKind::convert:
+        return as<Convert>(node).conversion == Conversion::enum_number ||
+                       as<Convert>(node).conversion == Conversion::cast
+                   ? Insight::everything
+                   : Insight::none;
+    case ExprKind::binary:
+        return as<Binary>(node).op >= BinaryOp::less &&
+                       as<Binary>(node).op <= BinaryOp::greater_equal
+                   ? Insight::everything
+                   : Insight::none;
+    case ExprKind::intrinsic: {
+        Intrinsic const which = as<IntrinsicCall>(node).intrinsic;
+        if (which == Intrinsic::min || which == Intrinsic::max || which == Intrinsic::hash) {
+            return Insight::everything;
+        }
+        return which == Intrinsic::to_text || which == Intrinsic::format_text ||
+                       which == Intrinsic::error_name
+                   ? Insight::text
+                   : Insight::none;
+    }
+    default:
+        return Insight::none;
+    }
+}
+
+/// Extends a label with what an operation can tell about the type and its parts.
+Digest with_declarations(Digest label, TypeRef type, Insight insight)
+{
+    auto const add_fields = [&](auto const& fields) {
+        for (Field const& field : fields) {
+            label = digest_of(label, field.name, field.json_name, field.is_secret);
+        }
+    };
+    any_part(type, [&](TypeRef part) {
+        if (part->structure && part->structure->module) {
+            label = extended(label, part->structure->name);
+            add_fields(part->structure->fields);
+        } else if (part->variants && part->variants->module) {
+            label = extended(label, part->variants->json_tag);
+            for (Case const& one : part->variants->cases) {
+                // The text of any other case is its stored name, so such a case can be added.
+                if (insight == Insight::everything || !one.stored_as.empty() ||
+                    !one.json_name.empty() || !one.fields.empty()) {
+                    label = digest_of(label, label_of_case(one, part), one.name, one.json_name);
+                    add_fields(one.fields);
+                }
+            }
+        }
+        return false;
+    });
+    return label;
 }
 
 // This switch has no `default`, so that the compiler reports a new kind of node.
-Digest label_of(Expr const& node)
+Digest own_label_of(Expr const& node)
 {
     switch (node.kind) {
     case ExprKind::integer:
@@ -183,6 +265,32 @@ Digest label_of(Expr const& node)
         break;
     }
     return digest_of(static_cast<unsigned>(node.kind), label_of_type(node.type));
+}
+
+} // namespace
+
+Digest label_of(Expr const& node)
+{
+    Digest label = own_label_of(node);
+    if (Insight const insight = insight_of(node); insight != Insight::none) {
+        label = with_declarations(label, node.type, insight);
+        for (Expr** const operand : operands_of(const_cast<Expr&>(node))) {
+            label = with_declarations(label, (*operand)->type, insight);
+        }
+    }
+    return label;
+}
+
+Digest label_of_zero(TypeRef type)
+{
+    bool const has_cases = type->variants && !type->variants->cases.empty();
+    return digest_of("zero", label_of_type(type),
+                     has_cases ? stored_name_of(type->variants->cases.front()) : "");
+}
+
+Digest label_of_widening(TypeRef from, TypeRef to)
+{
+    return digest_of(name_of(Conversion::error_widen), label_of_type(from), label_of_type(to));
 }
 
 // This switch has no `default` either.

@@ -19,6 +19,9 @@ template <class Member> std::string_view stored_name_of(Member const& member)
 /// The label of a call says nothing about the Janus code that it runs.
 Digest label_of(Expr const& node);
 
+/// Returns the label of the zero value of a type, apart from the defaults of its fields.
+Digest label_of_zero(TypeRef type);
+
 /// Returns the label of the conversion of an error to another type of error.
 Digest label_of_widening(TypeRef from, TypeRef to);
 
