@@ -211,6 +211,7 @@ review wait 's/Low, High/High, Low/'
 review wait 's/Red/@was("Red") Pink/'
 review wait 's/size: i64/@json("n") &/'
 review wait 's/flag: bool/flag: i64/'
+review wait 's/fail Error.refused../return/'
 safe '' 's/Red/&, Green/'
 
 release <<END

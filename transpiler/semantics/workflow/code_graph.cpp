@@ -485,10 +485,10 @@ private:
         return made;
     }
 
-    void end_defers(std::size_t remaining)
+    void end_defers(std::size_t remaining, bool is_error = false)
     {
         for (std::size_t count = remaining; count < open_defers_; ++count) {
-            out_.act(digest_of("end of defer"));
+            out_.act(digest_of(is_error && is_errdefer_[count] ? "errdefer" : "end of defer"));
         }
     }
 
@@ -684,7 +684,7 @@ private:
                 error =
                     out_.operation(label_of_widening(from, caller_->result->arguments[1]), parts);
             }
-            end_defers(caller_->open_defers);
+            end_defers(caller_->open_defers, !node.option);
             out_.leave(node.option ? caller_->returns.values : caller_->returns.errors, error);
         }
         return out_.join(found.values);
@@ -717,7 +717,7 @@ private:
         for (auto const paths : {&Outcomes::values, &Outcomes::errors}) {
             for (Path const& path : found.*paths) {
                 out_.resume(path);
-                end_defers(caller_->open_defers);
+                end_defers(caller_->open_defers, paths == &Outcomes::errors);
                 out_.leave(caller_->returns.*paths, path.value);
             }
         }
@@ -913,7 +913,8 @@ private:
             std::ranges::for_each(as<Defer>(node).evaluated, [&](Let* one) { let(*one); });
             detour(out_.act(digest_of("defer", as<Defer>(node).on_error)),
                    [&] { value(*as<Defer>(node).body); });
-            ++open_defers_;
+            is_errdefer_.resize(++open_defers_);
+            is_errdefer_.back() = as<Defer>(node).on_error;
             return;
         }
     }
@@ -974,8 +975,9 @@ private:
     std::unordered_map<Block const*, GraphNode*> transitions_;
     std::unordered_map<Expr const*, Step const*> entries_;
     std::unordered_map<Stmt const*, LoopEnds*> loops_;
-    Caller* caller_ = nullptr;    // null in the code of the machine itself
-    std::size_t open_defers_ = 0; // of those without steps
+    Caller* caller_ = nullptr;      // null in the code of the machine itself
+    std::size_t open_defers_ = 0;   // of those without steps
+    std::vector<bool> is_errdefer_; // for each of those
     bool is_in_effect_ = false;
 };
 
