@@ -87,6 +87,21 @@ def segment_ends_process():
     expect_equal(Service("fatal_code", "fixed").get("result/it"), "ok")
 
 
+def condition_ends_process():
+    """Only the scan activates the workflow, because it is never due."""
+    old = Service("fatal_condition")
+    old.get("start/it/fatal_condition")
+    old.drain()
+    for _ in range(2):
+        Service("fatal_condition", "broken").expect_exit(70)
+    service = Service("fatal_condition", "broken")
+    service.await_log("is quarantined")
+    service.drain()
+    entry = json.loads(service.state("--json", "quarantine", "ls"))
+    service.state("quarantine", "release", entry["id"])
+    expect_equal(Service("fatal_condition", "fixed").get("result/it"), "ok")
+
+
 def begin_drain(service):
     url = service.admin_url() + "/readyz"
     service.signal(signal.SIGTERM)
@@ -241,7 +256,8 @@ def new_start():
 
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
-checks += [numbers_ahead_of_clock, effect_is_quarantined, variable_of_main]
+checks += [numbers_ahead_of_clock, effect_is_quarantined, condition_ends_process]
+checks += [variable_of_main]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

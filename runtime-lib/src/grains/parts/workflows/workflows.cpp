@@ -53,6 +53,13 @@ public:
         return request.operations == &payload_operations<WorkflowCommand> ? RequestRole::delivery
                                                                           : RequestRole::none;
     }
+    // Every process tests the conditions again, so one that ends its process would end them all.
+    std::optional<Duration> repeated_since(Envelope& request) const override
+    {
+        auto const& command = *static_cast<WorkflowCommand const*>(request.payload());
+        return command.action == WorkflowCommand::test_condition ? std::optional(Duration())
+                                                                 : std::nullopt;
+    }
 
     void attach(Runtime& runtime) const override
     {
