@@ -1,6 +1,7 @@
 #include "quarantine/attempt_queue.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
@@ -22,6 +23,10 @@ constexpr Duration suspect_backoff = seconds(2);
 constexpr Duration max_isolation_time = minutes(1);
 // Work that was committed just before its process ended never comes back to remove its entry.
 constexpr Duration stale_entry_time = minutes(60);
+// Thousands of effects would take days one at a time, so suspects that have waited this long run in
+// groups. Each process that ends beside a suspect moves it to the next size, and then to isolation.
+constexpr Duration max_wait_for_isolation = minutes(1);
+constexpr std::array<std::size_t, 2> effect_group_sizes{256, 16};
 
 bool is_effect(AttemptRequest const& request)
 {
@@ -79,6 +84,17 @@ bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
         }
     }
     return was_isolated && ended >= 2;
+}
+
+// Returns how many recovered effects may be running once this suspect has started.
+std::size_t group_size_of(AttemptRequest const& suspect, AttemptLedger const& ledger, Duration wall)
+{
+    if (!is_effect(suspect) || wall - milliseconds(suspect.entry.at) < max_wait_for_isolation) {
+        return 1;
+    }
+    auto const losses = static_cast<std::size_t>(
+        std::ranges::count(ledger, suspect.entry.subject, &LedgerEntry::subject));
+    return losses <= effect_group_sizes.size() ? effect_group_sizes.at(losses - 1) : 1;
 }
 
 void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
@@ -184,11 +200,14 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
             ledger.emplace_back(work).state = LedgerEntry::quarantined;
             return AttemptVerdict::quarantined;
         }
-        load.is_blocked = true;
-        if (load.running != 0 || (is_effect(request) && load.running_effects != 0)) {
+        std::size_t const group_size = group_size_of(request, ledger, now.wall);
+        load.is_blocked = group_size == 1;
+        if ((group_size == 1 && load.running != 0) ||
+            (is_effect(request) && load.running_effects >= group_size)) {
+            load.are_effects_blocked |= load.running_effects >= effect_group_sizes.front();
             return AttemptVerdict::queued;
         }
-        request.is_suspect = true;
+        request.is_suspect = group_size == 1;
     } else if (now.wall < std::min(now.last_loss, milliseconds(work.at) + max_takeover_backoff)) {
         return AttemptVerdict::queued;
     }
@@ -198,6 +217,7 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
     }
     ++load.running;
     ++load.recent;
+    load.running_effects += is_effect(request) ? 1 : 0;
     request.granted_at = now.elapsed;
     return AttemptVerdict::run;
 }

@@ -33,7 +33,35 @@ bool is_quarantined_after(std::vector<std::int64_t> running)
     return ledger.back().state == detail::LedgerEntry::quarantined;
 }
 
+// Returns how many of 1,000 effects start together. The ledger lists each of them `losses` times.
+std::ptrdiff_t started_effects(std::uint64_t losses, Duration wait)
+{
+    detail::RealRandom random;
+    detail::Cell grain{};
+    detail::AttemptLedger ledger;
+    detail::AttemptQueue queue(random);
+    for (std::uint64_t subject = 1; subject <= 1'000; ++subject) {
+        detail::LedgerEntry entry{.subject = subject,
+                                  .kind = static_cast<std::uint8_t>(detail::WorkKind::effect)};
+        queue.add(grain, entry);
+        for (entry.process = 1; entry.process <= losses; ++entry.process) {
+            ledger.push_back(entry);
+        }
+    }
+    ledger = queue.plan(ledger, {wait, wait, Duration()});
+    detail::remove_scoreboard(ledger.back().process);
+    return std::ranges::count_if(ledger, [&](auto const& entry) { return queue.is_own(entry); });
+}
+
 } // namespace
+
+TEST_CASE("suspects among the effects run in groups that shrink with each loss", "[grain]")
+{
+    CHECK(started_effects(1, seconds(59)) == 1);
+    CHECK(started_effects(1, seconds(60)) == 256);
+    CHECK(started_effects(2, seconds(60)) == 16);
+    CHECK(started_effects(3, seconds(60)) == 1);
+}
 
 TEST_CASE("only work that ran at the end of two processes is quarantined", "[grain]")
 {
