@@ -58,4 +58,5 @@ repaired attempts: false again
 repaired timeout: true in time
 repaired deadline: false'
 ! grep -q 'without a proof' error || fail "a proven change was logged: $(<error)"
+! grep -q 'Nothing is stored' error || fail "a removed variable was logged: $(<error)"
 finish

@@ -4,6 +4,7 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/grain/workflow_type.hpp>
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
@@ -20,13 +21,30 @@ namespace janus::detail {
 
 namespace {
 
-// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
-void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
+// The field with the variables of a workflow. Releases add and remove them as a matter of course,
+// and an instance that lacks one is reported as stuck.
+constexpr std::string_view workflow_frame = "frame";
+
+bool has_only_unknown_variables(UnknownFields const& state)
 {
+    auto const frame = state.nested.find(field_tag(workflow_frame));
+    return state.bytes.empty() && state.nested.size() == 1 && frame != state.nested.end() &&
+           frame->second.nested.empty();
+}
+
+// A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader,
+                           UnknownFields const& unknown)
+{
+    bool const is_workflow = workflow_type_of(grain.type()) != nullptr;
+    if (is_workflow && has_only_unknown_variables(unknown)) {
+        return;
+    }
     std::string line = fmt::format(
         "the stored state of {} has fields that the program does not know; they are kept",
         grain.type().name);
-    if (reader.likely_rename().is_none()) {
+    if (reader.likely_rename().is_none() ||
+        (is_workflow && reader.likely_rename()->place == workflow_frame)) {
         grain.host().report_once(LogLevel::info, std::move(line));
         return;
     }
@@ -97,10 +115,10 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
     decoder.decode(*state.object, reader);
     state.kept_layout = decoder.layout_to_keep();
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
-    if (reader.saw_unknown()) {
-        report_unknown_fields(grain, reader);
-    }
     state.keep_unknown_fields(reader);
+    if (reader.saw_unknown()) {
+        report_unknown_fields(grain, reader, state.unknown.fields());
+    }
     loaded.has_own_layout = (!decoder.changes_layout() && reader.absent_field().empty()) ||
                             grain.runtime().should_inject(bugs::adopts_other_layout);
     return type.upgraded_state_varies && !reader.absent_field().empty();
