@@ -186,11 +186,14 @@ def changed_condition_in_cluster():
 def variable_of_main():
     old = Service("variable")
     old.get("payout")
-    old.drain()
+    old.get("alarm")  # It becomes due in the next process, before that reports its wait.
+    old.crash()
     new = Service("variable", "lenient", "slow_start")
     new.await_log("`main` has yet to set")
     Path("configured").touch()
     expect_equal(new.get("provider"), "set")
+    if not old.logged("the alarm finds"):
+        expect_equal(new.await_log(r"the alarm finds the provider (\w+)"), "set")
 
 
 def lost_commits():

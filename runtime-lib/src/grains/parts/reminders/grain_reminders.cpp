@@ -18,6 +18,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/reminders/reminder_timer.hpp"
+#include "quarantine/startup_wait.hpp"
 #include "turn/turn_runner.hpp"
 #include "values/assertion.hpp"
 
@@ -149,6 +150,7 @@ private:
 
     GrainActivation& grain_;
     ReminderTimer timer_;
+    StartupWait startup_;
     Attempt attempt_;
     String attempted_name_;
     bool is_firing_forgotten_ = false; // so an equal reminder is a new one
@@ -159,7 +161,7 @@ bool RemindersPart::needs(PartNeed what) const
 {
     switch (what) {
     case PartNeed::to_stay_active:
-        return attempt_.is_waiting();
+        return attempt_.is_waiting() || (grain_.is_active() && startup_.is_waiting());
     case PartNeed::hooks:
         return has_hook() && is_due(reminders());
     case PartNeed::cell:
@@ -173,7 +175,7 @@ bool RemindersPart::needs(PartNeed what) const
 }
 
 // An inactive grain that stores nothing has its reminders only in the timer.
-void RemindersPart::on_restore(StoreRow const&)
+void RemindersPart::on_restore(StoreRow const& row)
 {
     if (grain_.type().persist == Persist::never && !timer_.stored.is_empty()) {
         reminders() = std::move(timer_.stored);
@@ -182,6 +184,9 @@ void RemindersPart::on_restore(StoreRow const&)
     }
     timer_.stored = {};
     reminders().note_stored();
+    if (row.has_state && !reminders().is_empty()) {
+        startup_.begin(grain_, milliseconds(row.stored_at));
+    }
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
     quarantined_.clear();
     reminders().for_each([this](Reminder const& reminder) {
@@ -230,7 +235,9 @@ GrainPart::Step RemindersPart::next_step(bool is_committing)
     } else if (timer_.is_firing()) {
         return Step::wait;
     }
-    if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping()) {
+    startup_.poll(grain_);
+    if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping() ||
+        startup_.is_waiting()) {
         return Step::proceed;
     }
     if (std::optional<Reminder> due = timer_.next_to_fire(reminders()); due && grain_.is_in_use()) {

@@ -8,7 +8,6 @@
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "message/runtime.hpp"
-#include "node/startup.hpp"
 #include "turn/turn_runner.hpp"
 
 namespace janus::detail {
@@ -23,8 +22,6 @@ constexpr Duration min_wait_outside_memory = seconds(5);
 constexpr Duration workflow_quiet_time = milliseconds(100);
 // This keeps a workflow whose commit always fails from using a whole core.
 constexpr Duration workflow_recovery_delay = milliseconds(500);
-// Only the workflows that a caller has activated poll, so they are few.
-constexpr Duration startup_poll_interval = milliseconds(50);
 // A loop whose condition is always true keeps messages such as `Cancel` out for this many segments.
 constexpr int max_segments_in_a_row = 32;
 
@@ -44,10 +41,8 @@ void WorkflowPart::on_restore(StoreRow const&)
     }
     active_.emplace(grain_);
     active_->is_recovering = stored().is_live();
-    // The quarantine holds only overdue work back, and neither conditions nor later attempts.
-    if (stored().is_live() && is_recovered(grain_, milliseconds(stored().started_at)) &&
-        poll_wait_for_main(grain_.runtime())) {
-        active_->startup_poll.emplace(grain_.cell(), startup_poll_interval);
+    if (stored().is_live()) {
+        active_->startup.begin(grain_, milliseconds(stored().started_at));
     }
     if (attempt_ && attempt_->belongs_to(stored())) {
         attempt_->confirm();
@@ -118,12 +113,7 @@ void WorkflowPart::before_commit()
     if (!active_) {
         return;
     }
-    if (waits_for_main() && active_->startup_poll->has_ended()) {
-        active_->startup_poll.reset();
-        if (poll_wait_for_main(grain_.runtime())) {
-            active_->startup_poll.emplace(grain_.cell(), startup_poll_interval);
-        }
-    }
+    active_->startup.poll(grain_);
     WorkflowInstance& workflow = active_->instance;
     if (is_between_turns()) {
         for (WorkflowCommand& command : std::exchange(commands_, {})) {

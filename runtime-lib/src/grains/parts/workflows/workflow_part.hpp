@@ -10,6 +10,7 @@
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "quarantine/attempt.hpp"
+#include "quarantine/startup_wait.hpp"
 
 namespace janus::detail {
 
@@ -24,7 +25,7 @@ struct ActiveWorkflow {
     Attempt effect_permission;          ///< For such an effect, until its EffectAttempt exists.
     std::optional<Countdown> timer;
     std::int64_t timer_due_at = 0;
-    std::optional<Countdown> startup_poll;         ///< While the workflow waits for `main`.
+    StartupWait startup;
     std::optional<Countdown> quiet_time;           ///< Until the grain leaves memory.
     std::optional<EarlierMessages> before_timeout; ///< While a condition is past its deadline.
     bool times_out = false; ///< The probe that is about to run fails the step, or ends it.
@@ -71,7 +72,7 @@ public:
 private:
     StoredWorkflow const& stored() const { return active_->instance.stored(); }
     bool is_between_turns() const;
-    bool waits_for_main() const { return active_->startup_poll.has_value(); }
+    bool waits_for_main() const { return active_->startup.is_waiting(); }
     bool may_progress() const;
     bool awaits_condition() const { return stored().awaits_condition(); }
     bool awaits_attempt() const;
