@@ -148,7 +148,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         ActorSystem system(options);
         system.node().start(NodeStage::main);
         try {
-            MainTimeLimit const limit(system.runtime());
+            RunningMain const running(system.runtime());
             code = options.cluster.serve ? system.run(&serve) : run(system);
         } catch (...) {
             std::exception_ptr const failure = std::current_exception();

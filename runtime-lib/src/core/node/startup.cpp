@@ -12,24 +12,29 @@ namespace {
 
 // The default timeout of an `ask`, which fails if `main` itself waits for the work that is held.
 constexpr Duration min_logged_hold = seconds(5);
-// The compiler cannot always tell that a statement of `main` never ends.
-constexpr Duration max_hold = minutes(1);
-constexpr std::int64_t main_is_not_running = std::numeric_limits<std::int64_t>::max();
+constexpr Duration hold_log_interval = minutes(1);
+// A `main` that has set its variables may go on changing them for as long as it runs.
+constexpr Duration max_hold_for_changes = minutes(1);
+constexpr std::int64_t not_yet = std::numeric_limits<std::int64_t>::max();
 
 std::atomic<bool> is_recovery_held{false};
-std::atomic<bool> is_hold_logged{false};
-std::atomic<std::int64_t> main_started_at{main_is_not_running}; // in elapsed milliseconds
+std::atomic<bool> are_variables_set{false};
+// These are in elapsed milliseconds.
+std::atomic<std::int64_t> next_hold_log_at{not_yet};
+std::atomic<std::int64_t> hold_ends_at{not_yet};
+std::atomic<bool> is_main_running{false};
 
 } // namespace
 
-MainTimeLimit::MainTimeLimit(Runtime& runtime)
+RunningMain::RunningMain(Runtime& runtime)
 {
-    main_started_at = runtime.elapsed_milliseconds();
+    next_hold_log_at = runtime.elapsed_milliseconds() + min_logged_hold.millis();
+    is_main_running = true;
 }
 
-MainTimeLimit::~MainTimeLimit()
+RunningMain::~RunningMain()
 {
-    main_started_at = main_is_not_running;
+    is_main_running = false;
 }
 
 bool poll_wait_for_main(Runtime& runtime)
@@ -37,15 +42,18 @@ bool poll_wait_for_main(Runtime& runtime)
     if (!is_recovery_held.load(std::memory_order_acquire)) {
         return false;
     }
-    std::int64_t const held_ms = runtime.elapsed_milliseconds() - main_started_at;
-    if (runtime.has_end_waiter()) {
+    if (!is_main_running) {
+        return true;
+    }
+    std::int64_t const now = runtime.elapsed_milliseconds();
+    if (are_variables_set && hold_ends_at == not_yet) {
+        hold_ends_at = now + max_hold_for_changes.millis();
+    }
+    if (runtime.has_end_waiter() || now >= hold_ends_at) {
         release_recovered_work();
-    } else if (held_ms >= max_hold.millis() && is_recovery_held.exchange(false)) {
-        runtime.log().write(
-            LogLevel::error,
-            "`main` has not finished setting module-level variables after one minute, so stored "
-            "work continues with their present values. Set them in a statement that ends sooner");
-    } else if (held_ms >= min_logged_hold.millis() && !is_hold_logged.exchange(true)) {
+    } else if (std::int64_t due = next_hold_log_at;
+               now >= due &&
+               next_hold_log_at.compare_exchange_strong(due, now + hold_log_interval.millis())) {
         runtime.log().write(
             LogLevel::warning,
             "stored workflows, reminders and posts are waiting, because `main` has yet to set "
@@ -59,6 +67,11 @@ bool poll_wait_for_main(Runtime& runtime)
 void janus::hold_recovered_work() noexcept
 {
     detail::is_recovery_held = true;
+}
+
+void janus::limit_hold_of_recovered_work() noexcept
+{
+    detail::are_variables_set = true;
 }
 
 void janus::release_recovered_work() noexcept

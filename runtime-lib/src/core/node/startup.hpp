@@ -8,14 +8,13 @@ namespace janus::detail {
 
 class Runtime;
 
-/// Limits the time for which recovered work is held back, while the object exists. That is while
-/// `main` runs, because a `main` that has ended early must not release any work.
-class MainTimeLimit {
+/// Exists while `main` runs. A `main` that has ended early must not release any work.
+class RunningMain {
 public:
-    explicit MainTimeLimit(Runtime& runtime);
-    MainTimeLimit(MainTimeLimit const&) = delete;
-    MainTimeLimit& operator=(MainTimeLimit const&) = delete;
-    ~MainTimeLimit();
+    explicit RunningMain(Runtime& runtime);
+    RunningMain(RunningMain const&) = delete;
+    RunningMain& operator=(RunningMain const&) = delete;
+    ~RunningMain();
 };
 
 /// Returns true while recovered work must wait for `main`, and logs a long wait. The end of the

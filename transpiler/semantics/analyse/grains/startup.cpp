@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <unordered_set>
 
 namespace janus::semantics {
@@ -14,6 +15,9 @@ namespace janus::semantics {
 namespace {
 
 constexpr std::string_view end_of_startup_name = "janus::release_recovered_work";
+constexpr std::string_view limit_of_startup_name = "janus::limit_hold_of_recovered_work";
+
+using GlobalSet = std::unordered_set<Global const*>;
 
 /// Offers the nodes of some code to two tests, and descends into the nodes that fail them.
 class StartupSearch final : public Visitor {
@@ -93,6 +97,15 @@ bool is_endless_loop(Stmt& code)
            !loop.labelled_jump && !returns.run(loop.body);
 }
 
+bool has_loop(Stmt* code)
+{
+    StartupSearch search(StartupSearch::Depth::called_code);
+    search.statement_test = [](Stmt& node) {
+        return node.kind == StmtKind::while_ || node.kind == StmtKind::for_;
+    };
+    return search.run(code);
+}
+
 /// Returns whether the code may serve, or loop, until the program ends.
 template <class Node> bool may_stay(Node* code)
 {
@@ -108,9 +121,9 @@ template <class Node> bool may_stay(Node* code)
 }
 
 /// Returns the variables that actors name, and those of any function value or impl.
-std::unordered_set<Global const*> globals_of_actors(Program& program)
+GlobalSet globals_of_actors(Program& program)
 {
-    std::unordered_set<Global const*> globals;
+    GlobalSet globals;
     StartupSearch search(StartupSearch::Depth::all_named_code);
     search.expression_test = [&](Expr& node) {
         if (node.kind == ExprKind::global) {
@@ -170,14 +183,65 @@ private:
             Stmt* const statement = block.statements[at];
             end = sets_variable(statement) ? at + 1 : end;
             if (mark_if_staying(statement)) {
-                add_call(block, end);
+                mark_end(block, end);
                 return;
             }
         }
         bool const stays = block.value && mark_if_staying(block.value);
         if ((is_last || stays) && !(block.value && sets_variable(block.value))) {
-            add_call(block, end);
+            mark_end(block, end);
         }
+    }
+
+    void mark_end(Block& block, std::size_t end)
+    {
+        GlobalSet unset;
+        for (std::size_t at = 0; at < end; ++at) {
+            unset.merge(variables_set_by(block.statements[at]));
+        }
+        add_call(block, end, end_of_startup_name);
+        if (!unset.empty()) {
+            mark_limit(block, std::move(unset), end);
+        }
+    }
+
+    /// Marks the innermost statements that complete the setting of `unset`, except just before
+    /// `end`. The code that follows them may run for as long as the program does.
+    void mark_limit(Block& block, GlobalSet unset, std::optional<std::size_t> end)
+    {
+        std::vector<std::size_t> positions;
+        for (std::size_t at = 0; at < end.value_or(block.statements.size()); ++at) {
+            Stmt* const statement = block.statements[at];
+            if (GlobalSet rest = left_unset_by(statement, unset); !rest.empty()) {
+                unset = std::move(rest);
+            } else if ((at + 1 != end || has_loop(statement)) &&
+                       !mark_limit_inside(statement, unset)) {
+                positions.push_back(at + 1);
+            }
+        }
+        if (!end && block.value && left_unset_by(block.value, unset).empty() &&
+            !mark_limit_inside(block.value, unset)) {
+            positions.push_back(block.statements.size());
+        }
+        for (; !positions.empty(); positions.pop_back()) {
+            add_call(block, positions.back(), limit_of_startup_name);
+        }
+    }
+
+    /// Returns whether the code has a block that sets all of `unset`.
+    template <class Node> bool mark_limit_inside(Node* code, GlobalSet const& unset)
+    {
+        StartupSearch search(StartupSearch::Depth::called_code);
+        search.expression_test = [&](Expr& node) {
+            if (node.kind != ExprKind::block || !left_unset_by(&node, unset).empty()) {
+                return false;
+            }
+            if (limited_.insert(&as<Block>(node)).second) {
+                mark_limit(as<Block>(node), unset, std::nullopt);
+            }
+            return true;
+        };
+        return search.run(code);
     }
 
     /// Marks the blocks in which the code stays, where that is needed. Returns true if the code
@@ -198,17 +262,35 @@ private:
         return !has_branch;
     }
 
+    template <class Node> GlobalSet variables_set_by(Node* code) const
+    {
+        GlobalSet found;
+        StartupSearch declarations(StartupSearch::Depth::own_code);
+        declarations.statement_test = [&](Stmt& node) {
+            if (node.kind == StmtKind::let && globals_.contains(as<Let>(node).global)) {
+                found.insert(as<Let>(node).global);
+            }
+            return false;
+        };
+        declarations.run(code);
+        Accesses const accesses = accesses_of(*code);
+        for (Access const& access : accesses.places) {
+            if (access.kind == Access::Kind::write && globals_.contains(access.path.global)) {
+                found.insert(access.path.global);
+            }
+        }
+        return found;
+    }
     template <class Node> bool sets_variable(Node* code) const
     {
-        StartupSearch declarations(StartupSearch::Depth::own_code);
-        declarations.statement_test = [this](Stmt& node) {
-            return node.kind == StmtKind::let && globals_.contains(as<Let>(node).global);
-        };
-        return declarations.run(code) ||
-               std::ranges::any_of(accesses_of(*code).places, [this](Access const& access) {
-                   return access.kind == Access::Kind::write &&
-                          globals_.contains(access.path.global);
-               });
+        return !variables_set_by(code).empty();
+    }
+    template <class Node> GlobalSet left_unset_by(Node* code, GlobalSet unset) const
+    {
+        for (Global const* const variable : variables_set_by(code)) {
+            unset.erase(variable);
+        }
+        return unset;
     }
 
     template <class Node> void mark_inside(Node* code)
@@ -230,12 +312,12 @@ private:
         search.run(code);
     }
 
-    void add_call(Block& block, std::size_t position)
+    void add_call(Block& block, std::size_t position, std::string_view cpp_name)
     {
         Function& function = program_.functions.emplace_back();
-        function.name = "release_recovered_work";
+        function.name = cpp_name.substr(cpp_name.rfind(':') + 1);
         function.kind = FunctionKind::builtin;
-        function.cpp_name = std::string(end_of_startup_name);
+        function.cpp_name = std::string(cpp_name);
         function.result = void_type_;
         function.declared_effects = {EffectKind::output};
         function.span.file = std::numeric_limits<std::uint32_t>::max();
@@ -250,8 +332,9 @@ private:
 
     Program& program_;
     TypeRef const void_type_;
-    std::unordered_set<Global const*> const globals_;
+    GlobalSet const globals_;
     std::unordered_set<Block const*> marked_;
+    std::unordered_set<Block const*> limited_;
 };
 
 } // namespace
