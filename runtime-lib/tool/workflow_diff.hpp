@@ -8,7 +8,7 @@ namespace janus::tool {
 
 inline bool is_workflow(Schema const& schema)
 {
-    return schema.facts.as_object().contains("workflow");
+    return schema.facts.as_object().contains("is_workflow");
 }
 
 /// Appends the differences in the steps and the fields of a workflow. Only a change that is proven

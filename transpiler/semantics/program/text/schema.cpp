@@ -472,6 +472,7 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
+    more += actor.workflow ? "\n  \"is_workflow\": true," : "";
     more += places_member("in_place", actor.in_place);
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";

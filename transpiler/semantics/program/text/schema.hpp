@@ -8,7 +8,7 @@
 //!               view: {name, columns: [[name, column type, role, since]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
-//!               workflow: see workflow_schema.hpp,
+//!               is_workflow: true, workflow: see workflow_schema.hpp,
 //!               errors: ["union", [stored name, type]…],
 //!               instances: [stored name of an instance of a generic grain…],
 //!               arguments: {type parameter: {spelling of an argument: type…}…}}
