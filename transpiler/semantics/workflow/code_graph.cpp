@@ -2,52 +2,40 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/environment/zero_value.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/sendable.hpp"
 #include "semantics/program/text/operation_names.hpp"
-#include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/code_labels.hpp"
 #include "semantics/workflow/effect.hpp"
-#include "semantics/workflow/graph_writer.hpp"
+#include "semantics/workflow/graph_calls.hpp"
+#include "semantics/workflow/graph_variables.hpp"
 
 namespace janus::semantics::workflow {
 
 namespace {
 
-/// A larger function, counted with all that it calls, is hashed once instead of at each call.
-constexpr std::size_t max_inlined_nodes = 400;
-
-/// Returns whether a value of the type is independent of everything that changes later.
-bool is_plain_data(TypeRef type)
+bool around_or_root(Expr const& node)
 {
-    return !has_value(type) || type->kind == TypeKind::range ||
-           is_library_type(type, {"ActorRef"}) || (!type->open && !why_not_storable(type));
+    return around(node) || node.kind == ExprKind::local || node.kind == ExprKind::global;
 }
 
-/// Returns the variable of which the expression names a field at any depth, or null.
-Local const* root_of_path(Expr const& path)
+bool is_transparent(Convert const& node)
 {
-    if (path.kind == ExprKind::field || path.kind == ExprKind::tuple_element) {
-        return root_of_path(*whole_of(path));
-    }
-    return path.kind == ExprKind::local ? as<LocalRef>(path).local : nullptr;
+    return makes_reference(node) || node.conversion == Conversion::plain_function ||
+           node.conversion == Conversion::one_of || node.conversion == Conversion::forget;
 }
 
 class GraphBuilder {
 public:
     GraphBuilder(GraphContext& context, GraphContext::Summarise const& summarise)
-        : context_(context), machine_(context.machine), summarise_(summarise)
+        : context_(context), machine_(context.machine), calls_(out_, context, summarise)
     {}
 
     CodeGraph build_machine()
     {
         for (Variable const& variable : machine_.variables) {
-            out_.graph.of_machine[&variable] = stored_[variable.local] = add_local(*variable.local);
+            out_.graph.of_machine[&variable] = variables_.add_stored(*variable.local);
         }
         std::unordered_map<State const*, GraphNode*> beginnings;
         for (State const* const state : machine_.order) {
@@ -98,12 +86,8 @@ private:
     using Terms = GraphWriter::Terms;
     using Path = GraphWriter::Path;
     using Paths = GraphWriter::Paths;
+    using Outcomes = GraphWriter::Outcomes;
 
-    /// The paths on which code yields a value or an error.
-    struct Outcomes {
-        Paths values;
-        Paths errors;
-    };
     struct Caller {
         TypeRef result;
         std::size_t open_defers;
@@ -116,47 +100,6 @@ private:
     };
 
     // -- Variables
-
-    GraphVariable* add_local(Local const& local)
-    {
-        bool const is_shared =
-            local.reference || local.stands_for || (local.mutable_ && !is_plain_data(local.type));
-        return &out_.graph.variables.emplace_back(GraphVariable{0, is_shared});
-    }
-
-    void declare(Local const* local, Term const* first)
-    {
-        if (local) {
-            auto const stored = stored_.find(local);
-            locals_[local] = stored != stored_.end() ? stored->second : add_local(*local);
-            out_.declare(locals_[local], first);
-        }
-    }
-
-    /// Returns null unless the local is a field of the grain.
-    [[nodiscard]] Field const* field_of(Local const& local) const
-    {
-        auto const& locals = context_.grain.state_locals;
-        auto const found = std::ranges::find(locals, &local);
-        return found == locals.end()
-                   ? nullptr
-                   : &context_.grain.state[static_cast<std::size_t>(found - locals.begin())];
-    }
-
-    GraphVariable* named_variable(Digest name)
-    {
-        return &out_.graph.variables.emplace_back(GraphVariable{name, true});
-    }
-
-    GraphVariable* variable_of(Local const& local)
-    {
-        if (Field const* const field = field_of(local)) {
-            out_.current()->fields.insert(stored_name_of(*field));
-            return named_variable(digest_of("field", stored_name_of(*field)));
-        }
-        GraphVariable*& known = stored_.contains(&local) ? stored_[&local] : locals_[&local];
-        return known = known ? known : named_variable(digest_of("captured", local.name));
-    }
 
     Term const* local_value(Local const& local)
     {
@@ -171,28 +114,27 @@ private:
             return value(*lent->second);
         }
         // Each activation computes such a field again.
-        Field const* const field = field_of(local);
+        Field const* const field = variables_.field_of(local);
         if (field && field->initial && (!field->mutable_ || field->transient)) {
             Term const* const initial = initial_value(*field->initial);
             return field->mutable_ ? out_.operation(digest_of("transient"),
-                                                    {initial, out_.read(variable_of(local))})
+                                                    {initial, out_.read(variables_.of(local))})
                                    : initial;
         }
-        return out_.read(variable_of(local));
+        return out_.read(variables_.of(local));
     }
 
     Term const* global_value(Global const& global)
     {
         if (global.deferred || !global.initial) {
-            return out_.read(named_variable(digest_of("global", global.name)));
+            return out_.read(variables_.add_named(digest_of("global", global.name)));
         }
         // Each process sets a variable to its initial value again.
         Term const* const initial = initial_value(*global.initial);
-        return global.mutable_
-                   ? out_.operation(
-                         digest_of("transient"),
-                         {initial, out_.read(named_variable(digest_of("global", global.name)))})
-                   : initial;
+        return global.mutable_ ? out_.operation(digest_of("transient"),
+                                                {initial, out_.read(variables_.add_named(
+                                                              digest_of("global", global.name)))})
+                               : initial;
     }
 
     /// An instance keeps the initial values of the version that has started it. Zero values are
@@ -217,7 +159,7 @@ private:
 
     Term const* initial_value(Expr& initial)
     {
-        return is_constant(machine_, initial) ? value(initial) : called({&initial});
+        return is_constant(machine_, initial) ? value(initial) : calls_.add({&initial});
     }
 
     /// Returns the term for a place that the next action may change, and adds its variable.
@@ -231,11 +173,11 @@ private:
             if (around(node)) {
                 place(*local.stands_for, written);
             }
-            return out_.place(written.emplace_back(variable_of(local)));
+            return out_.place(written.emplace_back(variables_.of(local)));
         }
         if (node.kind == ExprKind::global) {
             return out_.place(
-                named_variable(digest_of("global", as<GlobalRef>(node).global->name)));
+                variables_.add_named(digest_of("global", as<GlobalRef>(node).global->name)));
         }
         if (!around(node)) {
             return value(node);
@@ -247,103 +189,12 @@ private:
         return out_.operation(label_of(node), parts);
     }
 
-    Term const* write(Digest label, Terms operands, std::vector<GraphVariable*> const& written)
-    {
-        GraphNode const* const action = out_.act(label, std::move(operands));
-        for (GraphVariable* const variable : written) {
-            variable->writes.push_back(action);
-        }
-        return out_.result_of(action);
-    }
-
     /// Returns the term for a place into which references will point.
     Term const* borrow(Expr& node)
     {
         std::vector<GraphVariable*> written;
         Term const* const borrowed = place(node, written);
-        return write(digest_of("borrow"), {borrowed}, written);
-    }
-
-    // -- Code that is not part of the graph
-
-    /// Users must be free to repair an effect, so the code that it calls counts only by its name.
-    Term const* called(CalledCode code)
-    {
-        if (is_in_effect_) {
-            return out_.operation(digest_of(code.function ? code.function->name : ""));
-        }
-        CalledCodeSummary const summary = summarise_(code);
-        std::ranges::for_each(summary.sources, [&](Span span) { out_.note_source(span); });
-        out_.current()->fields.insert(summary.fields.begin(), summary.fields.end());
-        return out_.operation(summary.digest);
-    }
-
-    /// Adds the impls and the defaults that an operation on values of these types may run.
-    void add_implicit_code(std::vector<TypeRef> const& types, bool runs_defaults, Terms& terms)
-    {
-        Terms found;
-        auto const add_code_of = [&](TypeRef part) {
-            for (Impl const& impl : context_.program.impls) {
-                if (!impl.trait || !impl.type || part->kind == TypeKind::parameter ||
-                    !may_be_same(part, impl.type)) {
-                    continue;
-                }
-                // A module that is translated by itself must get the same hashes.
-                for (Function const* const method : impl.methods) {
-                    if (method && method->body && method->module &&
-                        sees(*context_.grain.module, *method->module)) {
-                        found.push_back(out_.operation(digest_of(method->name, to_string(part)),
-                                                       {called({method->body, method})}));
-                    }
-                }
-            }
-            for (Expr* const initial : !runs_defaults    ? std::vector<Expr*>()
-                                       : part->structure ? field_defaults_of(*part->structure)
-                                       : part->variants  ? field_defaults_of(*part->variants)
-                                                         : std::vector<Expr*>()) {
-                terms.push_back(called({initial}));
-            }
-            return false;
-        };
-        std::ranges::for_each(types, [&](TypeRef type) { any_part(type, add_code_of); });
-        if (!found.empty()) {
-            terms.push_back(out_.operation(digest_of("impls"), found, Term::Kind::set));
-        }
-    }
-
-    void add_implicit_code(Expr& node, Terms& terms)
-    {
-        Accesses const own = effects_of_node(node);
-        std::vector<TypeRef> types{node.type};
-        bool is_generic =
-            node.kind == ExprKind::convert && as<Convert>(node).conversion == Conversion::dynamic;
-        if (node.kind == ExprKind::call || node.kind == ExprKind::function_reference) {
-            bool const is_call = node.kind == ExprKind::call;
-            Function const& callee =
-                *(is_call ? as<Call>(node).function : as<FunctionRef>(node).function);
-            std::ranges::copy(is_call ? as<Call>(node).type_arguments
-                                      : as<FunctionRef>(node).type_arguments,
-                              std::back_inserter(types));
-            if (is_call && as<Call>(node).static_owner) {
-                types.push_back(as<Call>(node).static_owner);
-            }
-            if (callee.body) {
-                terms.push_back(called({callee.body, &callee}));
-            }
-            is_generic = !is_native(callee) && is_generic_function(callee);
-        }
-        if (is_generic || own.calls_impls || own.effects.has({EffectKind::runs_defaults})) {
-            for (Expr** const operand : operands_of(node)) {
-                types.push_back((*operand)->type);
-            }
-            add_implicit_code(types, is_generic || own.effects.has({EffectKind::runs_defaults}),
-                              terms);
-        }
-    }
-
-    static bool is_generic_function(Function const& function)
-    {
-        return !function.generics.empty() || (function.owner && function.owner->open);
+        return out_.write(digest_of("borrow"), {borrowed}, written);
     }
 
     // -- Expressions
@@ -373,7 +224,7 @@ private:
         if (node.kind == ExprKind::construct || node.kind == ExprKind::construct_case) {
             return out_.operation(label_of(node), parts, Term::Kind::set);
         }
-        add_implicit_code(node, parts);
+        calls_.add_implicit_code(node, parts);
         bool const is_unseen = node.kind == ExprKind::call_value ||
                                (node.kind == ExprKind::call && as<Call>(node).function->module);
         if (makes_reference(node) || (is_pure && !is_unseen && parts.size() == operands.size() &&
@@ -381,11 +232,11 @@ private:
             return out_.operation(label_of(node), parts);
         }
         for (Local const* const local : written_locals(accesses_during(node))) {
-            if (stored_.contains(local) || locals_.contains(local)) {
-                written.push_back(variable_of(*local));
+            if (variables_.has(*local)) {
+                written.push_back(variables_.of(*local));
             }
         }
-        return write(label_of(node), parts, written);
+        return out_.write(label_of(node), parts, written);
     }
 
     Term const* value(Expr& node)
@@ -404,11 +255,6 @@ private:
             out_.stop();
         }
         return has_value(node.type) ? made : out_.unit();
-    }
-
-    static bool around_or_root(Expr const& node)
-    {
-        return around(node) || node.kind == ExprKind::local || node.kind == ExprKind::global;
     }
 
     Term const* unnoted_value(Expr& node)
@@ -463,12 +309,6 @@ private:
         }
     }
 
-    static bool is_transparent(Convert const& node)
-    {
-        return makes_reference(node) || node.conversion == Conversion::plain_function ||
-               node.conversion == Conversion::one_of || node.conversion == Conversion::forget;
-    }
-
     /// Runs `last` for the value of the block, if it has one.
     Term const* block(Block& node, std::function<Term const*(Expr&)> const& last)
     {
@@ -506,15 +346,7 @@ private:
             return condition(*as<Logical>(node).right, yes, no);
         }
         Term const* const holds = value(node);
-        fork(out_.act(digest_of("if"), {holds}), yes, no);
-    }
-
-    void fork(GraphNode* test, Paths& yes, Paths& no)
-    {
-        for (Paths* const paths : {&yes, &no}) {
-            out_.branch_from(test);
-            out_.leave(*paths);
-        }
+        out_.fork(out_.act(digest_of("if"), {holds}), yes, no);
     }
 
     /// Continues where the pattern has matched, and adds the other path to `no`.
@@ -524,24 +356,25 @@ private:
         std::vector<Local*> locals;
         Digest const label = label_of(pattern, literals, locals);
         if (pattern->kind == PatternKind::binding && !as<BindingPattern>(*pattern).inner) {
-            return declare(locals.front(), subject);
+            return variables_.declare(locals.front(), subject);
         }
         Terms operands{subject};
         std::ranges::transform(literals, std::back_inserter(operands),
                                [&](Expr* literal) { return value(*literal); });
-        add_implicit_code(literals.empty() ? std::vector<TypeRef>() : std::vector{pattern->type},
-                          false, operands);
+        calls_.add_implicit_code(literals.empty() ? std::vector<TypeRef>()
+                                                  : std::vector{pattern->type},
+                                 false, operands);
         if (label != 0 && (no || !is_plain_data(pattern->type))) {
             GraphNode* const test = out_.act(label, operands);
             operands = {out_.result_of(test)};
             if (no) {
                 Paths yes;
-                fork(test, yes, *no);
+                out_.fork(test, yes, *no);
                 out_.join(yes);
             }
         }
         for (std::size_t at = 0; at < locals.size(); ++at) {
-            declare(locals[at], out_.operation(extended(label, at), operands));
+            variables_.declare(locals[at], out_.operation(extended(label, at), operands));
         }
     }
 
@@ -573,8 +406,8 @@ private:
                 others = enter_if(*as<If>(node).condition, as<If>(node).pattern);
             } else {
                 Paths yes;
-                fork(out_.append({.kind = GraphNode::Kind::test, .block = &*deferred}), others,
-                     yes);
+                out_.fork(out_.append({.kind = GraphNode::Kind::test, .block = &*deferred}), others,
+                          yes);
                 out_.join(yes);
             }
             finish(as<If>(node).then);
@@ -613,7 +446,7 @@ private:
         } else {
             auto& chain = as<OptionChain>(node);
             Outcomes const found = unwrap(*chain.operand);
-            declare(chain.local, out_.join(found.values));
+            variables_.declare(chain.local, out_.join(found.values));
             finish(chain.body);
             out_.join(found.errors);
             out_.leave(ends, has_value(node.type) ? out_.operation(digest_of("null")) : nullptr);
@@ -627,7 +460,7 @@ private:
         Outcomes const found = unwrap(*node.operand);
         std::ranges::copy(found.values, std::back_inserter(ends));
         auto const handle = [&](Term const* error) {
-            declare(node.binding, error);
+            variables_.declare(node.binding, error);
             out_.leave(ends, value(*node.handler));
         };
         if (!node.handler->span.empty() || !is_never(node.handler->type)) {
@@ -648,7 +481,7 @@ private:
             return found;
         }
         if (node.type->kind == TypeKind::result && node.kind == ExprKind::call &&
-            can_inline(as<Call>(node))) {
+            calls_.can_inline(as<Call>(node))) {
             return inline_call(as<Call>(node));
         }
         Term const* const whole = value(node);
@@ -680,7 +513,7 @@ private:
             } else if (TypeRef const from = node.operand->type->arguments[1];
                        from != caller_->result->arguments[1]) {
                 Terms parts{error};
-                add_implicit_code({from}, false, parts);
+                calls_.add_implicit_code({from}, false, parts);
                 error =
                     out_.operation(label_of_widening(from, caller_->result->arguments[1]), parts);
             }
@@ -732,59 +565,19 @@ private:
         return own.returns;
     }
 
-    Term const* joined_result(Outcomes outcomes, TypeRef type)
-    {
-        if (type->kind != TypeKind::result) {
-            return out_.join(outcomes.values);
-        }
-        for (Path& path : outcomes.values) {
-            path.value = out_.operation(digest_of("ok"), {path.value});
-        }
-        for (Path const& path : outcomes.errors) {
-            outcomes.values.push_back({path.end, out_.operation(digest_of("fail"), {path.value})});
-        }
-        return out_.join(outcomes.values);
-    }
-
     void whole_function(Function const& function)
     {
         for (Local const* const parameter : function.parameters) {
-            declare(parameter, out_.result_of(out_.act(digest_of("parameter"))));
-            locals_.at(parameter)->is_shared |= parameter->self;
+            variables_.declare(parameter, out_.result_of(out_.act(digest_of("parameter"))));
+            variables_.of(*parameter)->is_shared |= parameter->self;
         }
-        Term const* const result = joined_result(body_of(function), function.result);
+        Term const* const result = out_.join_result(body_of(function), function.result);
         out_.act(digest_of("return"), {result});
-    }
-
-    /// Adds code that runs at some other time, as a detour from `origin` back to the current path.
-    Term const* detour(GraphNode* origin, std::function<void()> const& add_code)
-    {
-        out_.branch_from(origin);
-        GraphNode* const rest = out_.current();
-        out_.branch_from(origin);
-        add_code();
-        out_.jump(rest);
-        out_.move_to(rest);
-        return out_.result_of(origin);
     }
 
     Term const* closure(Function const& function)
     {
-        return detour(out_.act(digest_of("closure")), [&] { whole_function(function); });
-    }
-
-    bool can_inline(Call const& node)
-    {
-        Function const& callee = *node.function;
-        if (is_in_effect_ || !callee.body || callee.kind == FunctionKind::closure ||
-            callee.context || is_generic_function(callee) || !context_.is_small(callee)) {
-            return false;
-        }
-        // A borrowed place is evaluated at each use, and may overlap with any other argument.
-        std::vector<Expr*> const changed = changed_arguments(node);
-        bool const has_self = !callee.parameters.empty() && callee.parameters[0]->self;
-        return std::ranges::all_of(changed, [](Expr const* lent) { return root_of_path(*lent); }) &&
-               (!has_self || callee.mutates_self || changed.empty());
+        return out_.detour(out_.act(digest_of("closure")), [&] { whole_function(function); });
     }
 
     Outcomes inline_call(Call& node)
@@ -802,7 +595,8 @@ private:
                 copies.emplace_back(parameter, value(**argument));
             }
         }
-        std::ranges::for_each(copies, [&](auto const& copy) { declare(copy.first, copy.second); });
+        std::ranges::for_each(
+            copies, [&](auto const& copy) { variables_.declare(copy.first, copy.second); });
         lent_.insert(loans.begin(), loans.end());
         Outcomes const returns = body_of(*node.function);
         std::ranges::for_each(loans, [&](auto const& loan) { lent_.erase(loan.first); });
@@ -816,7 +610,8 @@ private:
             out_.append({.kind = GraphNode::Kind::registration, .block = &*deferred});
             return out_.unit();
         }
-        return can_inline(node) ? joined_result(inline_call(node), node.type) : operation(node);
+        return calls_.can_inline(node) ? out_.join_result(inline_call(node), node.type)
+                                       : operation(node);
     }
 
     /// Only an effect or a task has such a node, so each of its parts is simply a detour.
@@ -826,7 +621,7 @@ private:
             explicit Parts(GraphBuilder& builder_) : builder(builder_) {}
             void visit(Expr*& slot) override
             {
-                builder.detour(builder.out_.act(digest_of("part")), [&] {
+                builder.out_.detour(builder.out_.act(digest_of("part")), [&] {
                     Term const* const made = builder.value(*slot);
                     builder.out_.act(digest_of("end of part"), {made});
                 });
@@ -835,8 +630,8 @@ private:
             void visit(Pattern*&) override {}
             void bind(Local& local) override
             {
-                builder.declare(&local,
-                                builder.out_.result_of(builder.out_.act(digest_of("bind"))));
+                builder.variables_.declare(
+                    &local, builder.out_.result_of(builder.out_.act(digest_of("bind"))));
             }
             GraphBuilder& builder;
         } parts(*this);
@@ -871,11 +666,11 @@ private:
         std::ranges::transform(inputs_of_effect(code), std::back_inserter(values),
                                [&](Expr* path) { return value(*path); });
         out_.append({GraphNode::Kind::captures, digest_of("captures"), values});
-        detour(out_.append({GraphNode::Kind::effect, digest_of("effect")}), [&] {
-            is_in_effect_ = true;
+        out_.detour(out_.append({GraphNode::Kind::effect, digest_of("effect")}), [&] {
+            calls_.is_in_effect = true;
             Term const* const function = value(code);
             out_.act(digest_of("end of effect"), {function});
-            is_in_effect_ = false;
+            calls_.is_in_effect = false;
         });
     }
 
@@ -903,7 +698,7 @@ private:
                 Paths yes;
                 Paths no;
                 GraphNode* const next = out_.act(digest_of("next"), {iterator});
-                fork(next, yes, no);
+                out_.fork(next, yes, no);
                 out_.join(yes);
                 match(as<For>(node).pattern, out_.result_of(next), nullptr);
                 return no;
@@ -911,8 +706,8 @@ private:
         }
         case StmtKind::defer:
             std::ranges::for_each(as<Defer>(node).evaluated, [&](Let* one) { let(*one); });
-            detour(out_.act(digest_of("defer", as<Defer>(node).on_error)),
-                   [&] { value(*as<Defer>(node).body); });
+            out_.detour(out_.act(digest_of("defer", as<Defer>(node).on_error)),
+                        [&] { value(*as<Defer>(node).body); });
             is_errdefer_.resize(++open_defers_);
             is_errdefer_.back() = as<Defer>(node).on_error;
             return;
@@ -925,17 +720,12 @@ private:
             return match(node.pattern, value(*node.value), nullptr);
         }
         if (node.value) {
-            return declare(node.local, node.local && node.local->reference ? borrow(*node.value)
-                                                                           : value(*node.value));
+            return variables_.declare(node.local, node.local && node.local->reference
+                                                      ? borrow(*node.value)
+                                                      : value(*node.value));
         }
         if (node.local) {
-            Terms defaults;
-            for (Expr* const initial : defaults_in_zero(node.local->type)) {
-                defaults.push_back(called({initial}));
-            }
-            Digest const zero = label_of_zero(node.local->type);
-            declare(node.local, defaults.empty() ? out_.operation(zero)
-                                                 : out_.result_of(out_.act(zero, defaults)));
+            variables_.declare(node.local, calls_.zero_of(node.local->type));
         }
     }
 
@@ -950,7 +740,8 @@ private:
         if (is_expanded) {
             made = out_.operation(op, {old, made});
         }
-        write(node.compound && !is_expanded ? op : digest_of("assign"), {target, made}, written);
+        out_.write(node.compound && !is_expanded ? op : digest_of("assign"), {target, made},
+                   written);
     }
 
     /// `enter` continues in the body, and returns the paths on which the loop ends instead.
@@ -967,18 +758,16 @@ private:
 
     GraphContext& context_;
     Machine const& machine_;
-    GraphContext::Summarise const& summarise_;
     GraphWriter out_;
-    std::unordered_map<Local const*, GraphVariable*> stored_; // the variables of the machine
-    std::unordered_map<Local const*, GraphVariable*> locals_; // by their latest declaration
-    std::unordered_map<Local const*, Expr*> lent_;            // the arguments for `&mut`
+    GraphCalls calls_;
+    GraphVariables variables_{out_, context_.grain};
+    std::unordered_map<Local const*, Expr*> lent_; // the arguments for `&mut`
     std::unordered_map<Block const*, GraphNode*> transitions_;
     std::unordered_map<Expr const*, Step const*> entries_;
     std::unordered_map<Stmt const*, LoopEnds*> loops_;
     Caller* caller_ = nullptr;      // null in the code of the machine itself
     std::size_t open_defers_ = 0;   // of those without steps
     std::vector<bool> is_errdefer_; // for each of those
-    bool is_in_effect_ = false;
 };
 
 } // namespace
@@ -991,42 +780,6 @@ CodeGraph GraphContext::graph_of_machine(Summarise const& summarise)
 CodeGraph GraphContext::graph_of(CalledCode code, Summarise const& summarise)
 {
     return GraphBuilder(*this, summarise).build(code);
-}
-
-bool GraphContext::is_small(Function const& function)
-{
-    return size_of(function, 0) <= max_inlined_nodes;
-}
-
-/// A function that is being measured counts as too large, and so does any recursive one.
-std::size_t GraphContext::size_of(Function const& function, std::size_t depth)
-{
-    if (!function.body) {
-        return 0;
-    }
-    auto const [known, is_new] = sizes_.emplace(&function, max_inlined_nodes + 1);
-    if (!is_new || depth > max_inlined_nodes) {
-        return known->second;
-    }
-    struct Counter final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            ++size;
-            if (slot->kind == ExprKind::call) {
-                callees.push_back(as<Call>(*slot).function);
-            }
-            for_each_child(*slot, *this);
-        }
-        std::size_t size = 0;
-        std::vector<Function const*> callees;
-    } counter;
-    Expr* body = function.body;
-    counter.visit(body);
-    for (Function const* const callee : counter.callees) {
-        counter.size += counter.size > max_inlined_nodes ? 0 : size_of(*callee, depth + 1);
-    }
-    return sizes_[&function] = counter.size;
 }
 
 } // namespace janus::semantics::workflow

@@ -115,6 +115,49 @@ void GraphWriter::declare(GraphVariable* variable, Term const* value)
         append({GraphNode::Kind::declaration, digest_of("declare"), {value}, variable}));
 }
 
+Term const* GraphWriter::write(Digest label, Terms operands,
+                               std::vector<GraphVariable*> const& written)
+{
+    GraphNode const* const action = act(label, std::move(operands));
+    for (GraphVariable* const variable : written) {
+        variable->writes.push_back(action);
+    }
+    return result_of(action);
+}
+
+void GraphWriter::fork(GraphNode* test, Paths& yes, Paths& no)
+{
+    for (Paths* const paths : {&yes, &no}) {
+        branch_from(test);
+        leave(*paths);
+    }
+}
+
+Term const* GraphWriter::detour(GraphNode* origin, std::function<void()> const& add_code)
+{
+    branch_from(origin);
+    GraphNode* const rest = current();
+    branch_from(origin);
+    add_code();
+    jump(rest);
+    move_to(rest);
+    return result_of(origin);
+}
+
+Term const* GraphWriter::join_result(Outcomes outcomes, TypeRef type)
+{
+    if (type->kind != TypeKind::result) {
+        return join(outcomes.values);
+    }
+    for (Path& path : outcomes.values) {
+        path.value = operation(digest_of("ok"), {path.value});
+    }
+    for (Path const& path : outcomes.errors) {
+        outcomes.values.push_back({path.end, operation(digest_of("fail"), {path.value})});
+    }
+    return join(outcomes.values);
+}
+
 void GraphWriter::note_source(Span span)
 {
     if (!span.empty()) {

@@ -15,6 +15,11 @@ public:
         Term const* value = nullptr;
     };
     using Paths = std::vector<Path>;
+    /// The paths on which code yields a value or an error.
+    struct Outcomes {
+        Paths values;
+        Paths errors;
+    };
 
     GraphWriter() { move_to(add_mark()); }
 
@@ -37,6 +42,12 @@ public:
     Term const* resume(Path path);
     /// Continues where all of these paths meet, and returns the value of the one that was taken.
     Term const* join(Paths const& paths);
+    /// Does the same for the ways in which a function with this type of result returns.
+    Term const* join_result(Outcomes outcomes, TypeRef type);
+    /// Adds the first successor of `test` to `yes`, and the second to `no`.
+    void fork(GraphNode* test, Paths& yes, Paths& no);
+    /// Adds code that runs at some other time, as a detour from `origin` back to the current path.
+    Term const* detour(GraphNode* origin, std::function<void()> const& add_code);
 
     Term const* operation(Digest label, Terms parts = {}, Term::Kind kind = Term::Kind::operation);
     Term const* unit() { return operation(0); }
@@ -44,6 +55,8 @@ public:
     Term const* read(GraphVariable const* variable);
     Term const* place(GraphVariable const* variable);
     void declare(GraphVariable* variable, Term const* value);
+    /// Appends an action that changes these variables, and returns its result.
+    Term const* write(Digest label, Terms operands, std::vector<GraphVariable*> const& written);
 
     /// Records that the code at the current position comes from the lines of this span.
     void note_source(Span span);

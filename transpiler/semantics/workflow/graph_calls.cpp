@@ -1,0 +1,167 @@
+#include "semantics/workflow/graph_calls.hpp"
+
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/environment/zero_value.hpp"
+#include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/workflow/code_labels.hpp"
+
+namespace janus::semantics::workflow {
+
+namespace {
+
+/// A larger function, counted with all that it calls, is hashed once instead of at each call.
+constexpr std::size_t max_inlined_nodes = 400;
+
+bool is_generic_function(Function const& function)
+{
+    return !function.generics.empty() || (function.owner && function.owner->open);
+}
+
+} // namespace
+
+Local const* root_of_path(Expr const& path)
+{
+    if (path.kind == ExprKind::field || path.kind == ExprKind::tuple_element) {
+        return root_of_path(*whole_of(path));
+    }
+    return path.kind == ExprKind::local ? as<LocalRef>(path).local : nullptr;
+}
+
+bool GraphCalls::can_inline(Call const& node)
+{
+    Function const& callee = *node.function;
+    if (is_in_effect || !callee.body || callee.kind == FunctionKind::closure || callee.context ||
+        is_generic_function(callee) || !context_.is_small(callee)) {
+        return false;
+    }
+    // A borrowed place is evaluated at each use, and may overlap with any other argument.
+    std::vector<Expr*> const changed = changed_arguments(node);
+    bool const has_self = !callee.parameters.empty() && callee.parameters[0]->self;
+    return std::ranges::all_of(changed, [](Expr const* lent) { return root_of_path(*lent); }) &&
+           (!has_self || callee.mutates_self || changed.empty());
+}
+
+Term const* GraphCalls::add(CalledCode code)
+{
+    if (is_in_effect) {
+        return out_.operation(digest_of(code.function ? code.function->name : ""));
+    }
+    CalledCodeSummary const summary = summarise_(code);
+    std::ranges::for_each(summary.sources, [&](Span span) { out_.note_source(span); });
+    out_.current()->fields.insert(summary.fields.begin(), summary.fields.end());
+    return out_.operation(summary.digest);
+}
+
+void GraphCalls::add_implicit_code(std::vector<TypeRef> const& types, bool runs_defaults,
+                                   Terms& terms)
+{
+    Terms found;
+    auto const add_code_of = [&](TypeRef part) {
+        for (Impl const& impl : context_.program.impls) {
+            if (!impl.trait || !impl.type || part->kind == TypeKind::parameter ||
+                !may_be_same(part, impl.type)) {
+                continue;
+            }
+            // A module that is translated by itself must get the same hashes.
+            for (Function const* const method : impl.methods) {
+                if (method && method->body && method->module &&
+                    sees(*context_.grain.module, *method->module)) {
+                    found.push_back(out_.operation(digest_of(method->name, to_string(part)),
+                                                   {add({method->body, method})}));
+                }
+            }
+        }
+        for (Expr* const initial : !runs_defaults    ? std::vector<Expr*>()
+                                   : part->structure ? field_defaults_of(*part->structure)
+                                   : part->variants  ? field_defaults_of(*part->variants)
+                                                     : std::vector<Expr*>()) {
+            terms.push_back(add({initial}));
+        }
+        return false;
+    };
+    std::ranges::for_each(types, [&](TypeRef type) { any_part(type, add_code_of); });
+    if (!found.empty()) {
+        terms.push_back(out_.operation(digest_of("impls"), found, Term::Kind::set));
+    }
+}
+
+void GraphCalls::add_implicit_code(Expr& node, Terms& terms)
+{
+    Accesses const own = effects_of_node(node);
+    std::vector<TypeRef> types{node.type};
+    bool is_generic =
+        node.kind == ExprKind::convert && as<Convert>(node).conversion == Conversion::dynamic;
+    if (node.kind == ExprKind::call || node.kind == ExprKind::function_reference) {
+        bool const is_call = node.kind == ExprKind::call;
+        Function const& callee =
+            *(is_call ? as<Call>(node).function : as<FunctionRef>(node).function);
+        std::ranges::copy(is_call ? as<Call>(node).type_arguments
+                                  : as<FunctionRef>(node).type_arguments,
+                          std::back_inserter(types));
+        if (is_call && as<Call>(node).static_owner) {
+            types.push_back(as<Call>(node).static_owner);
+        }
+        if (callee.body) {
+            terms.push_back(add({callee.body, &callee}));
+        }
+        is_generic = !is_native(callee) && is_generic_function(callee);
+    }
+    if (is_generic || own.calls_impls || own.effects.has({EffectKind::runs_defaults})) {
+        for (Expr** const operand : operands_of(node)) {
+            types.push_back((*operand)->type);
+        }
+        add_implicit_code(types, is_generic || own.effects.has({EffectKind::runs_defaults}), terms);
+    }
+}
+
+Term const* GraphCalls::zero_of(TypeRef type)
+{
+    Terms defaults;
+    for (Expr* const initial : defaults_in_zero(type)) {
+        defaults.push_back(add({initial}));
+    }
+    Digest const zero = label_of_zero(type);
+    return defaults.empty() ? out_.operation(zero) : out_.result_of(out_.act(zero, defaults));
+}
+
+bool GraphContext::is_small(Function const& function)
+{
+    return size_of(function, 0) <= max_inlined_nodes;
+}
+
+/// A function that is being measured counts as too large, and so does any recursive one.
+std::size_t GraphContext::size_of(Function const& function, std::size_t depth)
+{
+    if (!function.body) {
+        return 0;
+    }
+    auto const [known, is_new] = sizes_.emplace(&function, max_inlined_nodes + 1);
+    if (!is_new || depth > max_inlined_nodes) {
+        return known->second;
+    }
+    struct Counter final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            ++size;
+            if (slot->kind == ExprKind::call) {
+                callees.push_back(as<Call>(*slot).function);
+            }
+            for_each_child(*slot, *this);
+        }
+        std::size_t size = 0;
+        std::vector<Function const*> callees;
+    } counter;
+    Expr* body = function.body;
+    counter.visit(body);
+    for (Function const* const callee : counter.callees) {
+        counter.size += counter.size > max_inlined_nodes ? 0 : size_of(*callee, depth + 1);
+    }
+    return sizes_[&function] = counter.size;
+}
+
+} // namespace janus::semantics::workflow
