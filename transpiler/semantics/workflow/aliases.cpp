@@ -6,6 +6,7 @@
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/cloner.hpp"
+#include "semantics/workflow/step_users.hpp"
 
 namespace janus::semantics::workflow {
 
@@ -100,8 +101,8 @@ bool is_invariant_local(Flow const& flow, Local const& local, std::vector<Expr*>
         return find_node(code, may_run_closure_with_it) ||
                std::ranges::count(written_locals(accesses_of(*code)), &local) != 0;
     };
-    return !local.mutable_ || (meanwhile && !local.shared_cell && !local.has_alias &&
-                               std::ranges::none_of(*meanwhile, may_change_it));
+    return !local.mutable_ || (meanwhile && !flow.machine.captured.contains(&local) &&
+                               !local.has_alias && std::ranges::none_of(*meanwhile, may_change_it));
 }
 
 class AliasReplacer final : public Visitor {
@@ -160,6 +161,27 @@ private:
 };
 
 } // namespace
+
+void note_captures(Machine& machine, Expr* code)
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            if (!step_kind(*slot).empty() && as<Call>(*slot).arguments.size() > 1) {
+                of_steps.insert(as<Call>(*slot).arguments[1]);
+            } else if (slot->kind == ExprKind::closure && !of_steps.contains(slot)) {
+                std::ranges::transform(free_locals(slot), std::inserter(*found, found->end()),
+                                       &LocalRef::local);
+            }
+            for_each_child(*slot, *this);
+        }
+        std::set<Expr const*> of_steps;
+        std::set<Local const*>* found = nullptr;
+    } finder;
+    finder.found = &machine.captured;
+    finder.visit(code);
+}
 
 bool is_constant(Machine const& machine, Expr& value)
 {

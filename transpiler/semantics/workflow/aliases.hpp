@@ -7,6 +7,9 @@
 
 namespace janus::semantics::workflow {
 
+/// Adds to `Machine::captured`. Call it for the body of each routine, before that is split.
+void note_captures(Machine& machine, Expr* code);
+
 /// Returns whether the expression is small, has the same value in every process, and uses no
 /// variable.
 bool is_constant(Machine const& machine, Expr& value);

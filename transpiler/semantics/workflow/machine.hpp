@@ -149,7 +149,8 @@ struct Machine {
     std::unordered_map<Local const*, Expr*> aliases; ///< See aliases.hpp.
     /// The declaration from which each expression that has replaced an alias comes.
     std::unordered_map<Expr const*, Span> alias_sources;
-    Local* input = nullptr; ///< The parameter of `on_run`, or null.
+    std::set<Local const*> captured; ///< The locals of closures other than those of steps.
+    Local* input = nullptr;          ///< The parameter of `on_run`, or null.
     std::vector<Failure> failures;
     std::vector<Span> idle_errdefers;
     Problems problems;

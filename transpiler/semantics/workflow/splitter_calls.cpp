@@ -102,6 +102,7 @@ void Splitter::split_routine(Routine& routine, Expr* body, std::vector<Local*> c
     for (Local* const parameter : parameters) {
         flow_.declare(parameter);
     }
+    note_captures(machine_, body);
     split_into(body, Return{});
     flow_.append(nodes_.call("unreachable"));
     flow_.pop(outer);
@@ -178,6 +179,7 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
     Cloner cloner(nodes_, type_arguments_of(call));
     std::vector<Local*> parameters;
     std::vector<Expr*> const whole_call{&call};
+    note_captures(machine_, function.body);
     for (Expr** const slot : operands_in_order(call)) {
         Local* const declared =
             function.parameters[static_cast<std::size_t>(slot - call.arguments.data())];
@@ -193,7 +195,9 @@ Expr* Splitter::inline_function(Call& call, bool is_propagated)
             parameter->kind = LocalKind::variable;
             parameter->self = false;
             parameter->is_secret = reveals_secret(*argument);
-            if (!try_add_alias(flow_, *parameter, argument, &whole_call)) {
+            bool const may_outlive_call = machine_.captured.contains(declared);
+            if (!try_add_alias(flow_, *parameter, argument,
+                               may_outlive_call ? nullptr : &whole_call)) {
                 append_plain(flow_, nodes_.let(parameters.emplace_back(parameter), argument));
             }
         } else if (is_fixed_place(*argument)) {
