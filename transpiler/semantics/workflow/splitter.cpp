@@ -98,6 +98,13 @@ Expr* Splitter::split_operand(Expr* value)
         refuse_steps(value, value->kind == ExprKind::select ? "in a `select`" : "in a `spawn`");
         return nodes_.read(nodes_.constant("", value->type));
     }
+    // The message is evaluated only if the condition is false.
+    if (value->kind == ExprKind::intrinsic &&
+        as<IntrinsicCall>(*value).intrinsic == Intrinsic::assert_ &&
+        as<IntrinsicCall>(*value).arguments.size() > 1 &&
+        refuse_steps(as<IntrinsicCall>(*value).arguments[1], "in the message of an `assert`")) {
+        return nodes_.unit();
+    }
     if (Expr** const leading = leading_operand(*value)) {
         *leading = split_operand(*leading);
     } else {
