@@ -351,8 +351,9 @@ private:
             PointVerdict verdict = check.run();
             if (verdict.kind == PointVerdict::different && check.has_failed_attempt() &&
                 test_counts_[scenario.script().test] == 1) {
-                verdict = {PointVerdict::unknown,
-                           "an effect fails, and only one version has the test and its stand-ins"};
+                verdict.text +=
+                    "\n    an effect fails, perhaps because only one version has this test and its "
+                    "stand-ins";
             }
             if (verdict.kind == PointVerdict::unknown) {
                 doubts_.try_emplace(place, fmt::format("{}, {}", scenario.origin(), verdict.text));
