@@ -74,8 +74,9 @@ def defaults_of(function):
     options = re.search(r'@options\("(.*?)"', function["marks"])
     entries = options[1].replace(":ms", "").split() if options else []
     paths = {path.split(".")[-1]: path for path in entries}
-    # The grains of `http.api` become template arguments.
-    positional = [name for name in parameters if name not in paths and name != "grains"]
+    # The grains of `http.api` become template arguments, and generated code tests a condition.
+    omitted = "condition" if function["name"] == "step.until" else "grains"
+    positional = [name for name in parameters if name not in paths and name != omitted]
     for declared in cpp_declarations(function) or [[("", "")] * len(parameters)]:
         for name, value in parameters.items():
             if name in paths:
