@@ -22,6 +22,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}workflows/libraries" COMMAND janusc test --si
   WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/libraries/shop")
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/random_upgrades"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/random_upgrades.sh" "$<TARGET_FILE:janusc>" 1 4)
+add_test(NAME "${JANUS_TEST_PREFIX}workflows/refactorings" COMMAND python3 -B
+  "${CMAKE_CURRENT_SOURCE_DIR}/upgrades/refactorings.py" "$<TARGET_FILE:janusc>")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS workflows TIMEOUT 900
   ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
