@@ -20,10 +20,18 @@ add_test(NAME "${JANUS_TEST_PREFIX}workflows/crossings" COMMAND janusc test --si
   --faults none --seeds 2 --time 1h "${CMAKE_CURRENT_SOURCE_DIR}/crossings.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/libraries" COMMAND janusc test --sim --seeds 5
   WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/libraries/shop")
-add_test(NAME "${JANUS_TEST_PREFIX}workflows/random_upgrades"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/random_upgrades.sh" "$<TARGET_FILE:janusc>" 1 4)
-add_test(NAME "${JANUS_TEST_PREFIX}workflows/refactorings" COMMAND python3 -B
-  "${CMAKE_CURRENT_SOURCE_DIR}/upgrades/refactorings.py" "$<TARGET_FILE:janusc>")
+
+function(janus_add_upgrade_test name script)
+  add_test(NAME "${JANUS_TEST_PREFIX}workflows/${name}" COMMAND python3 -B
+    "${CMAKE_CURRENT_SOURCE_DIR}/upgrades/${script}.py" "$<TARGET_FILE:janusc>" ${ARGN})
+endfunction()
+
+janus_add_upgrade_test(refactorings refactorings)
+janus_add_upgrade_test(random_edits random_edits 0 100)
+janus_add_upgrade_test(unproven_edits random_edits 0 25 --trust-unrefused)
+janus_add_upgrade_test(more_random_edits random_edits 1000 1500)
+janus_add_upgrade_test(real_releases real_programs 0 10)
+
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS workflows TIMEOUT 900
   ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

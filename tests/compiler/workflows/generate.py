@@ -1,8 +1,7 @@
-"""generate.py FIRST_SEED COUNT [older]: prints a program with one random workflow for each seed.
+"""generate.py FIRST_SEED COUNT: prints a program with one random workflow for each seed.
 
 Each workflow is written twice, once with steps and once as a plain function in which a step is an
-ordinary call. driver.jan runs both and compares them. The older version of the program lacks some
-of the statements that declare nothing.
+ordinary call. driver.jan runs both and compares them.
 """
 
 import random
@@ -48,7 +47,6 @@ class Generator:
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.seed = seed
-        self.edits = random.Random(-seed)
         self.names = 0
         self.budget = 22  # statements, after which only simple ones follow
         self.functions = []
@@ -162,10 +160,8 @@ class Generator:
                 kinds += [self.errdefer, self.errdefer, self.plain_block, self.retired]
                 kinds += [self.expression, self.expression]
                 kinds += [] if last == self.value else [self.defer]
-            more, after = self.pick(*kinds)(place)
-            is_new = after == place and self.edits.randrange(3) == 0
-            lines += ["note(0)"] if is_new and "older" in sys.argv else more
-            place = after
+            more, place = self.pick(*kinds)(place)
+            lines += more
         return indented(lines + (last(place) if last else []))
 
     # Each kind of statement returns its lines, and the place after it.

@@ -10,19 +10,7 @@ from pathlib import Path
 
 # The refactorings that `schema diff` does not accept. The test fails if one of them passes.
 KNOWN_NOT_TO_PASS = {
-    "name a literal with a local constant",
-    "name a repeated field of the input",
-    "name a repeated grain",
-    "rename a step",
-    "rename a step that has a result",
-    "rename a compensation",
-    "rename a helper with steps",
-    "rename a parameter of a helper",
-    "rename a loop variable",
-    "extract the body of a loop",
-    "extract a branch into a method",
-    "turn a literal of a helper into a parameter",
-    "move a declaration to the top",
+    "move a declaration to the top",  # Instances at the earlier steps have not set the variable.
 }
 
 GRAIN = "grain Order("
