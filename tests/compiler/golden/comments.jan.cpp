@@ -86,10 +86,7 @@ template struct janus::grain_table<comments::Gauge>;
 namespace comments::janus_schemas {
 
 janus::GrainSchema const Gauge{"comments.Gauge", R"json({
-  "name": "comments.Gauge", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String"],
-  "state": ["struct", ["total", "i64", "sum"]],
-  "types": {}
-})json"};
+  "name": "comments.Gauge", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
+  "state": ["struct", ["total", "i64", "sum"]], "types": {}})json"};
 
 }  // namespace comments::janus_schemas

@@ -2,7 +2,6 @@
 #define JANUS_GENERATED
 #include <order.jan.hpp>
 #include <janus/detail/grain/make_grain_ref.hpp>
-#include <janus/detail/grain/workflow_frame.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
 namespace order {
@@ -44,53 +43,23 @@ void Stock::on_Release(std::int64_t hold)
 }
 
 // grain Shipment
+janus::WorkflowTable const Shipment::janus_steps{.hash = 0xab8f35f661df5d3a,
+    .steps = {
+        {.name = "transit", .kind = janus::StepKind::sleep,
+         .hashes = {0xc289f2f52e53cce3, 0, 0xd2cf910a24fe62fe}}}};
+enum class ShipmentPosition { start, transit };
 
 // Runs `on_run` from the stored step until it reaches the next one.
 void Shipment::janus_resume()
 {
-    janus::String stored_step_result = janus::workflow_position();
-    ShipmentPosition position{};
-    if (stored_step_result == "") {
-        position = ShipmentPosition::start;
-    } else if (stored_step_result == "transit") {
-        position = ShipmentPosition::transit;
-    } else {
-        janus::String const& unknown = stored_step_result;
-        janus::workflow_stuck(janus::concat("this version has no step '", unknown, "'"));
-    }
-    janus::Error on_run_return_error;
-    for (;;) {
-        switch (position) {
-        case ShipmentPosition::start:
-            janus::workflow_sleep("transit", false, janus::days(2));
-            janus::frame_keep(frame);
-            position = ShipmentPosition::transit;
-            continue;
-        case ShipmentPosition::transit: {
-            janus::frame_allow(frame);
-            if (!janus::workflow_slept()) {
-                return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                on_run_return_error = failure;
-                position = ShipmentPosition::on_run_failed;
-                continue;
-            }
-            position = ShipmentPosition::on_run_returned;
-            continue;
+    switch (janus::workflow_position<ShipmentPosition>()) {
+    case ShipmentPosition::start:
+        return janus::workflow_sleep("transit", janus::days(2));
+    case ShipmentPosition::transit:
+        if (janus::workflow_has_failed()) {
+            return janus::workflow_fail(janus::workflow_error());
         }
-        case ShipmentPosition::on_run_returned:
-            janus::workflow_return();
-            janus::frame_keep(frame);
-            return;
-        case ShipmentPosition::on_run_failed:
-            janus::workflow_fail(on_run_return_error);
-            janus::frame_keep(frame);
-            return;
-        }
+        return janus::workflow_return();
     }
 }
 
@@ -106,6 +75,48 @@ void refund_if_paid(janus::String const& order)
 }
 
 // grain Order
+janus::WorkflowTable const Order::janus_steps{.hash = 0xfb85a675e712aa77,
+    .steps = {
+        {.name = "reserve", .kind = janus::StepKind::ask,
+         .hashes = {0x39345f67d9393e1a, 0, 0x36032ffb3112bd96}},
+        {.name = "release", .kind = janus::StepKind::ask, .is_deferred = true,
+         .hashes = {0x644243b19ce44b16, 0x109b0f18f094ebce, 0x034b63353a58afea},
+         .needs = {"hold", "on_run.return.error"}, .pending = {{"release", 0x034b63353a58afea}}},
+        {.name = "approval", .kind = janus::StepKind::until,
+         .hashes = {0x6710805fa7362cb2, 0, 0xe55c7f19cf818fdd}, .unused = {"hold"},
+         .pending = {{"release", 0x2fa90ef7120046c7}}},
+        {.name = "refund", .kind = janus::StepKind::run, .is_deferred = true,
+         .hashes = {0x1065d64a878465ea, 0x7b18dffa30f495a3, 0x034b63353a58afea},
+         .needs = {"on_run.return.error"}, .unused = {"hold"},
+         .pending = {{"release", 0x67aa41e75af7bfea}, {"refund", 0x034b63353a58afea}}},
+        {.name = "charge", .kind = janus::StepKind::run,
+         .hashes = {0x04961a0a4e8fe8a1, 0xe7f07bbfffd9d0d0, 0xa9fe348976956c8d},
+         .unused = {"hold"},
+         .pending = {{"release", 0x903db08a64ba2a4c}, {"refund", 0xcc41c949df04e994}}},
+        {.name = "cooling off", .kind = janus::StepKind::sleep,
+         .hashes = {0x568531a3b988e995, 0, 0x8828e9e932b88c5b}, .needs = {"receipt"},
+         .unused = {"hold"},
+         .pending = {{"release", 0x56095d97852cff7d}, {"refund", 0x85a5aa6bf230828a}}},
+        {.name = "recall", .kind = janus::StepKind::ask, .is_deferred = true,
+         .hashes = {0x4091cecc148df7d1, 0x86a1ffcbf8c25a07, 0x302fa0f890ff29fe},
+         .needs = {"on_run.return.error", "for.sent.index", "for.sent.items", "sent"},
+         .unused = {"hold", "receipt"},
+         .pending = {{"release", 0x9c6854769dc33670}, {"refund", 0xd644b721395c63ba},
+             {"recall", 0x302fa0f890ff29fe}}},
+        {.name = "shipped", .kind = janus::StepKind::join,
+         .hashes = {0x127fdfdaa6be3b86, 0, 0xfcf2154fac557458},
+         .needs = {"receipt", "for.parcel.index", "for.parcel.items"},
+         .unused = {"hold", "parcel"},
+         .pending = {{"release", 0xdc5dcc9d0dd4e4b1}, {"refund", 0x421953b38c53558a},
+             {"recall", 0x187307a72c79f547}}}},
+    .deferred = {
+        {.steps = {"release"}, .needs = {"hold"}},
+        {.steps = {"refund"}},
+        {.steps = {"recall"}}}};
+enum class OrderPosition {
+    start, reserve, release, approval, refund, charge, cooling_off, recall, shipped, enter_release,
+    enter_refund, enter_charge, enter_recall};
+
 janus::Behaviour Order::run(janus::Mailbox<Message>& inbox)
 {
     for (;;) {
@@ -118,302 +129,131 @@ janus::Behaviour Order::run(janus::Mailbox<Message>& inbox)
 janus::Task<> Order::janus_resume()
 {
     janus::FairTurn turn;
-    janus::String stored_step_result = janus::workflow_position();
-    OrderPosition position{};
-    if (stored_step_result == "") {
-        position = OrderPosition::start;
-    } else if (stored_step_result == "reserve") {
-        position = OrderPosition::reserve;
-    } else if (stored_step_result == "release") {
-        position = OrderPosition::release;
-    } else if (stored_step_result == "approval") {
-        position = OrderPosition::approval;
-    } else if (stored_step_result == "refund") {
-        position = OrderPosition::refund;
-    } else if (stored_step_result == "charge") {
-        position = OrderPosition::charge;
-    } else if (stored_step_result == "cooling off") {
-        position = OrderPosition::cooling_off;
-    } else if (stored_step_result == "recall") {
-        position = OrderPosition::recall;
-    } else if (stored_step_result == "shipped") {
-        position = OrderPosition::shipped;
-    } else {
-        janus::String const& unknown = stored_step_result;
-        janus::workflow_stuck(janus::concat("this version has no step '", unknown, "'"));
+    switch (janus::workflow_position<OrderPosition>()) {
+    case OrderPosition::start:
+        co_return janus::workflow_ask(
+            "reserve", janus::grain_ref<Stock>(input.unwrap().item),
+            StockMsg::Reserve{input.unwrap().count, {}});
+    case OrderPosition::reserve:
+        if (janus::workflow_has_failed()) {
+            co_return janus::workflow_fail(janus::workflow_error());
+        }
+        frame.hold = janus::workflow_value<std::int64_t>();
+        janus::workflow_defer("release");
+        if (input.unwrap().total > 1000) {
+            janus::workflow_until("approval", janus::days(3));
+            goto approval;
+        }
+        goto after_approval;
+    approval:
+    case OrderPosition::approval:
+        if (!janus::workflow_reached(janus::workflow_is_waiting() && approved != janus::none)) {
+            co_return;
+        }
+        if (janus::workflow_has_failed(frame.on_run_return_error)) {
+            goto errdefer_release;
+        }
+        if (!(approved == true)) {
+            frame.on_run_return_error = janus::Error{"Rejected"};
+            goto errdefer_release;
+        }
+    after_approval:
+        // This comes first, because a failed charge may have been paid.
+        janus::workflow_defer("refund");
+        [[fallthrough]];
+    case OrderPosition::enter_charge: {
+        janus::String id_2 = id;
+        Cart cart = input.unwrap();
+        co_return janus::workflow_run(
+            "charge",
+            [id_2, cart]() -> janus::Result<janus::String, janus::Error> {
+                return order::charge(id_2, cart.total, janus::workflow_step_id());
+            },
+            20);
     }
-    janus::String on_run_return_value;
-    for (;;) {
-        co_await turn;
-        switch (position) {
-        case OrderPosition::start: {
-            janus::GrainRef<StockMsg> stock = janus::grain_ref<Stock>(input.unwrap().item);
-            janus::workflow_ask(
-                "reserve", false, stock, StockMsg::Reserve{input.unwrap().count, {}});
-            janus::frame_keep(frame);
-            position = OrderPosition::reserve;
-            continue;
+    case OrderPosition::charge:
+        if (janus::workflow_has_failed(frame.on_run_return_error)) {
+            goto errdefer_refund;
         }
-        case OrderPosition::reserve: {
-            janus::frame_allow(frame);
-            if (!janus::workflow_replied()) {
-                co_return;
-            }
-            janus::Result<std::int64_t, janus::Error> step_result =
-                janus::workflow_outcome<std::int64_t>();
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                frame.on_run_return_error = failure;
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::on_run_failed;
-                continue;
-            }
-            frame.hold = *step_result;
-            frame.defined.insert("hold");
-            frame.defined.insert("errdefer release");
-            if (input.unwrap().total > 1000) {
-                janus::workflow_until("approval", false, janus::days(3));
-                janus::frame_keep(frame, "hold", "errdefer release");
-                position = OrderPosition::approval;
-                continue;
-            }
-            position = OrderPosition::after_approval;
-            continue;
+        frame.receipt = janus::workflow_value<janus::String>();
+        co_return janus::workflow_sleep("cooling off", janus::days(1));
+    case OrderPosition::cooling_off: {
+        if (janus::workflow_has_failed(frame.on_run_return_error)) {
+            goto errdefer_refund;
         }
-        case OrderPosition::errdefer_release:
-            if (frame.defined.contains("errdefer release")) {
-                janus::frame_require(frame, "hold", "on_run.return.error");
-                janus::GrainRef<StockMsg> stock = janus::grain_ref<Stock>(input.unwrap().item);
-                janus::workflow_ask("release", true, stock, StockMsg::Release{frame.hold});
-                janus::frame_keep(frame, "hold", "on_run.return.error", "errdefer release");
-                position = OrderPosition::release;
-                continue;
-            }
-            position = OrderPosition::on_run_failed;
-            continue;
-        case OrderPosition::release: {
-            janus::frame_allow(frame, "errdefer release");
-            janus::frame_require(frame, "on_run.return.error");
-            if (!janus::workflow_replied()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                janus::workflow_deferred_failed(failure);
-            }
-            position = OrderPosition::on_run_failed;
-            continue;
+        janus::workflow_defer("recall");
+        janus::List<Parcel> const items = input.unwrap().parcels;
+        for (Parcel const& parcel : items) {
+            co_await turn;
+            janus::grain_ref<Shipment>(id, parcel.number).post(
+                janus::Workflow<Parcel, janus::Unit>::Start{parcel});
         }
-        case OrderPosition::approval: {
-            janus::frame_allow(frame, "errdefer release");
-            if (!janus::workflow_reached(janus::workflow_is_waiting() && approved != janus::none)) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                frame.on_run_return_error = failure;
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::errdefer_release;
-                continue;
-            }
-            if (!(approved == true)) {
-                frame.on_run_return_error = janus::Error{"Rejected"};
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::errdefer_release;
-                continue;
-            }
-            position = OrderPosition::after_approval;
-            continue;
+        frame.for_parcel_index = 0;
+        frame.for_parcel_items = input.unwrap().parcels;
+    }
+    loop_shipped:
+        if (frame.for_parcel_index >= frame.for_parcel_items.len()) {
+            goto after_loop_shipped;
         }
-        case OrderPosition::after_approval:
-            // This comes first, because a failed charge may have been paid.
-            frame.defined.insert("errdefer refund");
-            janus::workflow_run("charge", false, 20);
-            janus::frame_keep(frame, "hold", "errdefer release", "errdefer refund");
-            position = OrderPosition::charge;
-            continue;
-        case OrderPosition::errdefer_refund:
-            if (frame.defined.contains("errdefer refund")) {
-                janus::frame_require(frame, "on_run.return.error");
-                janus::workflow_run("refund", true);
-                janus::frame_keep(
-                    frame, "hold", "on_run.return.error", "errdefer release", "errdefer refund");
-                position = OrderPosition::refund;
-                continue;
-            }
-            position = OrderPosition::errdefer_release;
-            continue;
-        case OrderPosition::refund: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            janus::frame_require(frame, "on_run.return.error");
-            {
-                janus::String id_2 = id;
-                if (!janus::workflow_ran([id_2]() -> janus::Result<janus::Unit, janus::Error> {
-                    order::refund_if_paid(id_2);
-                    return janus::ok;
-                })) {
-                    co_return;
-                }
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                janus::workflow_deferred_failed(failure);
-            }
-            position = OrderPosition::errdefer_release;
-            continue;
+        frame.parcel = frame.for_parcel_items.at(frame.for_parcel_index);
+        co_return janus::workflow_join(
+            "shipped", janus::grain_ref<Shipment>(id, frame.parcel.number));
+    case OrderPosition::shipped:
+        if (janus::workflow_has_failed(frame.on_run_return_error)) {
+            goto errdefer_recall;
         }
-        case OrderPosition::charge: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            {
-                janus::String id_2 = id;
-                Cart cart = input.unwrap();
-                if (!janus::workflow_ran(
-                    [id_2, cart]() -> janus::Result<janus::String, janus::Error> {
-                        return order::charge(id_2, cart.total, janus::workflow_step_id());
-                    })) {
-                    co_return;
-                }
-            }
-            janus::Result<janus::String, janus::Error> step_result =
-                janus::workflow_outcome<janus::String>();
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                frame.on_run_return_error = failure;
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            frame.receipt = *std::move(step_result);
-            frame.defined.insert("receipt");
-            janus::workflow_sleep("cooling off", false, janus::days(1));
-            janus::frame_keep(frame, "hold", "receipt", "errdefer release", "errdefer refund");
-            position = OrderPosition::cooling_off;
-            continue;
+        frame.for_parcel_index = janus::add(frame.for_parcel_index, 1);
+        goto loop_shipped;
+    after_loop_shipped:
+        co_return janus::workflow_return<janus::String>(frame.receipt);
+    errdefer_recall:
+        if (!janus::workflow_is_deferred("recall")) {
+            goto errdefer_refund;
         }
-        case OrderPosition::cooling_off: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            janus::frame_require(frame, "receipt");
-            if (!janus::workflow_slept()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                frame.on_run_return_error = failure;
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            frame.defined.insert("errdefer recall");
-            janus::List<Parcel> const items = input.unwrap().parcels;
-            for (Parcel const& parcel : items) {
-                co_await turn;
-                janus::grain_ref<Shipment>(id, parcel.number).post(
-                    janus::Workflow<Parcel, janus::Unit>::Start{parcel});
-            }
-            frame.for_parcel_index = 0;
-            frame.defined.insert("for.parcel.index");
-            frame.for_parcel_items = input.unwrap().parcels;
-            frame.defined.insert("for.parcel.items");
-            position = OrderPosition::loop_shipped;
-            continue;
+        frame.for_sent_index = 0;
+        frame.for_sent_items = input.unwrap().parcels;
+    loop_recall:
+        if (frame.for_sent_index >= frame.for_sent_items.len()) {
+            goto errdefer_refund;
         }
-        case OrderPosition::errdefer_recall:
-            if (frame.defined.contains("errdefer recall")) {
-                janus::frame_require(frame, "on_run.return.error");
-                frame.for_sent_index = 0;
-                frame.defined.insert("for.sent.index");
-                frame.for_sent_items = input.unwrap().parcels;
-                frame.defined.insert("for.sent.items");
-                position = OrderPosition::loop_recall;
-                continue;
-            }
-            position = OrderPosition::errdefer_refund;
-            continue;
-        case OrderPosition::loop_recall:
-            if (frame.for_sent_index >= frame.for_sent_items.len()) {
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            frame.sent = frame.for_sent_items.at(frame.for_sent_index);
-            frame.defined.insert("sent");
-            janus::workflow_ask(
-                "recall", true, janus::grain_ref<Shipment>(id, frame.sent.number),
-                janus::Workflow<Parcel, janus::Unit>::Cancel{});
-            janus::frame_keep(
-                frame, "hold", "receipt", "on_run.return.error", "for.sent.index", "for.sent.items",
-                "sent", "errdefer release", "errdefer refund", "errdefer recall");
-            position = OrderPosition::recall;
-            continue;
-        case OrderPosition::recall: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund", "errdefer recall");
-            janus::frame_require(frame, "on_run.return.error", "for.sent.index", "for.sent.items");
-            if (!janus::workflow_replied()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                janus::workflow_deferred_failed(failure);
-            }
-            frame.for_sent_index = janus::add(frame.for_sent_index, 1);
-            position = OrderPosition::loop_recall;
-            continue;
+        frame.sent = frame.for_sent_items.at(frame.for_sent_index);
+        [[fallthrough]];
+    case OrderPosition::enter_recall:
+        co_return janus::workflow_ask(
+            "recall", janus::grain_ref<Shipment>(id, frame.sent.number),
+            janus::Workflow<Parcel, janus::Unit>::Cancel{});
+    case OrderPosition::recall:
+        janus::workflow_require_success();
+        frame.for_sent_index = janus::add(frame.for_sent_index, 1);
+        goto loop_recall;
+    errdefer_refund:
+        if (!janus::workflow_is_deferred("refund")) {
+            goto errdefer_release;
         }
-        case OrderPosition::loop_shipped:
-            if (frame.for_parcel_index >= frame.for_parcel_items.len()) {
-                position = OrderPosition::after_loop_shipped;
-                continue;
-            }
-            frame.parcel = frame.for_parcel_items.at(frame.for_parcel_index);
-            frame.defined.insert("parcel");
-            janus::workflow_join(
-                "shipped", false, janus::grain_ref<Shipment>(id, frame.parcel.number));
-            janus::frame_keep(
-                frame, "hold", "receipt", "for.parcel.index", "for.parcel.items", "parcel",
-                "errdefer release", "errdefer refund", "errdefer recall");
-            position = OrderPosition::shipped;
-            continue;
-        case OrderPosition::shipped: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund", "errdefer recall");
-            janus::frame_require(frame, "receipt", "for.parcel.index", "for.parcel.items");
-            if (!janus::workflow_joined()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure = step_result.error();
-                frame.on_run_return_error = failure;
-                frame.defined.insert("on_run.return.error");
-                position = OrderPosition::errdefer_recall;
-                continue;
-            }
-            frame.for_parcel_index = janus::add(frame.for_parcel_index, 1);
-            position = OrderPosition::loop_shipped;
-            continue;
+        [[fallthrough]];
+    case OrderPosition::enter_refund: {
+        janus::String id_2 = id;
+        co_return janus::workflow_run(
+            "refund",
+            [id_2]() -> janus::Result<janus::Unit, janus::Error> {
+                order::refund_if_paid(id_2);
+                return janus::ok;
+            });
+    }
+    case OrderPosition::refund:
+        janus::workflow_require_success();
+    errdefer_release:
+        if (!janus::workflow_is_deferred("release")) {
+            goto end_of_errdefer_release;
         }
-        case OrderPosition::after_loop_shipped:
-            on_run_return_value = frame.receipt;
-            position = OrderPosition::on_run_returned;
-            continue;
-        case OrderPosition::on_run_returned:
-            janus::workflow_return<janus::String>(on_run_return_value);
-            janus::frame_keep(frame);
-            co_return;
-        case OrderPosition::on_run_failed:
-            janus::workflow_fail(frame.on_run_return_error);
-            janus::frame_keep(frame);
-            co_return;
-        }
+        [[fallthrough]];
+    case OrderPosition::enter_release:
+        co_return janus::workflow_ask(
+            "release", janus::grain_ref<Stock>(input.unwrap().item), StockMsg::Release{frame.hold});
+    case OrderPosition::release:
+        janus::workflow_require_success();
+    end_of_errdefer_release:
+        co_return janus::workflow_fail(frame.on_run_return_error);
     }
 }
 
@@ -447,91 +287,41 @@ template struct janus::grain_table<order::Order>;
 namespace order::janus_schemas {
 
 janus::GrainSchema const Stock{"order.Stock", R"json({
-  "name": "order.Stock", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String"],
-  "state": ["struct", ["held", "i64"]],
-  "types": {}
-})json"};
+  "name": "order.Stock", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
+  "state": ["struct", ["held", "i64"]], "types": {}})json"};
 
 janus::GrainSchema const Shipment{"order.Shipment", R"json({
   "name": "order.Shipment", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String", "i64"],
+        "key": ["tuple", "String", "i64"],
   "state": ["struct", ["status", "WorkflowStatus"], ["step", "String"], ["error", "String"],
         ["input", ["option", "order.Parcel"]], ["output", ["option", ["tuple"]]],
         ["frame", "order.ShipmentFrame"]],
   "view": {"name": "", "columns": [["order", "text", "key"], ["number", "integer", "key"],
         ["status", "text", "indexed"], ["step", "text", "plain"], ["error", "text", "plain"]]},
-  "workflow": {"steps": [
-    {"name": "transit", "kind": "sleep", "type": ["tuple"]}], "deferred": []},
-  "in_place": [["frame"]],
-  "types": {
+  "in_place": [["frame"]], "is_workflow": true, "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "order.Parcel": ["struct", ["number", "i64"]],
-    "order.ShipmentFrame": ["struct", ["defined", ["set", "String"]]]}
-})json"};
+    "order.ShipmentFrame": ["struct"]}})json"};
 
 janus::GrainSchema const Order{"order.Order", R"json({
-  "name": "order.Order", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String"],
+  "name": "order.Order", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
   "state": ["struct", ["status", "WorkflowStatus"], ["approved", ["option", "bool"]],
         ["step", "String"], ["error", "String"], ["input", ["option", "order.Cart"]],
         ["output", ["option", "String"]], ["frame", "order.OrderFrame"]],
   "view": {"name": "", "columns": [["id", "text", "key"], ["status", "text", "indexed"],
         ["step", "text", "plain"], ["error", "text", "plain"]]},
-  "workflow": {"steps": [
-    {"name": "reserve", "kind": "ask", "type": "i64", "next": ["approval", "charge"],
-        "forward": ["approval", "charge"]},
-    {"name": "release", "kind": "ask", "type": ["tuple"],
-        "has": ["hold", "on_run.return.error", "errdefer release"],
-        "needs": ["on_run.return.error"]},
-    {"name": "approval", "kind": "until", "type": ["tuple"], "has": ["hold", "errdefer release"],
-        "next": ["charge", "release"], "forward": ["charge", "release"]},
-    {"name": "refund", "kind": "run", "type": ["tuple"],
-        "has": ["hold", "on_run.return.error", "errdefer release", "errdefer refund"],
-        "needs": ["on_run.return.error"], "next": ["release"], "forward": ["release"]},
-    {"name": "charge", "kind": "run", "type": "String",
-        "has": ["hold", "errdefer release", "errdefer refund"],
-        "next": ["cooling off", "refund", "release"],
-        "forward": ["cooling off", "refund", "release"]},
-    {"name": "cooling off", "kind": "sleep", "type": ["tuple"],
-        "has": ["hold", "receipt", "errdefer release", "errdefer refund"], "needs": ["receipt"],
-        "next": ["shipped", "refund", "release"], "forward": ["shipped", "refund", "release"],
-        "changes": [0]},
-    {"name": "recall", "kind": "ask", "type": ["tuple"],
-        "has": ["hold", "receipt", "on_run.return.error", "for.sent.index", "for.sent.items",
-        "sent", "errdefer release", "errdefer refund", "errdefer recall"],
-        "needs": ["on_run.return.error", "for.sent.index", "for.sent.items"],
-        "next": ["recall", "refund", "release"], "forward": ["refund", "release"],
-        "loops": ["for.sent recall"]},
-    {"name": "shipped", "kind": "join", "type": ["tuple"],
-        "has": ["hold", "receipt", "for.parcel.index", "for.parcel.items", "parcel",
-        "errdefer release", "errdefer refund", "errdefer recall"],
-        "needs": ["receipt", "for.parcel.index", "for.parcel.items"],
-        "next": ["shipped", "recall", "refund", "release"],
-        "forward": ["recall", "refund", "release"], "loops": ["for.parcel shipped"]}], "deferred": [
-    {"name": "errdefer release", "kind": "errdefer", "has": ["hold", "on_run.return.error"],
-        "needs": ["hold", "on_run.return.error"], "marks": ["errdefer release"]},
-    {"name": "errdefer refund", "kind": "errdefer",
-        "has": ["hold", "on_run.return.error", "errdefer release"],
-        "needs": ["on_run.return.error"], "marks": ["errdefer refund"]},
-    {"name": "errdefer recall", "kind": "errdefer",
-        "has": ["hold", "receipt", "on_run.return.error", "errdefer release", "errdefer refund"],
-        "needs": ["on_run.return.error"], "marks": ["errdefer recall"]}],
-        "changes": ["message `Start`"]},
-  "in_place": [["frame"]],
-  "types": {
+  "in_place": [["frame"]], "is_workflow": true, "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "order.Cart": ["struct", ["item", "String"], ["count", "i64"], ["total", "i64"],
         ["parcels", ["list", "order.Parcel"]]],
-    "order.OrderFrame": ["struct", ["defined", ["set", "String"]],
+    "order.OrderFrame": ["struct",
         ["on_run.return.error", ["struct", ["name", "String"], ["text", "String"]]],
         ["hold", "i64"], ["receipt", "String"], ["for.sent.index", "i64"],
         ["for.sent.items", ["list", "order.Parcel"]], ["sent", "order.Parcel"],
         ["for.parcel.index", "i64"], ["for.parcel.items", ["list", "order.Parcel"]],
         ["parcel", "order.Parcel"]],
-    "order.Parcel": ["struct", ["number", "i64"]]}
-})json"};
+    "order.Parcel": ["struct", ["number", "i64"]]}})json"};
 
 }  // namespace order::janus_schemas

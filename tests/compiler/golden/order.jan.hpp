@@ -69,22 +69,7 @@ struct OrderMsg {
     friend bool operator==(OrderMsg const&, OrderMsg const&) = default;
 };
 
-struct ShipmentFrame {
-    janus::Set<janus::String> defined;
-
-    friend bool operator==(ShipmentFrame const&, ShipmentFrame const&) = default;
-    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("defined", defined); }
-};
-
-enum class ShipmentPosition : std::int32_t {
-    start = 0,
-    transit = 1,
-    on_run_returned = 2,
-    on_run_failed = 3,
-};
-
 struct OrderFrame {
-    janus::Set<janus::String> defined;
     janus::Error on_run_return_error;
     std::int64_t hold = 0;
     janus::String receipt;
@@ -98,7 +83,6 @@ struct OrderFrame {
     friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
     void serialize(auto& archive, unsigned)
     {
-        archive & boost::make_nvp("defined", defined);
         archive & boost::make_nvp("on_run.return.error", on_run_return_error);
         archive & boost::make_nvp("hold", hold);
         archive & boost::make_nvp("receipt", receipt);
@@ -109,27 +93,6 @@ struct OrderFrame {
         archive & boost::make_nvp("for.parcel.items", for_parcel_items);
         archive & boost::make_nvp("parcel", parcel);
     }
-};
-
-enum class OrderPosition : std::int32_t {
-    start = 0,
-    reserve = 1,
-    errdefer_release = 2,
-    release = 3,
-    approval = 4,
-    after_approval = 5,
-    errdefer_refund = 6,
-    refund = 7,
-    charge = 8,
-    cooling_off = 9,
-    errdefer_recall = 10,
-    loop_recall = 11,
-    recall = 12,
-    loop_shipped = 13,
-    shipped = 14,
-    after_loop_shipped = 15,
-    on_run_returned = 16,
-    on_run_failed = 17,
 };
 
 }  // namespace order
@@ -153,42 +116,8 @@ template <> struct janus::type_info<order::OrderMsg> {
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::type_info<order::ShipmentFrame> {
-    static constexpr std::string_view name = "order.ShipmentFrame";
-    static constexpr bool is_plain = true;
-};
-template <> struct janus::type_info<order::ShipmentPosition> {
-    static constexpr std::string_view name = "order.ShipmentPosition";
-    static constexpr std::array<janus::EnumCase<order::ShipmentPosition>, 4> cases{{
-        {order::ShipmentPosition::start, "start"},
-        {order::ShipmentPosition::transit, "transit"},
-        {order::ShipmentPosition::on_run_returned, "on_run_returned"},
-        {order::ShipmentPosition::on_run_failed, "on_run_failed"}}};
-};
 template <> struct janus::type_info<order::OrderFrame> {
     static constexpr std::string_view name = "order.OrderFrame";
-};
-template <> struct janus::type_info<order::OrderPosition> {
-    static constexpr std::string_view name = "order.OrderPosition";
-    static constexpr std::array<janus::EnumCase<order::OrderPosition>, 18> cases{{
-        {order::OrderPosition::start, "start"},
-        {order::OrderPosition::reserve, "reserve"},
-        {order::OrderPosition::errdefer_release, "errdefer_release"},
-        {order::OrderPosition::release, "release"},
-        {order::OrderPosition::approval, "approval"},
-        {order::OrderPosition::after_approval, "after_approval"},
-        {order::OrderPosition::errdefer_refund, "errdefer_refund"},
-        {order::OrderPosition::refund, "refund"},
-        {order::OrderPosition::charge, "charge"},
-        {order::OrderPosition::cooling_off, "cooling_off"},
-        {order::OrderPosition::errdefer_recall, "errdefer_recall"},
-        {order::OrderPosition::loop_recall, "loop_recall"},
-        {order::OrderPosition::recall, "recall"},
-        {order::OrderPosition::loop_shipped, "loop_shipped"},
-        {order::OrderPosition::shipped, "shipped"},
-        {order::OrderPosition::after_loop_shipped, "after_loop_shipped"},
-        {order::OrderPosition::on_run_returned, "on_run_returned"},
-        {order::OrderPosition::on_run_failed, "on_run_failed"}}};
 };
 
 namespace order {
@@ -213,12 +142,13 @@ private:
     std::int64_t held = 0;
 };
 
-class Shipment : public janus::WorkflowGrain<Parcel, janus::Unit, ShipmentFrame> {
+class Shipment : public janus::WorkflowGrain<Parcel, janus::Unit> {
 public:
     Shipment(janus::String order_, std::int64_t number_)
         : order(std::move(order_)), number(number_) {}
 
     void janus_resume();
+    static janus::WorkflowTable const janus_steps;
 
 private:
     janus::String const order;
@@ -233,6 +163,7 @@ public:
 
     janus::Behaviour run(janus::Mailbox<Message>& inbox);
     janus::Task<> janus_resume();
+    static janus::WorkflowTable const janus_steps;
 
     void serialize(auto& archive, unsigned)
     {
@@ -280,7 +211,6 @@ template <> struct janus::actor_traits<order::Order> : janus::WorkflowTraits {
     static constexpr std::string_view name = "order.Order";
     using key = std::tuple<janus::String>;
     using workflow = janus::Workflow<order::Cart, janus::String>;
-    static constexpr std::array<std::string_view, 1> condition_steps{"approval"};
     static constexpr janus::ViewColumn columns[]{
         {"id", janus::ColumnType::text, janus::ColumnRole::key},
         status_column, step_column, error_column};

@@ -100,16 +100,14 @@ namespace queries::janus_schemas {
 
 janus::GrainSchema const Account{"queries.Account", R"json({
   "name": "queries.Account", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "i32", "String"],
+        "key": ["tuple", "i32", "String"],
   "state": ["struct", ["city", ["option", "String"]], ["balance", "i64"], ["tier", "queries.Tier"],
         ["visits", "u64"], ["notes", ["list", "String"]]],
   "view": {"name": "accounts",
         "columns": [["bank", "integer", "key"], ["owner", "text", "key"],
         ["city", "text", "indexed"], ["balance", "integer", "indexed"], ["tier", "text", "indexed"],
-        ["visits", "u64", "plain"]]},
-  "types": {
-    "queries.Tier": ["enum", ["Free", 0, "Free"], ["Gold", 1, "Gold"]]}
-})json"};
+        ["visits", "u64", "plain"]]}, "types": {
+    "queries.Tier": ["enum", ["Free", 0, "Free"], ["Gold", 1, "Gold"]]}})json"};
 
 }  // namespace queries::janus_schemas
 

@@ -161,10 +161,8 @@ namespace shop::janus_schemas {
 
 janus::GrainSchema const Shop{"shop.Shop", R"json({
   "name": "shop.Shop", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String", "i64"],
-  "state": ["struct", ["stock", ["map", ["tuple", "String", "i64"]]]],
-  "types": {}
-})json"};
+        "key": ["tuple", "String", "i64"],
+  "state": ["struct", ["stock", ["map", ["tuple", "String", "i64"]]]], "types": {}})json"};
 
 }  // namespace shop::janus_schemas
 

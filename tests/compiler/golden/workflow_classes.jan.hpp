@@ -74,24 +74,6 @@ struct PlainRow {
     }
 };
 
-struct WideFrame {
-    janus::Set<janus::String> defined;
-
-    friend bool operator==(WideFrame const&, WideFrame const&) = default;
-    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("defined", defined); }
-};
-
-enum class WidePosition : std::int32_t { start = 0, on_run_returned = 1 };
-
-struct PlainFrame {
-    janus::Set<janus::String> defined;
-
-    friend bool operator==(PlainFrame const&, PlainFrame const&) = default;
-    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("defined", defined); }
-};
-
-enum class PlainPosition : std::int32_t { start = 0, on_run_returned = 1 };
-
 }  // namespace workflow_classes
 
 template <> struct janus::type_info<workflow_classes::frame_> {
@@ -122,32 +104,12 @@ template <> struct janus::type_info<workflow_classes::PlainRow> {
     static constexpr std::string_view name = "workflow_classes.PlainRow";
     static constexpr bool is_plain = true;
 };
-template <> struct janus::type_info<workflow_classes::WideFrame> {
-    static constexpr std::string_view name = "workflow_classes.WideFrame";
-    static constexpr bool is_plain = true;
-};
-template <> struct janus::type_info<workflow_classes::WidePosition> {
-    static constexpr std::string_view name = "workflow_classes.WidePosition";
-    static constexpr std::array<janus::EnumCase<workflow_classes::WidePosition>, 2> cases{{
-        {workflow_classes::WidePosition::start, "start"},
-        {workflow_classes::WidePosition::on_run_returned, "on_run_returned"}}};
-};
-template <> struct janus::type_info<workflow_classes::PlainFrame> {
-    static constexpr std::string_view name = "workflow_classes.PlainFrame";
-    static constexpr bool is_plain = true;
-};
-template <> struct janus::type_info<workflow_classes::PlainPosition> {
-    static constexpr std::string_view name = "workflow_classes.PlainPosition";
-    static constexpr std::array<janus::EnumCase<workflow_classes::PlainPosition>, 2> cases{{
-        {workflow_classes::PlainPosition::start, "start"},
-        {workflow_classes::PlainPosition::on_run_returned, "on_run_returned"}}};
-};
 
 namespace workflow_classes {
 
 janus::Task<janus::Result<std::int64_t, janus::Error>> count_done();
 
-class Wide : public janus::WorkflowGrain<frame_, WorkflowGrain_, WideFrame> {
+class Wide : public janus::WorkflowGrain<frame_, WorkflowGrain_> {
 public:
     using Message = janus::OneOf<Other, janus::Workflow<frame_, WorkflowGrain_>, input_>;
 
@@ -155,6 +117,7 @@ public:
 
     janus::Behaviour run(janus::Mailbox<Message>& inbox);
     void janus_resume();
+    static janus::WorkflowTable const janus_steps;
 
     void serialize(auto& archive, unsigned)
     {
@@ -176,9 +139,10 @@ private:
     workflow_classes::Message last{""};
 };
 
-class Plain : public janus::WorkflowGrain<janus::Unit, janus::Unit, PlainFrame> {
+class Plain : public janus::WorkflowGrain<janus::Unit, janus::Unit> {
 public:
     void janus_resume();
+    static janus::WorkflowTable const janus_steps;
 };
 
 }  // namespace workflow_classes

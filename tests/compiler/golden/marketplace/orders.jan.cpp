@@ -2,7 +2,6 @@
 #define JANUS_GENERATED
 #include <orders.jan.hpp>
 #include <janus/detail/grain/make_grain_ref.hpp>
-#include <janus/detail/grain/workflow_frame.hpp>
 #include <janus/detail/task/bind_coroutine.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/http.hpp>
@@ -14,6 +13,33 @@
 namespace orders {
 
 // grain Order
+janus::WorkflowTable const Order::janus_steps{.hash = 0xa7d13a89b633a0e9,
+    .steps = {
+        {.name = "release", .kind = janus::StepKind::ask, .is_deferred = true,
+         .hashes = {0x49c619e70610dde5, 0x265de52bcc9f5118, 0x8cfa20bf744625bf},
+         .needs = {"fulfil.return.error", "fulfil.for.held.index", "fulfil.for.held.items",
+             "fulfil.held"}, .unused = {"fulfil.reserved"},
+         .pending = {{"release", 0x8cfa20bf744625bf}}},
+        {.name = "reserve", .kind = janus::StepKind::ask,
+         .hashes = {0x39cc9f4ea696f0c5, 0, 0xac04000111077d63},
+         .needs = {"fulfil.reserved", "fulfil.for.line.index", "fulfil.for.line.items",
+             "fulfil.line"}, .pending = {{"release", 0xc92b659c366d5696}}},
+        {.name = "refund", .kind = janus::StepKind::run, .is_deferred = true,
+         .hashes = {0x555b0040a8b0414e, 0x2ba86803673f55b0, 0x95b5a9f12f10c6e5},
+         .needs = {"fulfil.return.error"}, .unused = {"fulfil.reserved"},
+         .pending = {{"release", 0xae848ada72205443}, {"refund", 0x95b5a9f12f10c6e5}}},
+        {.name = "charge", .kind = janus::StepKind::run,
+         .hashes = {0xa9ace262b6fdfa74, 0xeeeeb83d97cca772, 0x2becc1b51595eeff},
+         .needs = {"fulfil.total"}, .unused = {"fulfil.reserved"},
+         .pending = {{"release", 0x7e1b77429edb68a7}, {"refund", 0x77b5a19a7117fc7a}}},
+        {.name = "pack", .kind = janus::StepKind::sleep,
+         .hashes = {0x4b043b2518f64e18, 0, 0x0a2c66f746e7de1e},
+         .unused = {"fulfil.reserved", "fulfil.total", "fulfil.is_paid"},
+         .pending = {{"release", 0x8302d59655310fe6}, {"refund", 0x0e9d86bdc8636386}}}},
+    .deferred = {{.steps = {"release"}, .needs = {"fulfil.reserved"}}, {.steps = {"refund"}}}};
+enum class OrderPosition {
+    start, release, reserve, refund, charge, pack, enter_release, enter_refund, enter_charge};
+
 janus::Behaviour Order::run(janus::Mailbox<Message>& inbox)
 {
     for (;;) {
@@ -39,286 +65,140 @@ bool Order::on_authorize(janus::Caller const& caller, Message const& message)
 janus::Task<> Order::janus_resume()
 {
     janus::FairTurn turn;
-    janus::String stored_step_result = janus::workflow_position();
-    OrderPosition position{};
-    if (stored_step_result == "") {
-        position = OrderPosition::start;
-    } else if (stored_step_result == "release") {
-        position = OrderPosition::release;
-    } else if (stored_step_result == "reserve") {
-        position = OrderPosition::reserve;
-    } else if (stored_step_result == "refund") {
-        position = OrderPosition::refund;
-    } else if (stored_step_result == "charge") {
-        position = OrderPosition::charge;
-    } else if (stored_step_result == "pack") {
-        position = OrderPosition::pack;
-    } else {
-        janus::String const& unknown = stored_step_result;
-        janus::workflow_stuck(janus::concat("this version has no step '", unknown, "'"));
-    }
-    janus::Error on_run_return_error;
     janus::Result<janus::Unit, janus::Error> fulfil_result;
-    for (;;) {
-        co_await turn;
-        switch (position) {
-        case OrderPosition::start: {
-            items = input.unwrap();
-            frame.fulfil_lines = input.unwrap();
-            frame.defined.insert("fulfil.lines");
-            janus::List<products::Line> zero;
-            frame.fulfil_reserved = std::move(zero);
-            frame.defined.insert("fulfil.reserved");
-            frame.defined.insert("errdefer release");
-            frame.fulfil_for_line_index = 0;
-            frame.defined.insert("fulfil.for.line.index");
-            frame.fulfil_for_line_items = frame.fulfil_lines;
-            frame.defined.insert("fulfil.for.line.items");
-            position = OrderPosition::loop_reserve;
-            continue;
+    switch (janus::workflow_position<OrderPosition>()) {
+    case OrderPosition::start: {
+        items = input.unwrap();
+        janus::List<products::Line> zero;
+        frame.fulfil_reserved = std::move(zero);
+        janus::workflow_defer("release");
+        frame.fulfil_for_line_index = 0;
+        frame.fulfil_for_line_items = input.unwrap();
+    }
+    loop_reserve:
+        if (frame.fulfil_for_line_index >= frame.fulfil_for_line_items.len()) {
+            goto after_loop_reserve;
         }
-        case OrderPosition::errdefer_release:
-            if (frame.defined.contains("errdefer release")) {
-                janus::frame_require(frame, "fulfil.reserved", "fulfil.return.error");
-                frame.fulfil_for_held_index = 0;
-                frame.defined.insert("fulfil.for.held.index");
-                frame.fulfil_for_held_items = frame.fulfil_reserved;
-                frame.defined.insert("fulfil.for.held.items");
-                position = OrderPosition::loop_release;
-                continue;
-            }
-            position = OrderPosition::fulfil_failed;
-            continue;
-        case OrderPosition::loop_release: {
-            if (frame.fulfil_for_held_index >= frame.fulfil_for_held_items.len()) {
-                position = OrderPosition::fulfil_failed;
-                continue;
-            }
-            frame.fulfil_held = frame.fulfil_for_held_items.at(frame.fulfil_for_held_index);
-            frame.defined.insert("fulfil.held");
-            janus::GrainRef<products::ProductMsg> product = janus::grain_ref<products::Product>(
-                frame.fulfil_held.seller, frame.fulfil_held.product);
-            janus::workflow_ask(
-                "release", true, product, products::ProductMsg::Release{frame.fulfil_held});
-            janus::frame_keep(
-                frame, "fulfil.lines", "fulfil.reserved", "fulfil.return.error",
-                "fulfil.for.held.index", "fulfil.for.held.items", "fulfil.held",
-                "errdefer release");
-            position = OrderPosition::release;
-            continue;
+        frame.fulfil_line = frame.fulfil_for_line_items.at(frame.fulfil_for_line_index);
+        co_return janus::workflow_ask(
+            "reserve",
+            janus::grain_ref<products::Product>(
+                frame.fulfil_line.seller, frame.fulfil_line.product),
+            products::ProductMsg::Reserve{frame.fulfil_line});
+    case OrderPosition::reserve:
+        if (janus::workflow_has_failed(frame.fulfil_return_error)) {
+            goto errdefer_release;
         }
-        case OrderPosition::release: {
-            janus::frame_allow(frame, "errdefer release");
-            janus::frame_require(
-                frame, "fulfil.return.error", "fulfil.for.held.index", "fulfil.for.held.items");
-            if (!janus::workflow_replied()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure_2 = step_result.error();
-                janus::workflow_deferred_failed(failure_2);
-            }
-            frame.fulfil_for_held_index = janus::add(frame.fulfil_for_held_index, 1);
-            position = OrderPosition::loop_release;
-            continue;
+        frame.fulfil_reserved.push(frame.fulfil_line);
+        frame.fulfil_for_line_index = janus::add(frame.fulfil_for_line_index, 1);
+        goto loop_reserve;
+    after_loop_reserve:
+        stage = Stage::Paying;
+        // The refund comes first, because a charge that has timed out may still have been made.
+        janus::workflow_defer("refund");
+        frame.fulfil_total =
+            janus::fused(input.unwrap()).map([](products::Line const& each) -> std::int64_t {
+                return janus::multiply(each.quantity, each.price);
+            }).sum();
+        [[fallthrough]];
+    case OrderPosition::enter_charge: {
+        janus::String id_2 = id;
+        std::int64_t const total = frame.fulfil_total;
+        co_return janus::workflow_run(
+            "charge",
+            janus::bind_coroutine(
+                [](janus::String id_3, std::int64_t total_2)
+                    -> janus::Task<janus::Result<bool, janus::Error>> {
+                    janus::Task<janus::Result<bool, janus::Error>> charge_task =
+                        orders::charge(id_3, total_2);
+                    janus::Result<bool, janus::Error> charge_result = co_await charge_task;
+                    co_return charge_result;
+                },
+                id_2,
+                total),
+            4);
+    }
+    case OrderPosition::charge:
+        if (janus::workflow_has_failed(frame.fulfil_return_error)) {
+            goto errdefer_refund;
         }
-        case OrderPosition::loop_reserve: {
-            if (frame.fulfil_for_line_index >= frame.fulfil_for_line_items.len()) {
-                position = OrderPosition::after_loop_reserve;
-                continue;
-            }
-            frame.fulfil_line = frame.fulfil_for_line_items.at(frame.fulfil_for_line_index);
-            frame.defined.insert("fulfil.line");
-            janus::GrainRef<products::ProductMsg> product = janus::grain_ref<products::Product>(
-                frame.fulfil_line.seller, frame.fulfil_line.product);
-            janus::workflow_ask(
-                "reserve", false, product, products::ProductMsg::Reserve{frame.fulfil_line});
-            janus::frame_keep(
-                frame, "fulfil.lines", "fulfil.reserved", "fulfil.for.line.index",
-                "fulfil.for.line.items", "fulfil.line", "errdefer release");
-            position = OrderPosition::reserve;
-            continue;
+        frame.fulfil_is_paid = janus::workflow_value<bool>();
+        if (!frame.fulfil_is_paid) {
+            frame.fulfil_return_error = janus::Error{"declined"};
+            goto errdefer_refund;
         }
-        case OrderPosition::reserve: {
-            janus::frame_allow(frame, "errdefer release");
-            janus::frame_require(
-                frame, "fulfil.lines", "fulfil.reserved", "fulfil.for.line.index",
-                "fulfil.for.line.items", "fulfil.line");
-            if (!janus::workflow_replied()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure_2 = step_result.error();
-                frame.fulfil_return_error = failure_2;
-                frame.defined.insert("fulfil.return.error");
-                position = OrderPosition::errdefer_release;
-                continue;
-            }
-            frame.fulfil_reserved.push(frame.fulfil_line);
-            frame.fulfil_for_line_index = janus::add(frame.fulfil_for_line_index, 1);
-            position = OrderPosition::loop_reserve;
-            continue;
+        stage = Stage::Packing;
+        co_return janus::workflow_sleep("pack", config::Config::current().packing_time);
+    case OrderPosition::pack:
+        if (janus::workflow_has_failed(frame.fulfil_return_error)) {
+            goto errdefer_refund;
         }
-        case OrderPosition::after_loop_reserve:
-            stage = Stage::Paying;
-            // The refund comes first, because a charge that has timed out may still have been made.
-            frame.defined.insert("errdefer refund");
-            frame.fulfil_total =
-                janus::fused(frame.fulfil_lines).map(
-                    [](products::Line const& each) -> std::int64_t {
-                        return janus::multiply(each.quantity, each.price);
-                    }).sum();
-            frame.defined.insert("fulfil.total");
-            janus::workflow_run("charge", false, 4);
-            janus::frame_keep(
-                frame, "fulfil.lines", "fulfil.reserved", "fulfil.total", "errdefer release",
-                "errdefer refund");
-            position = OrderPosition::charge;
-            continue;
-        case OrderPosition::errdefer_refund:
-            if (frame.defined.contains("errdefer refund")) {
-                janus::frame_require(frame, "fulfil.return.error");
-                janus::workflow_run("refund", true);
-                janus::frame_keep(
-                    frame, "fulfil.lines", "fulfil.reserved", "fulfil.return.error",
-                    "errdefer release", "errdefer refund");
-                position = OrderPosition::refund;
-                continue;
+        // These posts are committed together with the end of the order, and arrive exactly once.
+        {
+            janus::List<products::Line> const items_2 = input.unwrap();
+            for (products::Line const& sold : items_2) {
+                co_await turn;
+                janus::grain_ref<products::Product>(sold.seller, sold.product).post(
+                    products::ProductMsg::Sell{sold});
             }
-            position = OrderPosition::errdefer_release;
-            continue;
-        case OrderPosition::refund: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            janus::frame_require(frame, "fulfil.return.error");
-            {
-                janus::String id_2 = id;
-                if (!janus::workflow_ran(
-                    janus::bind_coroutine(
-                        [](janus::String id_3)
-                            -> janus::Task<janus::Result<janus::Unit, janus::Error>> {
-                            janus::Task<janus::Result<janus::Unit, janus::Error>> refund_task =
-                                orders::refund(id_3);
-                            janus::Result<janus::Unit, janus::Error> refund_result =
-                                co_await refund_task;
-                            co_return refund_result;
-                        },
-                        id_2))) {
-                    co_return;
-                }
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure_2 = step_result.error();
-                janus::workflow_deferred_failed(failure_2);
-            }
-            position = OrderPosition::errdefer_release;
-            continue;
+            stage = Stage::Shipped;
+            goto fulfil_returned;
         }
-        case OrderPosition::charge: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            janus::frame_require(frame, "fulfil.lines", "fulfil.total");
-            {
-                janus::String id_2 = id;
-                std::int64_t const total = frame.fulfil_total;
-                if (!janus::workflow_ran(
-                    janus::bind_coroutine(
-                        [](janus::String id_3, std::int64_t total_2)
-                            -> janus::Task<janus::Result<bool, janus::Error>> {
-                            janus::Task<janus::Result<bool, janus::Error>> charge_task =
-                                orders::charge(id_3, total_2);
-                            janus::Result<bool, janus::Error> charge_result = co_await charge_task;
-                            co_return charge_result;
-                        },
-                        id_2,
-                        total))) {
-                    co_return;
-                }
-            }
-            janus::Result<bool, janus::Error> step_result = janus::workflow_outcome<bool>();
-            if (step_result.is_error()) {
-                janus::Error const& failure_2 = step_result.error();
-                frame.fulfil_return_error = failure_2;
-                frame.defined.insert("fulfil.return.error");
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            frame.fulfil_is_paid = *step_result;
-            frame.defined.insert("fulfil.is_paid");
-            if (!frame.fulfil_is_paid) {
-                frame.fulfil_return_error = janus::Error{"declined"};
-                frame.defined.insert("fulfil.return.error");
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            stage = Stage::Packing;
-            janus::workflow_sleep("pack", false, config::Config::current().packing_time);
-            janus::frame_keep(
-                frame, "fulfil.lines", "fulfil.reserved", "fulfil.total", "fulfil.is_paid",
-                "errdefer release", "errdefer refund");
-            position = OrderPosition::pack;
-            continue;
+        break;
+    fulfil_returned:
+        fulfil_result = janus::ok;
+        goto after_fulfil;
+    fulfil_failed:
+        fulfil_result = janus::Result<janus::Unit, janus::Error>(frame.fulfil_return_error);
+    after_fulfil:
+        if (fulfil_result.is_error()) {
+            janus::Error e = fulfil_result.error();
+            failure = janus::error_name(e);
+            co_return janus::workflow_fail(e);
         }
-        case OrderPosition::pack: {
-            janus::frame_allow(frame, "errdefer release", "errdefer refund");
-            janus::frame_require(frame, "fulfil.lines");
-            if (!janus::workflow_slept()) {
-                co_return;
-            }
-            janus::Result<janus::Unit, janus::Error> step_result =
-                janus::Result<janus::Unit, janus::Error>(janus::workflow_outcome<janus::Unit>());
-            if (step_result.is_error()) {
-                janus::Error const& failure_2 = step_result.error();
-                frame.fulfil_return_error = failure_2;
-                frame.defined.insert("fulfil.return.error");
-                position = OrderPosition::errdefer_refund;
-                continue;
-            }
-            // These posts are committed together with the end of the order, and arrive exactly once.
-            {
-                janus::List<products::Line> const items_2 = frame.fulfil_lines;
-                for (products::Line const& sold : items_2) {
-                    co_await turn;
-                    janus::grain_ref<products::Product>(sold.seller, sold.product).post(
-                        products::ProductMsg::Sell{sold});
-                }
-                stage = Stage::Shipped;
-                position = OrderPosition::fulfil_returned;
-                continue;
-            }
-            break;
+        co_return janus::workflow_return();
+    errdefer_refund:
+        if (!janus::workflow_is_deferred("refund")) {
+            goto errdefer_release;
         }
-        case OrderPosition::fulfil_returned:
-            fulfil_result = janus::ok;
-            position = OrderPosition::after_fulfil;
-            continue;
-        case OrderPosition::fulfil_failed:
-            fulfil_result = janus::Result<janus::Unit, janus::Error>(frame.fulfil_return_error);
-            position = OrderPosition::after_fulfil;
-            continue;
-        case OrderPosition::after_fulfil:
-            if (fulfil_result.is_error()) {
-                janus::Error e = fulfil_result.error();
-                failure = janus::error_name(e);
-                on_run_return_error = e;
-                position = OrderPosition::on_run_failed;
-                continue;
-            }
-            position = OrderPosition::on_run_returned;
-            continue;
-        case OrderPosition::on_run_returned:
-            janus::workflow_return();
-            janus::frame_keep(frame);
-            co_return;
-        case OrderPosition::on_run_failed:
-            janus::workflow_fail(on_run_return_error);
-            janus::frame_keep(frame);
-            co_return;
+        [[fallthrough]];
+    case OrderPosition::enter_refund: {
+        janus::String id_2 = id;
+        co_return janus::workflow_run(
+            "refund",
+            janus::bind_coroutine(
+                [](janus::String id_3) -> janus::Task<janus::Result<janus::Unit, janus::Error>> {
+                    janus::Task<janus::Result<janus::Unit, janus::Error>> refund_task =
+                        orders::refund(id_3);
+                    janus::Result<janus::Unit, janus::Error> refund_result = co_await refund_task;
+                    co_return refund_result;
+                },
+                id_2));
+    }
+    case OrderPosition::refund:
+        janus::workflow_require_success();
+    errdefer_release:
+        if (!janus::workflow_is_deferred("release")) {
+            goto fulfil_failed;
         }
+        frame.fulfil_for_held_index = 0;
+        frame.fulfil_for_held_items = frame.fulfil_reserved;
+    loop_release:
+        if (frame.fulfil_for_held_index >= frame.fulfil_for_held_items.len()) {
+            goto fulfil_failed;
+        }
+        frame.fulfil_held = frame.fulfil_for_held_items.at(frame.fulfil_for_held_index);
+        [[fallthrough]];
+    case OrderPosition::enter_release:
+        co_return janus::workflow_ask(
+            "release",
+            janus::grain_ref<products::Product>(
+                frame.fulfil_held.seller, frame.fulfil_held.product),
+            products::ProductMsg::Release{frame.fulfil_held});
+    case OrderPosition::release:
+        janus::workflow_require_success();
+        frame.fulfil_for_held_index = janus::add(frame.fulfil_for_held_index, 1);
+        goto loop_release;
     }
 }
 
@@ -396,62 +276,25 @@ namespace orders::janus_schemas {
 
 janus::GrainSchema const Order{"orders.Order", R"json({
   "name": "orders.Order", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String", "String"],
+        "key": ["tuple", "String", "String"],
   "state": ["struct", ["status", "WorkflowStatus"], ["items", ["list", "products.Line"]],
         ["stage", "orders.Stage"], ["failure", ["option", "String"]], ["step", "String"],
         ["error", "String"], ["input", ["option", ["list", "products.Line"]]],
         ["output", ["option", ["tuple"]]], ["frame", "orders.OrderFrame"]],
   "view": {"name": "", "columns": [["buyer", "text", "key"], ["id", "text", "key"],
         ["status", "text", "indexed"], ["step", "text", "plain"], ["error", "text", "plain"]]},
-  "workflow": {"steps": [
-    {"name": "release", "kind": "ask", "type": ["tuple"],
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.return.error", "fulfil.for.held.index",
-        "fulfil.for.held.items", "fulfil.held", "errdefer release"],
-        "needs": ["fulfil.return.error", "fulfil.for.held.index", "fulfil.for.held.items"],
-        "next": ["release"], "loops": ["for.held release"], "changes": [6]},
-    {"name": "reserve", "kind": "ask", "type": ["tuple"],
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.for.line.index", "fulfil.for.line.items",
-        "fulfil.line", "errdefer release"],
-        "needs": ["fulfil.lines", "fulfil.reserved", "fulfil.for.line.index",
-        "fulfil.for.line.items", "fulfil.line"], "next": ["reserve", "release", "charge"],
-        "forward": ["charge", "release"], "loops": ["for.line reserve"], "changes": [1, 2, 6]},
-    {"name": "refund", "kind": "run", "type": ["tuple"],
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.return.error", "errdefer release",
-        "errdefer refund"], "needs": ["fulfil.return.error"], "next": ["release"],
-        "forward": ["release"], "changes": [6]},
-    {"name": "charge", "kind": "run", "type": "bool",
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.total", "errdefer release",
-        "errdefer refund"], "needs": ["fulfil.lines", "fulfil.total"],
-        "next": ["pack", "refund", "release"], "forward": ["pack", "refund", "release"],
-        "changes": [3, 6]},
-    {"name": "pack", "kind": "sleep", "type": ["tuple"],
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.total", "fulfil.is_paid",
-        "errdefer release", "errdefer refund"], "needs": ["fulfil.lines"],
-        "next": ["refund", "release"], "forward": ["refund", "release"], "changes": [4, 5, 6]}],
-        "deferred": [
-    {"name": "errdefer release", "kind": "errdefer",
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.return.error"],
-        "needs": ["fulfil.reserved", "fulfil.return.error"], "marks": ["errdefer release"]},
-    {"name": "errdefer refund", "kind": "errdefer",
-        "has": ["fulfil.lines", "fulfil.reserved", "fulfil.return.error", "errdefer release"],
-        "needs": ["fulfil.return.error"], "marks": ["errdefer refund"]}],
-        "changes": ["change of `items`", "change of `reserved`", "change of `stage`",
-        "change of `stage`", "message `Sell`", "change of `stage`", "change of `failure`"]},
-  "in_place": [["frame"]],
-  "types": {
+  "in_place": [["frame"]], "is_workflow": true, "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
-    "orders.OrderFrame": ["struct", ["defined", ["set", "String"]],
+    "orders.OrderFrame": ["struct",
         ["fulfil.return.error", ["struct", ["name", "String"], ["text", "String"]]],
-        ["fulfil.lines", ["list", "products.Line"]], ["fulfil.reserved", ["list", "products.Line"]],
-        ["fulfil.for.held.index", "i64"], ["fulfil.for.held.items", ["list", "products.Line"]],
-        ["fulfil.held", "products.Line"], ["fulfil.for.line.index", "i64"],
-        ["fulfil.for.line.items", ["list", "products.Line"]], ["fulfil.line", "products.Line"],
-        ["fulfil.total", "i64"], ["fulfil.is_paid", "bool"]],
+        ["fulfil.reserved", ["list", "products.Line"]], ["fulfil.for.held.index", "i64"],
+        ["fulfil.for.held.items", ["list", "products.Line"]], ["fulfil.held", "products.Line"],
+        ["fulfil.for.line.index", "i64"], ["fulfil.for.line.items", ["list", "products.Line"]],
+        ["fulfil.line", "products.Line"], ["fulfil.total", "i64"], ["fulfil.is_paid", "bool"]],
     "orders.Stage": ["enum", ["Reserving", 0, "Reserving"], ["Paying", 1, "Paying"],
         ["Packing", 2, "Packing"], ["Shipped", 3, "Shipped"]],
     "products.Line": ["struct", ["seller", "String"], ["product", "String"], ["quantity", "i64"],
-        ["price", "i64"]]}
-})json"};
+        ["price", "i64"]]}})json"};
 
 }  // namespace orders::janus_schemas

@@ -65,9 +65,7 @@ struct OrderRow {
 };
 
 struct OrderFrame {
-    janus::Set<janus::String> defined;
     janus::Error fulfil_return_error;
-    janus::List<products::Line> fulfil_lines;
     janus::List<products::Line> fulfil_reserved;
     std::int64_t fulfil_for_held_index = 0;
     janus::List<products::Line> fulfil_for_held_items;
@@ -81,9 +79,7 @@ struct OrderFrame {
     friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
     void serialize(auto& archive, unsigned)
     {
-        archive & boost::make_nvp("defined", defined);
         archive & boost::make_nvp("fulfil.return.error", fulfil_return_error);
-        archive & boost::make_nvp("fulfil.lines", fulfil_lines);
         archive & boost::make_nvp("fulfil.reserved", fulfil_reserved);
         archive & boost::make_nvp("fulfil.for.held.index", fulfil_for_held_index);
         archive & boost::make_nvp("fulfil.for.held.items", fulfil_for_held_items);
@@ -94,25 +90,6 @@ struct OrderFrame {
         archive & boost::make_nvp("fulfil.total", fulfil_total);
         archive & boost::make_nvp("fulfil.is_paid", fulfil_is_paid);
     }
-};
-
-enum class OrderPosition : std::int32_t {
-    start = 0,
-    errdefer_release = 1,
-    loop_release = 2,
-    release = 3,
-    loop_reserve = 4,
-    reserve = 5,
-    after_loop_reserve = 6,
-    errdefer_refund = 7,
-    refund = 8,
-    charge = 9,
-    pack = 10,
-    fulfil_returned = 11,
-    fulfil_failed = 12,
-    after_fulfil = 13,
-    on_run_returned = 14,
-    on_run_failed = 15,
 };
 
 }  // namespace orders
@@ -141,26 +118,6 @@ template <> struct janus::type_info<orders::OrderRow> {
 template <> struct janus::type_info<orders::OrderFrame> {
     static constexpr std::string_view name = "orders.OrderFrame";
 };
-template <> struct janus::type_info<orders::OrderPosition> {
-    static constexpr std::string_view name = "orders.OrderPosition";
-    static constexpr std::array<janus::EnumCase<orders::OrderPosition>, 16> cases{{
-        {orders::OrderPosition::start, "start"},
-        {orders::OrderPosition::errdefer_release, "errdefer_release"},
-        {orders::OrderPosition::loop_release, "loop_release"},
-        {orders::OrderPosition::release, "release"},
-        {orders::OrderPosition::loop_reserve, "loop_reserve"},
-        {orders::OrderPosition::reserve, "reserve"},
-        {orders::OrderPosition::after_loop_reserve, "after_loop_reserve"},
-        {orders::OrderPosition::errdefer_refund, "errdefer_refund"},
-        {orders::OrderPosition::refund, "refund"},
-        {orders::OrderPosition::charge, "charge"},
-        {orders::OrderPosition::pack, "pack"},
-        {orders::OrderPosition::fulfil_returned, "fulfil_returned"},
-        {orders::OrderPosition::fulfil_failed, "fulfil_failed"},
-        {orders::OrderPosition::after_fulfil, "after_fulfil"},
-        {orders::OrderPosition::on_run_returned, "on_run_returned"},
-        {orders::OrderPosition::on_run_failed, "on_run_failed"}}};
-};
 
 namespace orders {
 
@@ -184,6 +141,7 @@ public:
     janus::Behaviour run(janus::Mailbox<Message>& inbox);
     bool on_authorize(janus::Caller const& caller, Message const& message);
     janus::Task<> janus_resume();
+    static janus::WorkflowTable const janus_steps;
 
     void serialize(auto& archive, unsigned)
     {

@@ -151,15 +151,13 @@ namespace products::janus_schemas {
 
 janus::GrainSchema const Product{"products.Product", R"json({
   "name": "products.Product", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String", "String"],
+        "key": ["tuple", "String", "String"],
   "state": ["struct", ["stock", "i64"], ["price", "i64"], ["reserved", "i64"], ["sold", "i64"],
         ["revenue", "i64"]],
   "view": {"name": "products",
         "columns": [["seller", "text", "key"], ["name", "text", "key"],
         ["stock", "integer", "indexed"], ["price", "integer", "plain"],
         ["reserved", "integer", "plain"], ["sold", "integer", "plain"],
-        ["revenue", "integer", "plain"]]},
-  "types": {}
-})json"};
+        ["revenue", "integer", "plain"]]}, "types": {}})json"};
 
 }  // namespace products::janus_schemas

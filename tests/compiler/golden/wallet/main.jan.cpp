@@ -223,9 +223,9 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
         co_return janus::http_json(*std::move(by_city_result));
     } else if (method == "POST" && segments.len() == 2 && segments.at(0) == "accounts") {
         janus::String const& owner = segments.at(1);
-        janus::ActorRef<AccountMsg> account = janus::grain<Account>(owner);
         auto open_request = janus::ask_with_key(
-            account, AccountMsg::Open{form.get("city").unwrap_or(""), form.get("webhook")}, key);
+            janus::grain<Account>(owner),
+            AccountMsg::Open{form.get("city").unwrap_or(""), form.get("webhook")}, key);
         janus::Result<janus::Unit> open_reply = co_await open_request;
         outcome = open_reply;
     } else if (method == "POST"
@@ -310,22 +310,16 @@ template struct janus::grain_table<main_::Webhook>;
 namespace main_::janus_schemas {
 
 janus::GrainSchema const Account{"main.Account", R"json({
-  "name": "main.Account", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String"],
+  "name": "main.Account", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
   "state": ["struct", ["city", ["option", "String"]], ["balance", "i64"],
         ["webhook", ["option", "String"]], ["entries", ["list", "String"]]],
   "view": {"name": "accounts",
         "columns": [["owner", "text", "key"], ["city", "text", "indexed"],
-        ["balance", "integer", "plain"]]},
-  "types": {}
-})json"};
+        ["balance", "integer", "plain"]]}, "types": {}})json"};
 
 janus::GrainSchema const Webhook{"main.Webhook", R"json({
-  "name": "main.Webhook", "revision": 1, "migrates": [], "steps": [],
-  "key": ["tuple", "String"],
-  "state": ["struct"],
-  "types": {}
-})json"};
+  "name": "main.Webhook", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
+  "state": ["struct"], "types": {}})json"};
 
 }  // namespace main_::janus_schemas
 

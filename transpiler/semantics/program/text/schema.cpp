@@ -472,8 +472,8 @@ std::string grain_schema(Program const& program, Actor const& actor, SchemaWrite
 {
     Texts const state = writer.fields(actor.state, {});
     more += session_member(actor, writer);
-    more += actor.workflow ? "\n  \"is_workflow\": true," : "";
     more += places_member("in_place", actor.in_place);
+    more += actor.workflow ? " \"is_workflow\": true," : "";
     more += arguments_member(program, actor, writer);
     more += actor.options.refuses_unknown ? "\n  \"refuses_unknown\": true," : "";
     Texts migrates, steps, key, types;
