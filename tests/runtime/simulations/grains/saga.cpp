@@ -189,6 +189,8 @@ void Saga::take_outcome()
     auto const outcome = janus::workflow_outcome<void>();
     if (failure_.is_some()) {
         if (outcome.is_error()) {
+            ledger.expect(outcome.error().name() != "Cancelled", Rule::workflows,
+                          "a cancellation ends a deferred step");
             janus::workflow_deferred_failed(outcome.error());
         } else if (step.is_undone) {
             note("undid");
