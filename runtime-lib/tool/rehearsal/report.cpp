@@ -116,10 +116,17 @@ bool Report::has_finding_at(std::string const& place) const
 
 bool Report::is_accepted(Finding const& finding) const
 {
+    // To accept the review of a step is not to accept that a rollback stops there.
+    bool const stops_workflow =
+        finding.is_refusal() && std::ranges::any_of(findings_, [&](Finding const& other) {
+            return !other.first.workflow.empty() && other.first.place == finding.first.place;
+        });
     return std::ranges::any_of(accepted_, [&](std::string const& word) {
-        return word == no_rollback_word ? finding.is_refusal()
-                                        : !word.empty() && (word == finding.first.place ||
-                                                            word == finding.first.workflow);
+        if (word == no_rollback_word) {
+            return finding.is_refusal();
+        }
+        return !stops_workflow && !word.empty() &&
+               (word == finding.first.place || word == finding.first.workflow);
     });
 }
 

@@ -102,6 +102,6 @@ test "an order ends" do
 end
 TEXT
 sed 's/price: i64 }/price: i64, rating: i64 = 0 }/' plain/quotes.jan >rated/quotes.jan
-run test --upgrade-from plain --seeds 10 rated/quotes.jan
+run test --upgrade-from plain --seeds 10 --accept quotes.Order.wait rated/quotes.jan
 expect_report 1 'is stuck at the step .* only another version'
 finish
