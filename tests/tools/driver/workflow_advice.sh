@@ -13,6 +13,7 @@ done
 mapfile -t names < <(sed -nE 's/^ +\| "(.*)" => do$/\1/p' o/shop.jan)
 run run --store shop.db o/shop.jan -- start "${names[@]}"
 expect_code 0
+! grep W0080 error || fail "an errdefer is blamed for an error in another arm"
 
 run schema diff --store shop.db o/shop.jan f/shop.jan
 expect_code 1
