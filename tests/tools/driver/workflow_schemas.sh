@@ -258,6 +258,28 @@ review both 's/> input/> 2 * input/'
 safe '^$' '/let is_last/d; s/when is_last/unless not (seats > input)/
     s/rows \+= 1/rows = rows + 1/'
 
+# A script computes its variables at each start, and printing shows the names of fields.
+release <<'END'
+struct Price { cents: i64 }
+func rate() -> i64 do 3 end
+let fee = if args().is_empty do rate() * 2 else 1 end
+let (low, high) = (10, 20)
+println("started")
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(input) do
+        println(Price { cents: fee }, low)
+        step.sleep("wait", 1.days)?
+        println(Price { cents: fee }, low)
+    end
+end
+END
+review wait 's/\* 2/* 4/'
+review wait 's/do 3 end/do 5 end/'
+review wait 's/cents/amount/; 1s/amount/@was("cents") &/'
+review wait 's/10, 20/11, 20/'
+review wait 's/low, high/high, low/'
+safe '^$' 's/rate/tariff/'
+
 # An error is stored while the deferred block runs, and matched afterwards.
 release <<'END'
 error Payment { Declined { code: i64 }, Expired }

@@ -126,15 +126,14 @@ private:
 
     Term const* global_value(Global const& global)
     {
-        if (global.deferred || !global.initial) {
-            return out_.read(variables_.add_named(digest_of("global", global.name)));
-        }
         // Each process sets a variable to its initial value again.
-        Term const* const initial = initial_value(*global.initial);
-        return global.mutable_ ? out_.operation(digest_of("transient"),
-                                                {initial, out_.read(variables_.add_named(
-                                                              digest_of("global", global.name)))})
-                               : initial;
+        Term const* const initial =
+            global.initial ? initial_value(*global.initial) : calls_.declaration_in_script(global);
+        if (global.initial && !global.mutable_) {
+            return initial;
+        }
+        Term const* const read = out_.read(variables_.add_named(digest_of("global", global.name)));
+        return out_.operation(digest_of("transient"), {initial, read});
     }
 
     /// An instance keeps the initial values of the version that has started it. Zero values are

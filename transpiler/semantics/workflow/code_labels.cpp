@@ -136,7 +136,8 @@ Insight insight_of(Expr const& node)
         if (which == Intrinsic::min || which == Intrinsic::max || which == Intrinsic::hash) {
             return Insight::everything;
         }
-        return which == Intrinsic::to_text || which == Intrinsic::format_text ||
+        bool const prints = which >= Intrinsic::print && which <= Intrinsic::log;
+        return prints || which == Intrinsic::to_text || which == Intrinsic::format_text ||
                        which == Intrinsic::error_name
                    ? Insight::text
                    : Insight::none;

@@ -31,6 +31,38 @@ Local const* root_of_path(Expr const& path)
     return path.kind == ExprKind::local ? as<LocalRef>(path).local : nullptr;
 }
 
+Term const* GraphCalls::declaration_in_script(Global const& global)
+{
+    auto const declares_it = [&](Stmt* one) {
+        return one->kind == StmtKind::let && as<Let>(*one).global == &global;
+    };
+    Function const* const main = global.deferred && global.module ? global.module->main : nullptr;
+    if (!main || !main->body || main->body->kind != ExprKind::block) {
+        return out_.unit();
+    }
+    for (Stmt* const statement : as<Block>(*main->body).statements) {
+        if (declares_it(statement)) {
+            return add({as<Let>(*statement).value});
+        }
+        // A `let` with a pattern is followed by one for each of its variables, in a block.
+        Expr* const block =
+            statement->kind == StmtKind::expression ? as<ExprStmt>(*statement).value : nullptr;
+        if (!block || block->kind != ExprKind::block) {
+            continue;
+        }
+        auto const& parts = as<Block>(*block).statements;
+        if (auto const own = std::ranges::find_if(parts, declares_it); own != parts.end()) {
+            Let const& whole = as<Let>(*parts.front());
+            std::vector<Expr*> literals;
+            std::vector<Local*> locals;
+            Digest const pattern = label_of(whole.pattern, literals, locals);
+            return out_.operation(digest_of(pattern, static_cast<std::size_t>(own - parts.begin())),
+                                  {add({whole.value})});
+        }
+    }
+    return out_.unit();
+}
+
 bool GraphCalls::can_inline(Call const& node)
 {
     Function const& callee = *node.function;

@@ -24,6 +24,8 @@ public:
     /// Adds the callee of the node, and the impls and the defaults that the node may run.
     void add_implicit_code(Expr& node, Terms& terms);
     Term const* zero_of(TypeRef type);
+    /// Returns the term for the code with which a script declares the variable, or else unit.
+    Term const* declaration_in_script(Global const& global);
 
     /// Users must be free to repair an effect, so the code that it calls counts only by its name.
     bool is_in_effect = false;
