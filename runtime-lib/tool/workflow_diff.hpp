@@ -11,9 +11,9 @@ inline bool is_workflow(Schema const& schema)
     return schema.facts.as_object().contains("is_workflow");
 }
 
-/// Appends the differences in the steps and the fields of a workflow. Only a change that is proven
-/// harmless is no error. With a census, a change is an error only if an instance is at an affected
-/// step or can still reach one.
+/// Appends the differences in the steps and the fields of a workflow. A change is an error unless
+/// it is proven harmless. With a census, it is an error only if an instance is at an affected step
+/// or can still reach one.
 void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus const* census,
                        std::vector<Difference>& all);
 

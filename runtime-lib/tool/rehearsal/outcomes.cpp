@@ -17,7 +17,7 @@ namespace {
 constexpr std::uint64_t outcome_seeds = 8;
 // Two restarts of a version are enough to show which of their values vary.
 constexpr std::uint64_t restart_seeds = 2;
-// Of the instances that take the same steps in a test, only this many are handed over.
+// A test hands over at most this many instances that take the same steps.
 constexpr std::size_t max_alike_instances = 3;
 // An instance is handed over in so many iterations of a loop, and after so many messages in a step.
 constexpr std::int64_t max_repeated_points = 2;

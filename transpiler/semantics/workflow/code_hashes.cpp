@@ -388,7 +388,7 @@ private:
         }
     }
 
-    /// Of the pending blocks, the hash covers `included`, and those that a loop registers again.
+    /// The hash covers the pending block `included`, and those that a loop registers again.
     Digest hash_code_after(Deferred const* included)
     {
         Inclusion const chosen{[&](Deferred const& block) -> std::optional<bool> {

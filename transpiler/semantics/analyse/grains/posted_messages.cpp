@@ -117,7 +117,7 @@ void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
     if (actor && actor->posts) {
         posts = posts_of(*actor);
     } else if (function && !function->actor) {
-        posts = posts_of(*function); // Its sender is a workflow, which is stored after every turn.
+        posts = posts_of(*function); // The sender is a workflow, which is stored after every turn.
     }
     for (IntrinsicCall const* const post : posts) {
         if (is_durable_call(*post)) {

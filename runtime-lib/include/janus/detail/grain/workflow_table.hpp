@@ -36,7 +36,7 @@ struct WorkflowStep {
     Hashes hashes = {};
     StoredNames needs = {};    ///< An instance that lacks one of these variables is `Stuck`.
     StoredNames optional = {}; ///< These are null if the instance has never set them.
-    /// The same for options whose last value may be from an earlier iteration of a loop.
+    /// These are like `optional`, but their values may be from an earlier iteration of a loop.
     StoredNames optional_in_loop = {};
     StoredNames unused = {};                          ///< No later code reads these.
     std::initializer_list<PendingBlock> pending = {}; ///< In the order of their registration.
