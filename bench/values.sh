@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Counts the instructions of loops that could copy a collection, against their best hand-written
-# forms, and those of three programs against plain C++. Each count excludes that of the same run
-# without elements. Fails if the outputs differ or a ratio exceeds its limit. `./dev bench values`
-# calls this script.
+# forms, those of three programs against plain C++, and those of a set with chosen keys against
+# plain ones. Each count excludes that of the same run without elements. Fails if the outputs differ
+# or a ratio exceeds its limit. `./dev bench values` calls this script.
 #   values.sh BUILD
 set -euo pipefail
 shopt -s inherit_errexit
@@ -55,4 +55,8 @@ for name in strings maps orders; do
     "$JANUS_CXX" -std=c++20 -O2 -DNDEBUG "$sources/$name.cpp" -o "$name.plain"
     row "$name" 20000 1.2 "./$name --workers 1 N" "./$name.plain N"
 done
+
+printf '\n%-12s%12s%12s%8s\n' keys chosen plain ratio
+"$janusc" build "$sources/keys.jan" -o keys >log
+row integers 12000 2 "./keys --workers 1 chosen N" "./keys --workers 1 plain N"
 exit $status

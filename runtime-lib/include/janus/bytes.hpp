@@ -91,6 +91,6 @@ private:
 template <> struct std::hash<janus::Bytes> {
     std::size_t operator()(janus::Bytes const& bytes) const noexcept
     {
-        return janus::detail::hash_bytes(bytes.view());
+        return janus::hash_of(bytes);
     }
 };

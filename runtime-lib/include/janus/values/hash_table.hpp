@@ -2,15 +2,18 @@
 // HashTable is the storage of HashMap and Set. Entries are kept in a dense array in insertion
 // order, and are found through an index of 32-bit positions with linear probing. A removed entry
 // leaves a hole until the next rebuild. The table is not thread-safe; its owners copy on write.
+// The hashes are seeded, which no program can observe, because a table iterates in insertion order.
 
 #include <cstddef>
 #include <cstdint>
 #include <stdexcept>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include <janus/option.hpp>
+#include <janus/values/hash.hpp>
 #include <janus/values/journal.hpp>
 #include <janus/values/table_keys.hpp>
 #include <janus/values/value_memory.hpp>
@@ -43,13 +46,13 @@ public:
 
     template <class Key> Entry const* find(Key const& key) const
     {
-        std::size_t const at = position(key, detail::table_hash(key));
+        std::size_t const at = position(key, hash_key(key));
         return at == missing ? nullptr : &*slots_[at].entry;
     }
     // Returns the entry with that key for changing it, or null.
     template <class Key> Entry* change(Key const& key)
     {
-        std::size_t const at = position(key, detail::table_hash(key));
+        std::size_t const at = position(key, hash_key(key));
         if (at == missing) {
             return nullptr;
         }
@@ -60,19 +63,26 @@ public:
     // Returns the entry with that key, and whether it was just created by `make()`.
     template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
     {
-        auto const hash = detail::table_hash(key);
+        std::uint32_t hash = hash_key(key);
         if (std::size_t const at = position(key, hash); at != missing) {
             if constexpr (!std::is_same_v<Key, Entry>) { // An element of a set cannot change.
                 journal_.note(slots_[at].number);
             }
             return {&*slots_[at].entry, false};
         }
+        if constexpr (!std::is_integral_v<Key> && !std::is_same_v<Key, String>) {
+            // A key with a NaN equals no key, so each copy is a new entry. Those entries are never
+            // found, and get different hashes so that they do not form one cluster.
+            if (contains_hash(hash) && !detail::is_same_key(key, key)) [[unlikely]] {
+                hash = hash_key(slots_.size());
+            }
+        }
         return {&add(hash, make), true};
     }
 
     template <class Key> Option<Entry> remove(Key const& key)
     {
-        std::size_t const at = position(key, detail::table_hash(key));
+        std::size_t const at = position(key, hash_key(key));
         if (at == missing) {
             return none;
         }
@@ -95,6 +105,20 @@ private:
     static constexpr std::size_t missing = static_cast<std::size_t>(-1);
     static constexpr std::uint32_t unused = 0xFFFFFFFF;
 
+    template <class Key> [[gnu::always_inline]] std::uint32_t hash_key(Key const& key) const
+    {
+        return static_cast<std::uint32_t>(hash_(key));
+    }
+    bool contains_hash(std::uint32_t hash) const
+    {
+        for (std::size_t at = hash & mask_; mask_ != 0 && index_[at] != unused;
+             at = (at + 1) & mask_) {
+            if (Slot const& slot = slots_[index_[at]]; slot.hash == hash && slot.entry) {
+                return true;
+            }
+        }
+        return false;
+    }
     // A hole stays in the index until the next rebuild, and probing skips it.
     template <class Key> std::size_t position(Key const& key, std::uint32_t hash) const
     {
@@ -173,6 +197,7 @@ private:
     std::uint32_t mask_ = 0; // the size of `index_` minus 1, or 0 while it is empty
     std::uint32_t next_number_ = 0;
     std::uint32_t leading_holes_ = 0;
+    SeededHash hash_;
     Journal journal_;
 };
 

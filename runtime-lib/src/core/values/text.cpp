@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 #include <janus/values/basic_map.hpp>
-#include <janus/values/hash.hpp>
 
 #include "values/utf8.hpp"
 
@@ -146,11 +145,6 @@ void write_bytes(std::string& out, std::string_view bytes)
         }
     }
     out += '"';
-}
-
-std::uint64_t hash_bytes(std::string_view bytes) noexcept
-{
-    return std::hash<std::string_view>{}(bytes);
 }
 
 } // namespace janus::detail
