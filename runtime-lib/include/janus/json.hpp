@@ -103,7 +103,7 @@ public:
     }
 
 private:
-    // Points to a `boost::json::value`. It may be null for the JSON value `null`.
+    // Points to a `detail::JsonNode`. It may be null for the JSON value `null`.
     std::shared_ptr<void const> value_;
 };
 

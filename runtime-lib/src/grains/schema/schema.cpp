@@ -48,18 +48,40 @@ void copy_secret_flags(json::value const& other, json::value& type)
     }
 }
 
+// Converts the nodes of a parsed document to Boost's values, which can be changed.
+struct ToBoostJson {
+    json::value operator()(std::monostate) const { return nullptr; }
+    json::value operator()(auto scalar) const { return json::value(scalar); }
+    json::value operator()(detail::JsonNode::Array array) const
+    {
+        json::array made;
+        for (detail::JsonNode const& element : std::span(array.elements, array.size)) {
+            made.push_back(std::visit(*this, element.content));
+        }
+        return made;
+    }
+    json::value operator()(detail::JsonNode::Object object) const
+    {
+        json::object made;
+        for (std::size_t i = 0; i < object.size; ++i) {
+            made.emplace(object.key(i), std::visit(*this, object.value(i).content));
+        }
+        return made;
+    }
+};
+
 } // namespace
 
 json::value parse(std::string_view text)
 {
     std::size_t read = 0;
     boost::system::error_code error;
-    json::value value = detail::read_json(text, read, error);
+    auto const root = detail::read_json(text, read, error);
     if (error) {
         throw Problem(fmt::format("this is not valid JSON (strings need double quotes): {}",
                                   text.substr(0, 60)));
     }
-    return value;
+    return std::visit(ToBoostJson(), root->content);
 }
 
 // Formats JSON as Janus does, because Boost would write 1.5 as 1.5E0.

@@ -1,9 +1,9 @@
 #include <janus/json.hpp>
 
+#include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
-
-#include <boost/json.hpp>
 
 #include "json/json_reader.hpp"
 
@@ -11,15 +11,19 @@ namespace janus {
 
 namespace {
 
-namespace bj = boost::json;
+using detail::JsonNode;
 
-bj::value const& content(std::shared_ptr<void const> const& value)
+JsonNode const& node_at(std::shared_ptr<void const> const& value)
 {
-    static bj::value const null;
-    return value ? *static_cast<bj::value const*>(value.get()) : null;
+    static constexpr JsonNode null{};
+    return value ? *static_cast<JsonNode const*>(value.get()) : null;
 }
 
-void write(std::string& out, bj::value const& value);
+// Returns null if the value is of another kind.
+template <class T> T const* content_if(std::shared_ptr<void const> const& value)
+{
+    return std::get_if<T>(&node_at(value).content);
+}
 
 // An infinity can only result from parsing a number that overflows a double, so such a number is
 // written back.
@@ -32,52 +36,70 @@ void write_number(std::string& out, double value)
     }
 }
 
-void write_object(std::string& out, bj::object const& object)
+void write(std::string& out, JsonNode const& node)
 {
-    detail::JsonParts parts(out, '{', '}');
-    for (bj::key_value_pair const& entry : object) {
-        parts.key({entry.key().data(), entry.key().size()});
-        write(out, entry.value());
-    }
-}
-
-void write_array(std::string& out, bj::array const& array)
-{
-    detail::JsonParts parts(out, '[', ']');
-    for (bj::value const& element : array) {
-        parts.next();
-        write(out, element);
-    }
-}
-
-void write(std::string& out, bj::value const& value)
-{
-    switch (value.kind()) {
-    case bj::kind::null:
+    if (auto const* const object = std::get_if<JsonNode::Object>(&node.content)) {
+        detail::JsonParts parts(out, '{', '}');
+        for (std::size_t i = 0; i < object->size; ++i) {
+            parts.key(object->key(i));
+            write(out, object->value(i));
+        }
+    } else if (auto const* const array = std::get_if<JsonNode::Array>(&node.content)) {
+        detail::JsonParts parts(out, '[', ']');
+        for (std::size_t i = 0; i < array->size; ++i) {
+            parts.next();
+            write(out, array->elements[i]);
+        }
+    } else if (auto const* const text = std::get_if<std::string_view>(&node.content)) {
+        detail::write_json_text(out, *text);
+    } else if (auto const* const whole = std::get_if<std::int64_t>(&node.content)) {
+        out += std::to_string(*whole);
+    } else if (auto const* const large = std::get_if<std::uint64_t>(&node.content)) {
+        out += std::to_string(*large);
+    } else if (auto const* const number = std::get_if<double>(&node.content)) {
+        write_number(out, *number);
+    } else if (auto const* const truth = std::get_if<bool>(&node.content)) {
+        out += *truth ? "true" : "false";
+    } else {
         out += "null";
-        break;
-    case bj::kind::bool_:
-        out += value.get_bool() ? "true" : "false";
-        break;
-    case bj::kind::int64:
-        out += std::to_string(value.get_int64());
-        break;
-    case bj::kind::uint64:
-        out += std::to_string(value.get_uint64());
-        break;
-    case bj::kind::double_:
-        write_number(out, value.get_double());
-        break;
-    case bj::kind::string:
-        detail::write_json_text(out, {value.get_string().data(), value.get_string().size()});
-        break;
-    case bj::kind::array:
-        write_array(out, value.get_array());
-        break;
-    case bj::kind::object:
-        write_object(out, value.get_object());
-        break;
     }
+}
+
+bool are_equal_nodes(JsonNode const& a, JsonNode const& b);
+
+template <class T> bool are_equal_contents(T const& a, T const& b)
+{
+    return a == b;
+}
+
+bool are_equal_contents(JsonNode::Array const& a, JsonNode::Array const& b)
+{
+    return std::equal(a.elements, a.elements + a.size, b.elements, b.elements + b.size,
+                      are_equal_nodes);
+}
+
+// The order of the members does not matter.
+bool are_equal_contents(JsonNode::Object const& a, JsonNode::Object const& b)
+{
+    if (a.size != b.size) {
+        return false;
+    }
+    for (std::size_t i = 0; i < a.size; ++i) {
+        std::size_t const other = b.position_of(a.key(i));
+        if (other == b.size || !are_equal_nodes(a.value(i), b.value(other))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool are_equal_nodes(JsonNode const& a, JsonNode const& b)
+{
+    auto const equals_b = [&b]<class T>(T const& content) {
+        T const* const other = std::get_if<T>(&b.content);
+        return other != nullptr && are_equal_contents(content, *other);
+    };
+    return std::visit(equals_b, a.content);
 }
 
 } // namespace
@@ -86,85 +108,79 @@ Result<JsonValue, JsonError> JsonValue::parse(std::string_view text)
 {
     std::size_t read = 0;
     boost::system::error_code error;
-    bj::value value = detail::read_json(text, read, error);
+    JsonValue made;
+    made.value_ = detail::read_json(text, read, error);
     if (error) {
         return JsonError{
             JsonError::Syntax{static_cast<std::int64_t>(read), String(error.message())}};
     }
-    JsonValue made;
-    made.value_ = std::make_shared<bj::value const>(std::move(value));
     return made;
 }
 
 bool JsonValue::is_null() const
 {
-    return content(value_).is_null();
+    return content_if<std::monostate>(value_) != nullptr;
 }
 
 String JsonValue::kind() const
 {
-    bj::value const& value = content(value_);
-    if (value.is_number()) {
-        return "number";
-    }
-    return value.is_null()     ? "null"
-           : value.is_bool()   ? "bool"
-           : value.is_string() ? "string"
-           : value.is_array()  ? "array"
-                               : "object";
+    static constexpr std::array<std::string_view, std::variant_size_v<decltype(JsonNode::content)>>
+        names{"null", "bool", "number", "number", "number", "string", "array", "object"};
+    return names[node_at(value_).content.index()];
 }
 
 // The result shares ownership of the whole document.
 Option<JsonValue> JsonValue::get(String const& key) const
 {
-    bj::object const* const object = content(value_).if_object();
-    bj::value const* const found =
-        object ? object->if_contains({key.view().data(), key.view().size()}) : nullptr;
-    if (!found) {
+    auto const* const object = content_if<JsonNode::Object>(value_);
+    if (!object) {
+        return none;
+    }
+    std::size_t const position = object->position_of(key.view());
+    if (position == object->size) {
         return none;
     }
     JsonValue part;
-    part.value_ = std::shared_ptr<void const>(value_, found);
+    part.value_ = std::shared_ptr<void const>(value_, &object->value(position));
     return part;
 }
 
 Option<JsonValue> JsonValue::at(std::int64_t index) const
 {
-    bj::array const* const array = content(value_).if_array();
-    if (!array || index < 0 || static_cast<std::size_t>(index) >= array->size()) {
+    auto const* const array = content_if<JsonNode::Array>(value_);
+    if (!array || index < 0 || static_cast<std::size_t>(index) >= array->size) {
         return none;
     }
     JsonValue part;
-    part.value_ = std::shared_ptr<void const>(value_, &(*array)[static_cast<std::size_t>(index)]);
+    part.value_ = std::shared_ptr<void const>(value_, &array->elements[index]);
     return part;
 }
 
 std::int64_t JsonValue::len() const
 {
-    bj::value const& value = content(value_);
-    return static_cast<std::int64_t>(value.is_array()    ? value.get_array().size()
-                                     : value.is_object() ? value.get_object().size()
-                                                         : 0);
+    auto const* const array = content_if<JsonNode::Array>(value_);
+    auto const* const object = content_if<JsonNode::Object>(value_);
+    return static_cast<std::int64_t>(array ? array->size : object ? object->size : 0);
 }
 
 Option<HashMap<String, JsonValue>> JsonValue::as_object() const
 {
-    bj::object const* const object = content(value_).if_object();
+    auto const* const object = content_if<JsonNode::Object>(value_);
     if (!object) {
         return none;
     }
     HashMap<String, JsonValue> made;
-    for (bj::key_value_pair const& entry : *object) {
+    for (std::size_t i = 0; i < object->size; ++i) {
         JsonValue part;
-        part.value_ = std::shared_ptr<void const>(value_, &entry.value());
-        made.set(String(std::string_view(entry.key().data(), entry.key().size())), part);
+        part.value_ = std::shared_ptr<void const>(value_, &object->value(i));
+        made.set(String(object->key(i)), part);
     }
     return made;
 }
 
 Option<List<JsonValue>> JsonValue::as_array() const
 {
-    if (!content(value_).is_array()) {
+    if (!content_if<JsonNode::Array>(value_)) {
         return none;
     }
     List<JsonValue> made;
@@ -176,44 +192,51 @@ Option<List<JsonValue>> JsonValue::as_array() const
 
 Option<String> JsonValue::as_string() const
 {
-    bj::string const* const text = content(value_).if_string();
-    return text ? Option<String>(String(std::string_view(text->data(), text->size())))
-                : Option<String>();
+    auto const* const text = content_if<std::string_view>(value_);
+    return text ? Option<String>(String(*text)) : Option<String>();
 }
 
 Option<double> JsonValue::as_number() const
 {
-    bj::value const& value = content(value_);
-    return value.is_number() ? Option<double>(value.to_number<double>()) : Option<double>();
+    if (auto const* const whole = content_if<std::int64_t>(value_)) {
+        return static_cast<double>(*whole);
+    }
+    if (auto const* const large = content_if<std::uint64_t>(value_)) {
+        return static_cast<double>(*large);
+    }
+    auto const* const number = content_if<double>(value_);
+    return number ? Option<double>(*number) : Option<double>();
 }
 
 Option<std::int64_t> JsonValue::as_int() const
 {
-    boost::system::error_code error;
-    bj::value const& value = content(value_);
-    if (!value.is_number()) {
-        return none;
+    if (auto const* const whole = content_if<std::int64_t>(value_)) {
+        return *whole;
     }
-    auto const number = value.to_number<std::int64_t>(error);
-    return error ? Option<std::int64_t>() : Option<std::int64_t>(number);
+    // -2^63 is excluded, because it is also the nearest double to integers that do not fit.
+    auto const* const number = content_if<double>(value_);
+    if (number && std::abs(*number) < 0x1p63 && std::trunc(*number) == *number) {
+        return static_cast<std::int64_t>(*number);
+    }
+    return none;
 }
 
 Option<bool> JsonValue::as_bool() const
 {
-    bool const* const found = content(value_).if_bool();
+    bool const* const found = content_if<bool>(value_);
     return found ? Option<bool>(*found) : Option<bool>();
 }
 
 String JsonValue::to_text() const
 {
     std::string out;
-    write(out, content(value_));
+    write(out, node_at(value_));
     return String(out);
 }
 
 bool operator==(JsonValue const& a, JsonValue const& b)
 {
-    return content(a.value_) == content(b.value_);
+    return are_equal_nodes(node_at(a.value_), node_at(b.value_));
 }
 
 namespace detail {

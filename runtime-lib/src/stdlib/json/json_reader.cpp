@@ -3,11 +3,16 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <forward_list>
 #include <limits>
+#include <string>
 #include <system_error>
+#include <utility>
+#include <vector>
 
 #include <boost/json/basic_parser_impl.hpp>
-#include <boost/json/value_stack.hpp>
+
+#include "values/assertion.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +22,16 @@ using JsonText = boost::json::string_view;
 using JsonFailure = boost::system::error_code;
 
 constexpr std::size_t max_json_depth = 512;
+// Comparing this many keys costs about as much as building an index.
+constexpr std::size_t max_unindexed_members = 16;
+
+// Owns what the nodes refer to. It is flat, so that destroying a deep document needs no recursion.
+struct JsonDocument {
+    JsonNode root;
+    std::string strings; // the bytes of all keys and strings
+    std::vector<std::vector<JsonNode>> node_lists;
+    std::forward_list<JsonNode::Object::Index> indexes;
+};
 
 // Returns the double that is nearest to a number of any length. A number out of range becomes zero
 // or infinite, and Boost's approximation `about` decides which.
@@ -34,100 +49,130 @@ double nearest_double(JsonText digits, double about)
 
 // The handler of Boost's parser. Returning false would stop the parser. The whole text is passed at
 // once, so a number never arrives in parts.
-struct JsonBuilder {
-    static constexpr std::size_t max_object_size = boost::json::object::max_size();
-    static constexpr std::size_t max_array_size = boost::json::array::max_size();
-    static constexpr std::size_t max_key_size = boost::json::string::max_size();
-    static constexpr std::size_t max_string_size = boost::json::string::max_size();
+class JsonBuilder {
+public:
+    // The length of the text is the only limit.
+    static constexpr std::size_t max_object_size = SIZE_MAX;
+    static constexpr std::size_t max_array_size = SIZE_MAX;
+    static constexpr std::size_t max_key_size = SIZE_MAX;
+    static constexpr std::size_t max_string_size = SIZE_MAX;
 
-    boost::json::value_stack made;
-
-    bool on_document_begin(JsonFailure&)
+    // A decoded string is never longer than its source, so the strings never move in memory.
+    JsonBuilder(JsonDocument& document, std::size_t text_size) : document_(document)
     {
-        made.reset();
+        document_.strings.reserve(text_size);
+    }
+
+    bool on_document_begin(JsonFailure&) { return true; }
+    bool on_document_end(JsonFailure&)
+    {
+        document_.root = stack_.back();
         return true;
     }
-    bool on_document_end(JsonFailure&) { return true; }
     bool on_object_begin(JsonFailure&) { return true; }
     bool on_object_end(std::size_t size, JsonFailure&)
     {
-        made.push_object(size);
-        return true;
+        JsonNode* const nodes = pop_nodes(2 * size);
+        JsonNode::Object object{.keys_and_values = nodes};
+        JsonNode::Object::Index* positions = nullptr;
+        if (size > max_unindexed_members) {
+            object.positions = positions = &document_.indexes.emplace_front();
+            positions->reserve(size);
+        }
+        // A repeated key keeps its first position and gets its last value.
+        for (std::size_t member = 0; member < size; ++member) {
+            std::string_view const key = object.key(member);
+            std::size_t const position =
+                positions != nullptr ? positions->try_emplace(key, object.size).first->second
+                                     : object.position_of(key);
+            object.size += position == object.size ? 1 : 0;
+            nodes[2 * position] = nodes[2 * member];
+            nodes[2 * position + 1] = nodes[2 * member + 1];
+        }
+        return push(object);
     }
     bool on_array_begin(JsonFailure&) { return true; }
     bool on_array_end(std::size_t size, JsonFailure&)
     {
-        made.push_array(size);
-        return true;
+        return push(JsonNode::Array{pop_nodes(size), size});
     }
-    bool on_key_part(JsonText part, std::size_t, JsonFailure&)
+    bool on_key_part(JsonText part, std::size_t size, JsonFailure& failure)
     {
-        made.push_chars(part);
-        return true;
+        return on_string_part(part, size, failure);
     }
-    bool on_key(JsonText end, std::size_t, JsonFailure&)
+    bool on_key(JsonText end, std::size_t size, JsonFailure& failure)
     {
-        made.push_key(end);
-        return true;
+        return on_string(end, size, failure);
     }
     bool on_string_part(JsonText part, std::size_t, JsonFailure&)
     {
-        made.push_chars(part);
+        JANUS_ASSERT(part.size() <= document_.strings.capacity() - document_.strings.size());
+        document_.strings.append(part.data(), part.size());
         return true;
     }
-    bool on_string(JsonText end, std::size_t, JsonFailure&)
+    bool on_string(JsonText end, std::size_t size, JsonFailure& failure)
     {
-        made.push_string(end);
-        return true;
+        on_string_part(end, size, failure);
+        std::string_view const all = document_.strings;
+        return push(all.substr(std::exchange(string_start_, all.size())));
     }
     bool on_number_part(JsonText, JsonFailure&) { return true; }
     bool on_int64(std::int64_t number, JsonText digits, JsonFailure&)
     {
         // An integer cannot represent -0.
-        if (number == 0 && digits.front() == '-') {
-            made.push_double(-0.0);
-        } else {
-            made.push_int64(number);
-        }
-        return true;
+        return number == 0 && digits.front() == '-' ? push(-0.0) : push(number);
     }
     bool on_uint64(std::uint64_t number, JsonText, JsonFailure&)
     {
-        made.push_uint64(number);
-        return true;
+        return std::in_range<std::int64_t>(number) ? push(static_cast<std::int64_t>(number))
+                                                   : push(number);
     }
     bool on_double(double about, JsonText digits, JsonFailure&)
     {
-        made.push_double(nearest_double(digits, about));
-        return true;
+        return push(nearest_double(digits, about));
     }
-    bool on_bool(bool value, JsonFailure&)
-    {
-        made.push_bool(value);
-        return true;
-    }
-    bool on_null(JsonFailure&)
-    {
-        made.push_null();
-        return true;
-    }
+    bool on_bool(bool value, JsonFailure&) { return push(value); }
+    bool on_null(JsonFailure&) { return push(std::monostate()); }
     bool on_comment_part(JsonText, JsonFailure&) { return true; }
     bool on_comment(JsonText, JsonFailure&) { return true; }
+
+private:
+    bool push(auto content)
+    {
+        stack_.push_back(JsonNode{content});
+        return true;
+    }
+    // Moves the last nodes of the stack into the document, and returns the first of them.
+    JsonNode* pop_nodes(std::size_t count)
+    {
+        if (count == 0) {
+            return nullptr;
+        }
+        auto const first = stack_.end() - static_cast<std::ptrdiff_t>(count);
+        JsonNode* const nodes = document_.node_lists.emplace_back(first, stack_.end()).data();
+        stack_.erase(first, stack_.end());
+        return nodes;
+    }
+
+    JsonDocument& document_;
+    std::vector<JsonNode> stack_;  // the parts of the arrays and objects that are still open
+    std::size_t string_start_ = 0; // where the next string begins in `document_.strings`
 };
 
 } // namespace
 
-boost::json::value read_json(std::string_view text, std::size_t& read,
-                             boost::system::error_code& error)
+std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& read,
+                                          boost::system::error_code& error)
 {
+    auto const document = std::make_shared<JsonDocument>();
     boost::json::parse_options options;
     options.max_depth = max_json_depth;
-    boost::json::basic_parser<JsonBuilder> parser(options);
+    boost::json::basic_parser<JsonBuilder> parser(options, *document, text.size());
     read = parser.write_some(false, text.data(), text.size(), error);
     if (!error && read < text.size()) {
         error = boost::json::error::extra_data;
     }
-    return error ? boost::json::value() : parser.handler().made.release();
+    return error ? nullptr : std::shared_ptr<JsonNode const>(document, &document->root);
 }
 
 } // namespace janus::detail

@@ -47,6 +47,30 @@ TEST_CASE("JSON is written as it was read", "[json]")
     CHECK(again("\"\\u00e9\\u0001\"") == "\"é\\u0001\"");
 }
 
+TEST_CASE("a JSON object of any size has each key once, with its last value", "[json]")
+{
+    int const size = GENERATE(2, 15, 16, 17, 300); // Larger objects have an index.
+    std::string members;
+    std::string reversed;
+    for (int i = 1; i < size; ++i) {
+        std::string const member = ",\"k" + std::to_string(i) + "\":" + std::to_string(i);
+        members += member;
+        reversed.insert(0, member);
+    }
+    JsonValue const object = *JsonValue::parse("{\"a\":0" + members + ",\"\\u0061\":[7]}");
+    CHECK(object.len() == size);
+    CHECK(object.to_text().to_std() == "{\"a\":[7]" + members + "}");
+    for (int i = 1; i < size; ++i) {
+        CHECK(object.get("k" + std::to_string(i))->as_int().unwrap() == i);
+    }
+    CHECK(object.get("k0").is_none());
+    CHECK((object == *JsonValue::parse("{" + reversed.substr(1) + ",\"a\":[7]}")));
+    CHECK((object != *JsonValue::parse("{\"a\":[7.0]" + members + "}")));
+    CHECK((object != *JsonValue::parse("{\"a\":[7,7]" + members + "}")));
+    CHECK((object != *JsonValue::parse("{\"b\":[7]" + members + "}")));
+    CHECK((object != *JsonValue::parse("{\"a\":[7],\"b\":0" + members + "}")));
+}
+
 TEST_CASE("every double comes back from JSON as it was", "[json]")
 {
     std::uint64_t bits = 1;
