@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include <janus/api.hpp>
+#include <janus/values/hash.hpp>
 
 #include "seams/lock.hpp"
 
@@ -35,7 +36,7 @@ private:
     };
 
     Lock lock_;
-    std::unordered_map<String, Usage> callers_;
+    std::unordered_map<String, Usage, SeededHash> callers_;
     std::size_t next_sweep_ = 0;
 };
 

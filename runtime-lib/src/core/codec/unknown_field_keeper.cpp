@@ -5,6 +5,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include <janus/values/hash.hpp>
+
 #include "codec/encoded_fields.hpp"
 
 namespace janus::detail {
@@ -93,7 +95,7 @@ private:
 
     struct Removals {
         std::uint32_t variable = 0;
-        std::unordered_map<std::string_view, std::int64_t> counts;
+        std::unordered_map<std::string_view, std::int64_t, SeededHash> counts;
     };
 
     UnknownFields follow(UnknownFields const& unknown, std::string_view before, Content after)
@@ -207,14 +209,14 @@ private:
                        ? find_encoded_field(element.content.value_or(""), 1).bytes
                        : element.bytes;
         };
-        std::unordered_map<std::string_view, std::vector<std::size_t>> former_places;
+        std::unordered_map<std::string_view, std::vector<std::size_t>, SeededHash> former_places;
         for (std::size_t at = 0; at < before.size(); ++at) {
             former_places[identity(before[at])].push_back(at);
         }
         auto const stored = [&](std::size_t at) {
             return with_unknown_fields(before[at].content.value_or(""), unknown.elements[at]);
         };
-        std::unordered_map<std::string_view, std::size_t> uses;
+        std::unordered_map<std::string_view, std::size_t, SeededHash> uses;
         Successors successors(before.size());
         for (std::size_t at = 0; at < after.size(); ++at) {
             auto const found = former_places.find(identity(after[at]));

@@ -1,9 +1,10 @@
 #include "observe/series_table.hpp"
 
 #include <algorithm>
-#include <functional>
 
 #include <fmt/format.h>
+
+#include <janus/values/hashers.hpp>
 
 #include "values/utf8.hpp"
 
@@ -11,11 +12,11 @@ namespace janus::detail {
 
 std::size_t SeriesTable::chain_of(LabelValues labels) noexcept
 {
-    std::size_t hash = 0;
+    SeededHasher hasher = SeededHasher::of_process();
     for (std::string_view const value : labels) {
-        hash = hash * 31 + std::hash<std::string_view>()(value);
+        hasher.add_bytes(value);
     }
-    return hash % chain_count;
+    return hasher.finish() % chain_count;
 }
 
 MetricSeries* SeriesTable::find(LabelValues labels) const noexcept

@@ -17,7 +17,9 @@ NameTable::~NameTable()
 
 std::uint32_t NameTable::shard_of(GrainType const& type, std::string_view key) noexcept
 {
-    return ByIdentity()(Identity{type.name, key}) % shards;
+    // This hash has no seed, because the shard decides the generation and the order of the records.
+    std::hash<std::string_view> const hash;
+    return (hash(key) * 31 + hash(type.name)) % shards;
 }
 
 NameRecord& NameTable::find(GrainType const& type, std::string key)

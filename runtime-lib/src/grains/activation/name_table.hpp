@@ -3,9 +3,12 @@
 // grain by type and key, or by the generation that references carry. It keeps a limited number of
 // inactive grains in memory, and moves the others to the NameArchive. The caller must hold `lock`.
 
+#include <tuple>
 #include <variant>
 
 #include <boost/unordered/unordered_flat_set.hpp>
+
+#include <janus/values/hash.hpp>
 
 #include "activation/cached_location.hpp"
 #include "activation/grain_activation.hpp"
@@ -82,18 +85,16 @@ private:
     // archive.
     static constexpr std::uint32_t range = grain_generation / shards;
 
-    using Identity = std::pair<std::string_view, std::string_view>;
+    using Identity = std::tuple<std::string_view, std::string_view>;
     // Each of these structs serves as both the hash and the equality of a set of records.
     struct ByIdentity {
         using is_transparent = void;
         static Identity of(Identity identity) { return identity; }
         static Identity of(NameRecord const* name) { return {name->type->name, name->key}; }
-        std::size_t operator()(auto one) const
-        {
-            std::hash<std::string_view> const hash;
-            return hash(of(one).second) * 31 + hash(of(one).first);
-        }
+        std::size_t operator()(auto one) const { return hash(of(one)); }
         bool operator()(auto one, auto other) const { return of(one) == of(other); }
+
+        SeededHash hash;
     };
     struct ByGeneration {
         using is_transparent = void;

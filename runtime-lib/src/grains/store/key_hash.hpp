@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <janus/store.hpp>
+#include <janus/values/hash.hpp>
 
 #include "store/checksum.hpp"
 #include "store/grain_thresholds.hpp"
@@ -42,13 +43,21 @@ inline std::size_t scan_page_rows(std::size_t shard_count)
     return GrainThresholds::listing_page_size() * std::min(shard_count, max_factor);
 }
 
-/// Serves tables in memory. Do not store this hash, because it may differ between builds.
+/// Chooses one of a fixed number of places, in the same way in every run of a simulation. A client
+/// can choose keys that collide, so a table that searches among them needs `SeededStoreKeyHash`.
+/// Do not store this hash, because it may differ between builds.
 struct StoreKeyHash {
     std::size_t operator()(StoreKey const& key) const noexcept
     {
         std::hash<std::string> const hash;
         return hash(key.key) * 31 + hash(key.type);
     }
+};
+
+struct SeededStoreKeyHash {
+    std::size_t operator()(StoreKey const& key) const { return hash(std::tie(key.type, key.key)); }
+
+    SeededHash hash;
 };
 
 } // namespace janus::detail

@@ -45,7 +45,7 @@ public:
     Rows all() const;
 
 private:
-    using Generation = boost::unordered_flat_map<StoreKey, Row, StoreKeyHash>;
+    using Generation = boost::unordered_flat_map<StoreKey, Row, SeededStoreKeyHash>;
 
     Row& touch(StoreKey const& key, std::size_t bytes);
 

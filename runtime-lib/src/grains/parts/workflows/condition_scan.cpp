@@ -4,6 +4,7 @@
 #include <janus/detail/node/run_on.hpp>
 #include <janus/query.hpp>
 #include <janus/spawn.hpp>
+#include <janus/values/hash.hpp>
 #include <janus/workflow.hpp>
 
 #include "activation/due/due_pacing.hpp"
@@ -158,7 +159,7 @@ private:
             if (step == nullptr || !may_be_condition(*step)) {
                 continue;
             }
-            pass.seen.push_back(std::hash<std::string>()(row.key));
+            pass.seen.push_back(SeededHash()(row.key));
             if (!std::ranges::binary_search(pass.tested_before, pass.seen.back())) {
                 keys.push_back(row.key);
             }
