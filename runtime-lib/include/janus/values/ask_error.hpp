@@ -34,6 +34,14 @@ struct MaybeExecuted {
     }
 };
 
+// A fact about the cause of an `AskError`, which helps to explain the error. It reaches the caller
+// also from another node, but is not stored, and takes no part in patterns, equality and text.
+struct AskErrorHint {
+    bool value = false;
+
+    friend bool operator==(AskErrorHint, AskErrorHint) { return true; }
+};
+
 } // namespace detail
 
 /// The reason why an `ask` got no reply. It has the shape of a generated `error` type, so it is
@@ -57,8 +65,12 @@ struct AskError {
     JANUS_PLAIN_CASE(Timeout);
     /// The actor had ended before it could handle the message.
     JANUS_REFUSAL_CASE(ActorDead);
-    /// The actor crashed while it was handling the message.
-    JANUS_PLAIN_CASE(ActorCrashed);
+    /// The actor crashed while it was handling the message, or the grain could not be activated.
+    struct ActorCrashed {
+        detail::AskErrorHint was_activating = {}; ///< Set if the activation has failed.
+        friend bool operator==(ActorCrashed const&, ActorCrashed const&) = default;
+        template <class Archive> void serialize(Archive&, unsigned) {}
+    };
     /// No arm of the actor's `receive` matched the message.
     JANUS_REFUSAL_CASE(Unhandled);
     /// The handler dropped its `Reply` without sending a value.
@@ -113,6 +125,7 @@ struct AskError {
     struct StorageFailed {
         bool maybe_committed = false;              ///< Whether the change may have been stored.
         detail::MaybeExecuted maybe_executed = {}; ///< See `AskError::maybe_executed()`.
+        detail::AskErrorHint is_permanent = {};    ///< Set if waiting does not remove the cause.
         friend bool operator==(StorageFailed const&, StorageFailed const&) = default;
         template <class Archive> void serialize(Archive& archive, unsigned)
         {

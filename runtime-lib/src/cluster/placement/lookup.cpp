@@ -218,7 +218,8 @@ void Lookup::refuse(LoadResult const& result)
     } else {
         context_.runtime().get<GrainMetrics>().store_errors.increment("lookup");
         host.outage().report_permanent(context_.grain.text(), result.failure);
-        context_.refuse_all(AskError{AskError::StorageFailed{false}});
+        context_.refuse_all(
+            AskError{AskError::StorageFailed{.is_permanent = {result.failure.is_row_specific}}});
     }
 }
 

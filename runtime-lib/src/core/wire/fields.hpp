@@ -15,6 +15,7 @@ inline constexpr std::string_view time_left = "#6";    // milliseconds until the
 inline constexpr std::string_view padding = "#7";      // never read; see `bytes_needed_for`
 // The SpanContext of the sender. Nodes that do not trace skip it.
 inline constexpr std::string_view span = "#8";
-inline constexpr std::string_view layout = "#9"; // see `append_value_layout`
+inline constexpr std::string_view layout = "#9";      // see `append_value_layout`
+inline constexpr std::string_view error_hint = "#10"; // the AskErrorHint of `error`
 
 } // namespace janus::detail::wire_field

@@ -2,6 +2,7 @@
 
 #include <janus/option.hpp>
 
+#include "wire/error_hint.hpp"
 #include "wire/fields.hpp"
 #include "wire/value_reader.hpp"
 
@@ -14,6 +15,9 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
     Option<AskError> error;
     reader.read(wire_field::error, error);
     if (!reader.failed() && error.is_some()) {
+        if (bool* const hint = hint_of(*error)) {
+            reader.read(wire_field::error_hint, *hint);
+        }
         fail(*std::move(error));
         return true;
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "memory/memory_scope.hpp"
+#include "wire/error_hint.hpp"
 #include "wire/fields.hpp"
 #include "wire/references.hpp"
 #include "wire/remote_call.hpp"
@@ -17,6 +18,9 @@ EncodedReply encode_error(AskError const& error, ReferenceTable& table)
 {
     ValueWriter writer(table);
     writer.write(wire_field::error, error);
+    if (bool const* const hint = hint_of(error); hint != nullptr && *hint) {
+        writer.write(wire_field::error_hint, *hint);
+    }
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
         return encode_error(AskError{AskError::NoReply{}}, table);

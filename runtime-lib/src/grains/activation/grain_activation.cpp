@@ -373,7 +373,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         route()->ended(reason);
     }
     release_store_permit();
-    AskError const error = error_for_callers();
+    AskError error = error_for_callers();
     if (incarnation_) {
         std::optional<Duration> const delay = incarnation_->end(phase, reason);
         set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
@@ -383,6 +383,9 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     }
     if (phase == Phase::starting) {
         runtime().get<GrainMetrics>().activations.increment(type().name, "failed");
+        if (auto* const crashed = get_if<AskError::ActorCrashed>(&error.value)) {
+            crashed->was_activating = {true};
+        }
         refuse_messages(error);
     }
     cell().phase.store(Phase::inactive, std::memory_order_relaxed);

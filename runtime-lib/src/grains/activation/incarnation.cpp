@@ -286,7 +286,8 @@ void Incarnation::record_failure()
         if (auto const* const ask_error = escaped.error().as<AskError>()) {
             error = *ask_error;
         } else if (escaped.error().name().view() == "StorageFailed") {
-            error = AskError{AskError::StorageFailed{committer_.has_committed_mid_turn()}};
+            error = AskError{AskError::StorageFailed{
+                .maybe_committed = committer_.has_committed_mid_turn(), .is_permanent = {true}}};
         }
     } catch (...) { // any other exception is a crash
     }

@@ -265,7 +265,9 @@ void CommitQueue::poll()
     }
     grain_.storage().outage().report_permanent(grain_.text(), result.failure);
     bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
-    fail({AskError{AskError::StorageFailed{maybe_committed}}, std::move(result.failure)});
+    AskError const error{AskError::StorageFailed{.maybe_committed = maybe_committed,
+                                                 .is_permanent = {result.failure.is_row_specific}}};
+    fail({error, std::move(result.failure)});
 }
 
 void CommitQueue::stop_retrying(AskError const& error)

@@ -79,7 +79,7 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
                           "the store from a backup.",
                           true};
     }
-    AskError const error{AskError::StorageFailed{false}};
+    AskError const error{AskError::StorageFailed{.is_permanent = {!result.failure.text.empty()}}};
     if (result.failure.text.empty()) {
         throw EscapedError(error);
     }
