@@ -7,6 +7,7 @@
 #include <janus/detail/wire/error_codec.hpp>
 #include <janus/process.hpp>
 
+#include "actor/cold_state.hpp"
 #include "jwt/key_cache.hpp"
 #include "jwt/seeded_library.hpp"
 #include "jwt/signature.hpp"
@@ -24,6 +25,15 @@ struct TokenIssuer {
 namespace {
 
 using Verified = Result<JwtClaims, JwtError>;
+
+// A WebSocket of `http_api` learns from this how long the result of its `identify` holds.
+void record_expiry(Timestamp expiry)
+{
+    Cell const* const cell = current().cell;
+    if (cell != nullptr && cell->cold_state != nullptr && cell->cold_state->token_expiry) {
+        cell->cold_state->token_expiry = std::min(*cell->cold_state->token_expiry, expiry);
+    }
+}
 
 Task<Verified> verify_token(std::shared_ptr<TokenIssuer const> issuer, Option<String> text,
                             bool needs_subject)
@@ -47,6 +57,7 @@ Task<Verified> verify_token(std::shared_ptr<TokenIssuer const> issuer, Option<St
         if (needs_subject && claims.subject.is_empty()) {
             refuse_token("it has no `sub`, and so identifies no caller");
         }
+        record_expiry(claims.expires + issuer->rules.leeway);
         co_return claims;
     } catch (JwtError const& error) {
         co_return error;

@@ -16,8 +16,10 @@
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/behaviour.hpp>
 #include <janus/detail/message/timer.hpp>
+#include <janus/option.hpp>
 #include <janus/values/exit_reason.hpp>
 #include <janus/values/pid.hpp>
+#include <janus/values/time_values.hpp>
 
 #include "actor/child_home.hpp"
 #include "actor/crash_report.hpp"
@@ -108,6 +110,9 @@ struct ColdState : Pooled {
 
     std::shared_ptr<Scope> loose_tasks; // the tasks spawned outside any nursery
     Address acts_for;                   // for a task, the actor that spawned it
+
+    // While it has a value, each verified token lowers it to the time at which that token expires.
+    Option<Timestamp> token_expiry;
 
     ColdState() = default;
     ColdState(ColdState const&) = delete;
