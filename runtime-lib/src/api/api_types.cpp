@@ -6,6 +6,7 @@
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
 #include "api/part/exposed_message.hpp"
+#include "api/refusal_log.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
 #include "node/node_module.hpp"
@@ -24,6 +25,7 @@ public:
     {
         if (stage == NodeStage::objects) {
             node_.runtime().slots.emplace<ApiMetrics>(node_.runtime().metrics.registry());
+            node_.runtime().slots.emplace<RefusalLog>(node_.runtime());
             node_.runtime().slots.emplace<FrontEnd>(
                 FrontEnd{std::make_shared<CallerLimits>(), std::make_shared<Feeds>()});
         }

@@ -36,6 +36,12 @@ ApiFailure ApiFailure::not_found()
     return {404, "NotFound", "no such case of a grain is exposed"};
 }
 
+ApiFailure ApiFailure::caller_changed()
+{
+    return {412, "CallerChanged",
+            "the credentials now name another user; load the page again, or call `connect` again"};
+}
+
 ApiFailure ApiFailure::internal(bool maybe_executed)
 {
     return {500, "Internal", "the server has failed; its log has the reason", maybe_executed};
@@ -55,6 +61,17 @@ ApiFailure ApiFailure::view_too_large()
 
 ApiFailure ApiFailure::of_ask(AskError const& error)
 {
+    if (auto const* const crashed = get_if<AskError::ActorCrashed>(&error.value);
+        crashed != nullptr && crashed->was_activating.value) {
+        return {500, "ActivationFailed",
+                "the grain cannot be activated; the server's log has the reason"};
+    }
+    if (auto const* const storage = get_if<AskError::StorageFailed>(&error.value);
+        storage != nullptr && storage->is_permanent.value) {
+        return {500, "StorageFailed",
+                "the grain's state cannot be read or stored; the server's log has the reason",
+                error.maybe_executed()};
+    }
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
         return internal(true);
     }

@@ -15,10 +15,12 @@ struct ApiFailure {
     String name;
     String message;
     bool maybe_executed = false;
+    String cause = {}; ///< Appears only in the log.
 
     static ApiFailure bad_request(String message) { return {400, "BadRequest", message}; }
     static ApiFailure forbidden();
     static ApiFailure not_found();
+    static ApiFailure caller_changed();
     static ApiFailure too_many(String message) { return {429, "TooManyRequests", message}; }
     static ApiFailure internal(bool maybe_executed);
     static ApiFailure unsafe_number(bool maybe_executed);
