@@ -12,25 +12,37 @@ namespace {
 
 // A client that has lost its connection is usually back long before this time has passed.
 constexpr Duration max_absence = seconds(30);
-constexpr std::int64_t service_restart = 1'012; // the WebSocket close code
+// An estimate for the actor and the poll of a feed, so that small views count too.
+constexpr std::size_t feed_overhead_bytes = 2'048;
 
 } // namespace
 
-Audience::Audience(Runtime& runtime, Feeds& feeds, Feed const& feed)
-    : runtime_(runtime), feeds_(feeds), feed_(feed), metrics_(runtime.get<ApiMetrics>()),
-      message_memory_(feeds, metrics_, 2 * feed.target.message.bytes.view().size())
+Audience::Audience(Runtime& runtime, Feeds& feeds, Feed& feed)
+    : runtime_(runtime), feeds_(feeds), feed_(feed), metrics_(runtime.get<ApiMetrics>())
 {}
 
 Audience::~Audience()
 {
     for (auto const& [number, viewer] : viewers_) {
-        viewer.link->socket.close(service_restart);
+        viewer.link->close();
         metrics_.viewers.add(-1);
+    }
+}
+
+void Audience::handle_commands()
+{
+    if (feed_.has_commands()) {
+        for (FeedCommand& command : feed_.take_commands()) {
+            handle(std::move(command));
+        }
     }
 }
 
 void Audience::handle(FeedCommand command)
 {
+    if (auto const* const eviction = std::get_if<FeedCommand::Evict>(&command.action)) {
+        return evict(eviction->callers);
+    }
     if (auto* const joining = std::get_if<FeedCommand::Join>(&command.action)) {
         return join(command.viewer, std::move(*joining));
     }
@@ -46,7 +58,7 @@ void Audience::handle(FeedCommand command)
     } else if (!runtime_.should_inject(bugs::forgets_slow_viewer)) {
         viewer->second.is_blocked = false;
         if (Deltas deltas; viewer->second.is_admitted) {
-            update(viewer->second, deltas);
+            update(viewer->second, deltas, front_end_time());
         }
     }
 }
@@ -62,8 +74,13 @@ void Audience::join(std::uint64_t number, FeedCommand::Join joining)
     viewer.position.tag = fmt::format("{:016x}", runtime_.random().next());
     if (latest_ != nullptr && runtime_.should_inject(bugs::serves_cached_view)) {
         Deltas deltas;
-        update(viewer, deltas);
+        update(viewer, deltas, front_end_time());
     }
+    if (!message_memory_) {
+        message_memory_.emplace(feeds_, feed_, metrics_,
+                                feed_overhead_bytes + 2 * feed_.target.message.bytes.view().size());
+    }
+    feed_.count_for_caller(viewer.link->caller.id, 1);
     viewers_.emplace(number, std::move(viewer));
     metrics_.viewers.add(1);
     have_callers_changed_ = needs_fresh_value_ = true;
@@ -96,13 +113,55 @@ void Audience::leave(Viewers::iterator viewer, bool may_return)
     if (may_return && leaving.position.frames != 0) {
         departed_.push_back({leaving.link->caller.id, leaving.position, leaving.base,
                              front_end_time() + max_absence});
+    } else {
+        feed_.count_for_caller(leaving.link->caller.id, -1);
     }
     viewers_.erase(viewer);
     metrics_.viewers.add(-1);
     have_callers_changed_ = true;
+    release_if_unused();
+}
+
+void Audience::forget_oldest_departed()
+{
+    feed_.count_for_caller(departed_.front().caller, -1);
+    departed_.pop_front();
+    release_if_unused();
+}
+
+void Audience::release_if_unused()
+{
     if (viewers_.empty()) {
         latest_ = nullptr;
         callers_ = {};
+        if (departed_.empty()) {
+            message_memory_.reset();
+        }
+    }
+}
+
+// An earlier value only saves bytes, because a viewer without one gets the whole value. If dropping
+// such values is not enough, the next round of evictions comes back to this feed.
+void Audience::evict(Set<String> const& callers)
+{
+    bool has_saved = !departed_.empty();
+    while (!departed_.empty()) {
+        forget_oldest_departed();
+    }
+    for (auto& [number, viewer] : viewers_) {
+        if (viewer.base != nullptr && viewer.base != latest_) {
+            viewer.base = nullptr;
+            has_saved = true;
+        }
+    }
+    for (auto next = viewers_.begin(); !has_saved && next != viewers_.end();) {
+        auto const entry = next++;
+        if (Viewer const& viewer = entry->second; callers.contains(viewer.link->caller.id)) {
+            viewer.link->fail(viewer.id, entry->first,
+                              ApiFailure::too_many("the views of this node have reached "
+                                                   "`view_memory`, and this caller uses the most"));
+            leave(entry, false);
+        }
     }
 }
 
@@ -113,7 +172,7 @@ Option<Duration> Audience::expire_departed()
     }
     Duration const now = front_end_time();
     while (!departed_.empty() && departed_.front().expires_at <= now) {
-        departed_.pop_front();
+        forget_oldest_departed();
     }
     return departed_.empty() ? none : Option<Duration>(departed_.front().expires_at - now);
 }
@@ -158,35 +217,41 @@ void Audience::fail_polled(ApiFailure const& failure, List<std::int64_t> const* 
     }
 }
 
-bool Audience::end_poll(PollReply const& reply)
+Option<ApiFailure> Audience::end_poll(PollReply const& reply)
 {
     if (!reply.denied.is_empty()) {
         fail_polled(ApiFailure::forbidden(), &reply.denied);
     }
     if (viewers_.empty() || reply.result.outcome == ApiOutcome::denied) {
-        return true;
+        return none;
     }
+    // The former value is counted until the viewers have been updated.
+    std::int64_t const former_size = latest_ != nullptr ? latest_->memory.size : 0;
     Deltas deltas;
     try {
         set_latest(value_in(reply, *feed_.target.api_case), deltas);
     } catch (ApiFailure const& failure) {
         if (failure.is_transient()) {
-            return false;
+            return failure;
         }
         fail_polled(failure, nullptr);
         latest_ = nullptr;
-        return true;
+        return none;
     }
+    // A view that is about to be evicted is not sent first.
+    feeds_.enforce_budget(feed_.memory_budget + former_size);
+    handle_commands();
+    Duration const now = front_end_time();
     for (auto& [number, viewer] : viewers_) {
         if (viewer.caller_index >= 0) {
             viewer.is_admitted = true;
             if (viewer.refresh_polled) {
                 viewer.refresh_covered = std::exchange(viewer.refresh_polled, none);
             }
-            update(viewer, deltas);
+            update(viewer, deltas, now);
         }
     }
-    return true;
+    return none;
 }
 
 // Whatever a value gains appears in its delta. The whole JSON is therefore needed only when the
@@ -210,30 +275,11 @@ void Audience::set_latest(ApiValue value, Deltas& deltas)
         make_replacement(whole, 0);
         deltas.emplace_back(nullptr, std::move(whole));
     }
-    std::int64_t const former_size = latest_ != nullptr ? latest_->memory.size : 0;
     if (latest_ != nullptr) {
         deltas.emplace_back(std::move(latest_), std::move(delta));
     }
     std::size_t const size = api_case.reply->memory(value.get());
-    latest_ = Base(new Value{std::move(value), {feeds_, metrics_, size}});
-    if (feeds_.retained_bytes.load(std::memory_order_relaxed) - former_size > feed_.memory_budget) {
-        deltas.clear();
-        enforce_budget(former_size);
-    }
-}
-
-// A base only saves bytes, because a viewer without one gets the whole value. A view that has not
-// grown continues, so that a newcomer cannot end the subscriptions of others.
-void Audience::enforce_budget(std::int64_t former_size)
-{
-    departed_.clear();
-    for (auto& [number, viewer] : viewers_) {
-        viewer.base = nullptr;
-    }
-    if (latest_->memory.size > former_size &&
-        feeds_.retained_bytes.load(std::memory_order_relaxed) > feed_.memory_budget) {
-        throw ApiFailure::too_many("the views of this node have reached their memory limit");
-    }
+    latest_ = Base(new Value{std::move(value), {feeds_, feed_, metrics_, size}});
 }
 
 // Every value here has passed `set_latest`, so writing it cannot fail.
@@ -254,10 +300,10 @@ std::string const& Audience::delta_from(Base const& base, Deltas& deltas) const
     return deltas.emplace_back(base, std::move(delta)).second;
 }
 
-void Audience::update(Viewer& viewer, Deltas& deltas)
+void Audience::update(Viewer& viewer, Deltas& deltas, Duration now)
 {
     if (viewer.base != latest_ || !viewer.is_live) {
-        viewer.is_blocked = !viewer.link->has_capacity(viewer.id);
+        viewer.is_blocked = !viewer.link->has_capacity(viewer.id, now);
         if (viewer.is_blocked) {
             return;
         }
@@ -273,20 +319,23 @@ void Audience::update(Viewer& viewer, Deltas& deltas)
             frame.push_back(']');
             viewer.link->send_data(String(std::string_view(frame.data(), frame.size())));
             viewer.is_live = true;
+            viewer.stale_reason = {};
         }
     }
     if (Option<std::int64_t> const number = std::exchange(viewer.refresh_covered, none)) {
-        viewer.link->socket.send(String(fmt::format(R"(["fresh",{},{}])", viewer.id, *number)));
+        viewer.link->send(String(fmt::format(R"(["fresh",{},{}])", viewer.id, *number)));
     }
 }
 
 // A blocked viewer must wait for the next poll too, because a data frame would make it live.
-void Audience::mark_stale()
+void Audience::mark_stale(Option<ApiFailure> const& reason)
 {
     for (auto& [number, viewer] : viewers_) {
         viewer.is_admitted = false;
-        if (std::exchange(viewer.is_live, false)) {
-            viewer.link->socket.send(String(fmt::format(R"(["stale",{}])", viewer.id)));
+        bool const is_news =
+            reason && std::exchange(viewer.stale_reason, reason->name) != reason->name;
+        if (std::exchange(viewer.is_live, false) || is_news) {
+            viewer.link->send_stale(viewer.id, reason);
         }
     }
 }

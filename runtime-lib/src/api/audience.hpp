@@ -10,8 +10,8 @@ namespace janus::detail {
 /// Counts against the memory budget of the node until it is destroyed.
 class RetainedBytes {
 public:
-    RetainedBytes(Feeds& feeds, ApiMetrics& metrics, std::size_t bytes)
-        : size(static_cast<std::int64_t>(bytes)), feeds_(feeds), metrics_(metrics)
+    RetainedBytes(Feeds& feeds, Feed& feed, ApiMetrics& metrics, std::size_t bytes)
+        : size(static_cast<std::int64_t>(bytes)), feeds_(feeds), feed_(feed), metrics_(metrics)
     {
         add(size);
     }
@@ -25,23 +25,26 @@ private:
     void add(std::int64_t bytes)
     {
         feeds_.retained_bytes.fetch_add(bytes, std::memory_order_relaxed);
+        feed_.retained_bytes.fetch_add(bytes, std::memory_order_relaxed);
         metrics_.view_bytes.add(static_cast<double>(bytes));
     }
 
     Feeds& feeds_;
+    Feed& feed_;
     ApiMetrics& metrics_;
 };
 
 class Audience {
 public:
     /// All arguments must outlive the audience.
-    Audience(Runtime& runtime, Feeds& feeds, Feed const& feed);
+    Audience(Runtime& runtime, Feeds& feeds, Feed& feed);
     Audience(Audience const&) = delete;
     Audience& operator=(Audience const&) = delete;
     /// Closes the sockets of the remaining viewers, so that they subscribe elsewhere.
     ~Audience();
 
-    void handle(FeedCommand command);
+    /// Handles the commands that the feed has received.
+    void handle_commands();
     bool has_viewers() const { return !viewers_.empty(); }
     /// Returns false while no viewer could take another value, so that a poll would be wasted.
     bool has_reader() const
@@ -57,9 +60,10 @@ public:
 
     /// Returns the callers for a poll that begins now.
     List<Caller> const& begin_poll();
-    /// Handles the reply to that poll. Returns false if it must be repeated.
-    bool end_poll(PollReply const& reply);
-    void mark_stale();
+    /// Handles the reply to that poll. Returns the reason if the poll must be repeated.
+    Option<ApiFailure> end_poll(PollReply const& reply);
+    /// Tells the viewers that the grain is unreachable, and why if that is known.
+    void mark_stale(Option<ApiFailure> const& reason);
 
 private:
     struct Value {
@@ -78,6 +82,8 @@ private:
         bool is_admitted = false;       // the hook has allowed it to see `latest_`
         bool is_live = false;           // it has had a frame since it joined or became stale
         bool is_blocked = false;        // its window was full, and no `Unblock` has come since
+        String stale_reason =
+            {}; // the name of the failure that it was last told of, until it is live
         // The numbers of its last refresh, and of those that a poll and a value have covered.
         Option<std::int64_t> refresh_wanted = {}, refresh_polled = {}, refresh_covered = {};
     };
@@ -91,20 +97,23 @@ private:
     };
     using Deltas = std::vector<std::pair<Base, std::string>>; // from each base to `latest_`
 
+    void handle(FeedCommand command);
     void join(std::uint64_t number, FeedCommand::Join joining);
     Base find_base(ViewPosition const& position, String const& caller);
     void leave(Viewers::iterator viewer, bool may_return);
+    void forget_oldest_departed();
+    void release_if_unused();
+    void evict(Set<String> const& callers);
     void fail_polled(ApiFailure const& failure, List<std::int64_t> const* only);
     void set_latest(ApiValue value, Deltas& deltas);
-    void enforce_budget(std::int64_t former_size);
     std::string const& delta_from(Base const& base, Deltas& deltas) const;
-    void update(Viewer& viewer, Deltas& deltas);
+    void update(Viewer& viewer, Deltas& deltas, Duration now);
 
     Runtime& runtime_;
     Feeds& feeds_;
-    Feed const& feed_;
+    Feed& feed_;
     ApiMetrics& metrics_;
-    RetainedBytes const message_memory_;
+    std::optional<RetainedBytes> message_memory_; // while the feed has any caller
     Viewers viewers_;
     std::deque<Departed> departed_; // the oldest is first
     Base latest_;

@@ -17,8 +17,12 @@ public:
     /// Counts as one of a caller's resources until it is destroyed.
     using Permit = std::shared_ptr<void const>;
 
+    /// Counts a request that is never refused. Returns for how long it must wait.
+    Duration reserve_request(String const& caller, HttpApiOptions const& options, Duration now);
+
     // These three throw ApiFailure if the caller has reached the limit.
-    void admit_request(String const& caller, HttpApiOptions const& options, Duration now);
+    void admit_request(String const& caller, std::size_t bytes, HttpApiOptions const& options,
+                       Duration now);
     Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
     /// Admits a request for a grain that may not exist, and that only its activation can deny.
     void admit_unknown_grain(String const& caller, Duration now);
@@ -34,6 +38,8 @@ private:
         Duration invented_keys_until;
         std::array<std::int64_t, 2> held{}; // by Resource
     };
+
+    Duration& requests_until(String const& caller, Duration now);
 
     Lock lock_;
     std::unordered_map<String, Usage, SeededHash> callers_;

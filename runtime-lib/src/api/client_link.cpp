@@ -49,14 +49,39 @@ void ClientLink::fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& f
 
 void ClientLink::send_error(std::int64_t id, ApiFailure const& failure) const
 {
-    socket.send(String(fmt::format(R"(["error",{},{},{}])", id, failure.status, failure.json())));
+    refusals_.report(failure, address_);
+    send(String(fmt::format(R"(["error",{},{},{}])", id, failure.status, failure.json())));
 }
 
-bool ClientLink::has_capacity(std::int64_t id)
+void ClientLink::send_stale(std::int64_t id, Option<ApiFailure> const& reason) const
+{
+    if (!reason) {
+        return send(String(fmt::format(R"(["stale",{}])", id)));
+    }
+    refusals_.report(*reason, address_);
+    send(String(fmt::format(R"(["stale",{},{},{}])", id, reason->status, reason->json())));
+}
+
+// A page sees no progress within a frame, and would take a slow connection for a dead one.
+void ClientLink::send(String const& frame) const
+{
+    constexpr std::size_t min_announced_bytes = 32 * 1024;
+    if (std::size_t const bytes = frame.view().size(); bytes >= min_announced_bytes) {
+        socket_.send(String(fmt::format(R"(["ping",{}])", bytes)));
+    }
+    socket_.send(frame);
+}
+
+void ClientLink::close() const
+{
+    socket_.close(close_to_reconnect);
+}
+
+bool ClientLink::has_capacity(std::int64_t id, Duration now)
 {
     LockGuard const guard(lock_);
     if (unacknowledged_.size() < ApiThresholds::window_frames() * subscriptions_.size() &&
-        unacknowledged_bytes_ < max_api_bytes) {
+        unacknowledged_bytes_ < max_api_bytes && now < expires_at_) {
         return true;
     }
     if (subscriptions_.contains(id)) {
@@ -70,12 +95,11 @@ void ClientLink::send_data(String const& frame)
     LockGuard const guard(lock_);
     unacknowledged_.push_back(frame.view().size());
     unacknowledged_bytes_ += frame.view().size();
-    socket.send(frame);
+    send(frame);
 }
 
 bool ClientLink::acknowledge(std::int64_t total)
 {
-    std::vector<Subscription> resumed;
     {
         LockGuard const guard(lock_);
         if (total < acknowledged_ || total - acknowledged_ > std::ssize(unacknowledged_)) {
@@ -88,6 +112,25 @@ bool ClientLink::acknowledge(std::int64_t total)
             unacknowledged_bytes_ -= unacknowledged_.front();
             unacknowledged_.pop_front();
         }
+    }
+    unblock_all();
+    return true;
+}
+
+void ClientLink::set_expiry(Duration time)
+{
+    {
+        LockGuard const guard(lock_);
+        expires_at_ = time;
+    }
+    unblock_all();
+}
+
+void ClientLink::unblock_all()
+{
+    std::vector<Subscription> resumed;
+    {
+        LockGuard const guard(lock_);
         for (std::int64_t const id : std::exchange(blocked_, {})) {
             resumed.push_back(subscriptions_.at(id));
         }
@@ -95,15 +138,6 @@ bool ClientLink::acknowledge(std::int64_t total)
     for (Subscription const& subscription : resumed) {
         subscription.feed->post({subscription.viewer, FeedCommand::Unblock{}});
     }
-    return true;
-}
-
-bool ClientLink::check_for_stall()
-{
-    LockGuard const guard(lock_);
-    std::int64_t const before =
-        std::exchange(acknowledged_at_check_, blocked_.empty() ? -1 : acknowledged_);
-    return !blocked_.empty() && before == acknowledged_;
 }
 
 } // namespace janus::detail

@@ -5,14 +5,22 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "api/caller_limits.hpp"
-#include "api/failure.hpp"
+#include "api/refusal_log.hpp"
 
 namespace janus::detail {
 
 class Feed;
+
+/// The codes with which the server closes a WebSocket.
+enum CloseCode : std::int64_t {
+    close_to_reconnect = 1'012,
+    close_malformed = 4'400,
+    close_unauthenticated = 4'401
+};
 
 class ClientLink {
 public:
@@ -22,8 +30,10 @@ public:
         CallerLimits::Permit permit;
     };
 
-    ClientLink(NetSocket client_socket, Caller client)
-        : socket(std::move(client_socket)), caller(std::move(client))
+    /// The log must outlive the link. `address` is that of the client.
+    ClientLink(NetSocket socket, Caller client, String address, RefusalLog& refusals)
+        : caller(std::move(client)), socket_(std::move(socket)), address_(std::move(address)),
+          refusals_(refusals)
     {}
 
     /// The id must not be in use.
@@ -34,26 +44,36 @@ public:
     /// Ends a subscription with an error, unless the client has ended it.
     void fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& failure);
     void send_error(std::int64_t id, ApiFailure const& failure) const;
+    /// Tells the client that a subscription waits for its grain, and why if that is known.
+    void send_stale(std::int64_t id, Option<ApiFailure> const& reason) const;
+    /// Sends a frame that the client does not acknowledge.
+    void send(String const& frame) const;
+    /// Closes the connection so that the client opens another.
+    void close() const;
 
     /// Returns true if a data frame may be sent. Otherwise the subscription's feed is told later.
-    bool has_capacity(std::int64_t id);
+    bool has_capacity(std::int64_t id, Duration now);
     void send_data(String const& frame);
     /// Returns false if the client cannot have received `total` data frames.
     bool acknowledge(std::int64_t total);
-    /// Returns true if a frame waits, and nothing has been acknowledged since the last call.
-    bool check_for_stall();
+    /// Allows data frames until this time of `front_end_time`, and none after it.
+    void set_expiry(Duration time);
 
-    NetSocket const socket;
     Caller const caller;
 
 private:
+    void unblock_all();
+
+    NetSocket const socket_;
+    String const address_;
+    RefusalLog& refusals_;
     Lock lock_;
     std::map<std::int64_t, Subscription> subscriptions_;
     std::set<std::int64_t> blocked_;
     std::deque<std::size_t> unacknowledged_; // the size of each frame
     std::size_t unacknowledged_bytes_ = 0;
     std::int64_t acknowledged_ = 0;
-    std::int64_t acknowledged_at_check_ = -1; // or -1 if no frame was waiting then
+    Duration expires_at_;
 };
 
 } // namespace janus::detail

@@ -218,7 +218,8 @@ ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& re
 ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
 {
     ApiTarget target{route.type, route.api_case};
-    if (!target.is_view()) {
+    bool const has_body = request.method == "POST";
+    if (has_body) {
         check_content_type(request);
     }
     if (route.key_parameter) {
@@ -228,7 +229,7 @@ ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
     } else {
         throw ApiFailure::bad_request("the grain's key is not UTF-8");
     }
-    String const text = target.is_view() ? request.param("args").unwrap_or("") : request.body;
+    String const text = has_body ? request.body : request.param("args").unwrap_or("");
     decode_arguments(target, parse_part("the arguments", text.is_empty() ? String("{}") : text));
     return target;
 }
@@ -275,7 +276,11 @@ ClientFrame decode_client_frame(String const& text)
         return frames::Ack{number_at(frame, 1)};
     }
     if (kind == "hello" && frame.len() >= 2) {
-        return frames::Hello{frame.at(1)->is_null() ? none : Option<String>(text_at(frame, 1))};
+        auto const optional_text = [&](std::int64_t position) -> Option<String> {
+            bool const is_absent = frame.at(position).unwrap_or(JsonValue()).is_null();
+            return is_absent ? none : Option<String>(text_at(frame, position));
+        };
+        return frames::Hello{optional_text(1), optional_text(2)};
     }
     if (kind == "unsubscribe") {
         return frames::Unsubscribe{number_at(frame, 1)};

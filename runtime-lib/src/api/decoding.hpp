@@ -44,6 +44,7 @@ namespace frames {
 
 struct Hello {
     Option<String> token;
+    Option<String> caller_digest; ///< Of the caller to which the client is bound.
 };
 /// A call or a subscription, whose content `decode_target` decodes.
 struct Request {

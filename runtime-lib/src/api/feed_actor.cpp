@@ -62,6 +62,7 @@ private:
     Address grain_;
     ViewVersion version_;
     std::optional<Poll> poll_;
+    Option<ApiFailure> last_failure_; // of the polls since the last one that has succeeded
     Duration polled_at_;
     Duration next_poll_at_;
     RetryBackoff backoff_{min_poll_interval, max_poll_backoff};
@@ -95,12 +96,9 @@ Behaviour FeedActor::run(Mailbox<std::int64_t>& inbox)
     feed_->attach(cell);
     grain_ = address_of_target(feed_->target);
     for (;;) {
-        if (feed_->has_commands()) {
-            for (FeedCommand& command : feed_->take_commands()) {
-                audience_.handle(std::move(command));
-            }
-        }
+        audience_.handle_commands();
         continue_polling(cell);
+        feeds_->enforce_budget(feed_->memory_budget);
         Option<Duration> const absence = audience_.expire_departed();
         if (!absence || has_ended(absence_)) {
             absence_.reset();
@@ -128,7 +126,7 @@ void FeedActor::continue_polling(Cell& cell)
     }
     if (has_ended(stale_)) {
         stale_.reset();
-        audience_.mark_stale();
+        audience_.mark_stale(last_failure_);
     }
     for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
         if (has_ended(*timer)) {
@@ -178,11 +176,13 @@ void FeedActor::end_poll()
 {
     Result<PollReply> const reply = poll_->asking.await_resume();
     poll_.reset();
-    if (reply.is_ok() && audience_.end_poll(*reply)) {
+    last_failure_ = reply.is_ok() ? audience_.end_poll(*reply) : ApiFailure::of_ask(reply.error());
+    if (!last_failure_) {
         version_ = reply->version;
         backoff_.reset();
         stale_.reset();
     } else {
+        last_failure_->maybe_executed = false;
         version_ = {};
         next_poll_at_ =
             std::max(next_poll_at_, front_end_time() + backoff_.next(runtime_.random()));

@@ -1,8 +1,63 @@
 #include "api/feeds.hpp"
 
+#include <queue>
+
 #include "values/assertion.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// The callers of a feed have equal shares in its memory.
+struct CallerUsage {
+    struct Share {
+        std::int64_t bytes;
+        std::size_t feed; // its position among all feeds
+
+        friend auto operator<=>(Share const&, Share const&) = default;
+    };
+
+    std::int64_t bytes = 0;
+    std::priority_queue<Share> shares;
+};
+
+// Takes the largest share from the largest user, until the shares add up to `bytes`. Returns the
+// callers that lose their share, by the position of the feed.
+std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& feeds,
+                                                    std::int64_t bytes)
+{
+    std::map<String, CallerUsage> usages;
+    for (std::size_t position = 0; position < feeds.size(); ++position) {
+        std::vector<String> const callers = feeds[position]->callers();
+        std::int64_t const size = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
+        for (String const& caller : callers) {
+            CallerUsage& usage = usages[caller];
+            usage.bytes += size / std::ssize(callers);
+            usage.shares.push({size / std::ssize(callers), position});
+        }
+    }
+    std::priority_queue<std::pair<std::int64_t, String>> largest_first;
+    for (auto const& [caller, usage] : usages) {
+        largest_first.emplace(usage.bytes, caller);
+    }
+    std::map<std::size_t, Set<String>> evictions;
+    while (bytes > 0 && !largest_first.empty()) {
+        String const caller = largest_first.top().second;
+        largest_first.pop();
+        CallerUsage& usage = usages.at(caller);
+        CallerUsage::Share const share = usage.shares.top();
+        usage.shares.pop();
+        evictions[share.feed].insert(caller);
+        bytes -= share.bytes;
+        usage.bytes -= share.bytes;
+        if (!usage.shares.empty()) {
+            largest_first.emplace(usage.bytes, caller);
+        }
+    }
+    return evictions;
+}
+
+} // namespace
 
 bool Feed::post(FeedCommand command)
 {
@@ -35,6 +90,24 @@ bool Feed::try_close(bool is_forced)
     LockGuard const guard(lock_);
     is_closed_ = is_closed_ || is_forced || commands_.empty();
     return is_closed_;
+}
+
+void Feed::count_for_caller(String const& caller, std::int64_t change)
+{
+    LockGuard const guard(lock_);
+    if ((counts_by_caller_[caller] += change) == 0) {
+        counts_by_caller_.erase(caller);
+    }
+}
+
+std::vector<String> Feed::callers()
+{
+    LockGuard const guard(lock_);
+    std::vector<String> ids;
+    for (auto const& [caller, count] : counts_by_caller_) {
+        ids.push_back(caller);
+    }
+    return ids;
 }
 
 void Feeds::join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
@@ -71,6 +144,28 @@ bool Feeds::try_close(Feed& feed, bool is_forced)
         feeds_.erase(found);
     }
     return true;
+}
+
+// A round looks at every subscription, so it frees enough memory to be rare.
+void Feeds::enforce_budget(std::int64_t budget)
+{
+    std::int64_t const excess = retained_bytes.load(std::memory_order_relaxed) - budget;
+    if (excess <= 0) {
+        return;
+    }
+    LockGuard const guard(lock_);
+    if (!eviction_round_.expired()) {
+        return;
+    }
+    auto const round = std::make_shared<char const>();
+    eviction_round_ = round;
+    std::vector<Feed*> all;
+    for (auto const& [name, feed] : feeds_) {
+        all.push_back(feed.get());
+    }
+    for (auto& [position, callers] : choose_evictions(all, excess + budget / 16)) {
+        all[position]->post({0, FeedCommand::Evict{std::move(callers), round}});
+    }
 }
 
 std::size_t Feeds::count()

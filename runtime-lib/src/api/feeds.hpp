@@ -7,6 +7,8 @@
 #include <map>
 #include <variant>
 
+#include <janus/set.hpp>
+
 #include "api/client_link.hpp"
 #include "api/decoding.hpp"
 
@@ -26,9 +28,14 @@ struct FeedCommand {
         std::int64_t number;
     };
     struct Unblock {};
+    /// Makes the feed use less memory, if necessary by ending the subscriptions of some callers.
+    struct Evict {
+        Set<String> callers;
+        std::shared_ptr<void const> round; ///< No other round of evictions begins while it lives.
+    };
 
-    std::uint64_t viewer;
-    std::variant<Join, Leave, Refresh, Unblock> action;
+    std::uint64_t viewer; ///< It is 0 for `Evict`.
+    std::variant<Join, Leave, Refresh, Unblock, Evict> action;
 };
 
 class Feed {
@@ -49,7 +56,14 @@ public:
     std::vector<FeedCommand> take_commands();
     /// Ends the feed, unless a command has arrived and `is_forced` is false.
     bool try_close(bool is_forced);
+    /// Adds to the number of values that the feed keeps for a caller.
+    void count_for_caller(String const& caller, std::int64_t change);
 
+    /// Returns the callers for which the feed keeps a value.
+    std::vector<String> callers();
+
+    /// The estimated size of the values and the message that the feed keeps.
+    std::atomic<std::int64_t> retained_bytes{0};
     Name const name;
     ApiTarget const target;
     std::int64_t const memory_budget; ///< For the whole node.
@@ -57,6 +71,7 @@ public:
 private:
     Lock lock_;
     std::vector<FeedCommand> commands_;
+    std::map<String, std::int64_t> counts_by_caller_;
     std::atomic<bool> has_commands_{false};
     Cell* cell_ = nullptr;
     bool is_closed_ = false;
@@ -71,14 +86,18 @@ public:
     /// Ends a feed like `Feed::try_close`, and forgets it.
     bool try_close(Feed& feed, bool is_forced);
     std::size_t count();
+    /// Sends `Evict` to the feeds of the callers that use the most memory, if all feeds together
+    /// exceed `budget`.
+    void enforce_budget(std::int64_t budget);
 
-    /// The estimated size of the values and messages that the feeds keep.
+    /// The sum of `Feed::retained_bytes`.
     std::atomic<std::int64_t> retained_bytes{0};
 
 private:
     Lock lock_;
     std::map<Feed::Name, std::shared_ptr<Feed>> feeds_;
     std::uint64_t last_viewer_ = 0;
+    std::weak_ptr<void const> eviction_round_;
 };
 
 /// Starts the actor of a new feed.

@@ -1,5 +1,8 @@
 #include "api/front_end.hpp"
 
+#include <fmt/format.h>
+
+#include <janus/encoding.hpp>
 #include <janus/spawn.hpp>
 
 #include "activation/grain_host.hpp"
@@ -12,16 +15,42 @@ namespace janus::detail {
 
 namespace {
 
-// `JwtError` belongs to a component that this one does not use.
+// Returns true for an error that is a verdict on the request: one of the program's own, or one with
+// which the library refuses an input. Any other error of the library is a failure of the server.
+// The types are known by name, because most of them belong to other components.
+bool refuses_credentials(Error const& error)
+{
+    if (auto const* const ask_error = error.as<AskError>();
+        ask_error != nullptr && !holds<AskError::Failed>(*ask_error)) {
+        return holds<AskError::Unhandled>(*ask_error);
+    }
+    std::string_view const name = error.name().view();
+    if (name == "Unavailable" || name == "unavailable") {
+        return false;
+    }
+    ErrorValue const& value = error.declared_value();
+    if (!value.can_travel()) {
+        return true;
+    }
+    std::string const type = value.type_name();
+    bool const is_own = type.find('.') != type.npos; // only the program's types name a module
+    return is_own || type == "ParseError" || type == "ConvertError" || type == "DecodeError" ||
+           type == "JsonError" || (type == "JwtError" && name != "BadSetup") ||
+           (type == "PasswordError" && name == "TooLong");
+}
+
 ApiFailure failure_to_identify(Error const& error)
 {
-    auto const* const ask_error = error.as<AskError>();
-    if ((ask_error != nullptr && !holds<AskError::Failed>(*ask_error) &&
-         !holds<AskError::Unhandled>(*ask_error) && !holds<AskError::ActorCrashed>(*ask_error)) ||
-        error.name() == "Unavailable") {
-        return {503, "Unavailable", "the caller cannot be identified at present"};
+    ApiFailure failure{401, "Unauthenticated", "the request does not identify a caller"};
+    std::string cause = fmt::format("`identify` has failed with {}", error.name().view());
+    if (!refuses_credentials(error)) {
+        failure = {503, "Unavailable", "the caller cannot be identified at present"};
+        if (!error.text().is_empty() && error.text() != error.name()) {
+            cause += ": " + error.text().to_std();
+        }
     }
-    return {401, "Unauthenticated", "the request does not identify a caller"};
+    failure.cause = cause;
+    return failure;
 }
 
 // A row without a state counts too, because its owner may have the grain in memory.
@@ -32,7 +61,8 @@ Task<bool> has_row(GrainHost& host, StoreKey key)
     auto waiting = locating.wait(deadline_in(default_ask_timeout.millis()));
     bool const is_done = co_await waiting;
     if (!is_done || locating.result().status != StoreStatus::done) {
-        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{false}});
+        bool const is_permanent = is_done && locating.result().failure.is_row_specific;
+        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{.is_permanent = {is_permanent}}});
     }
     StoreRow const& row = locating.result().row;
     co_return row.has_state || row.etag != 0 || row.owner != 0;
@@ -65,6 +95,14 @@ Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request)
         throw failure_to_identify(found->error());
     }
     co_return *std::move(*found);
+}
+
+// The id itself stays on the server, because it may be a secret.
+String digest_of(Caller const& caller)
+{
+    constexpr std::size_t digest_bytes = 18;
+    Bytes const digest = crypto_sha256(Bytes(caller.id.view()));
+    return base64_encode(Bytes(digest.view().substr(0, digest_bytes)), true);
 }
 
 Task<bool> check_unknown_grain(ApiTarget const& target, Caller const& caller)

@@ -27,6 +27,8 @@ struct ApiSettings {
 };
 
 Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request);
+/// Returns the string by which a client recognises its caller. It is the same on all nodes.
+String digest_of(Caller const& caller);
 
 /// Denies a request for a grain that does not exist, if its initial state denies the caller. The
 /// node would otherwise keep the invented name forever. Yields true if the node cannot tell, so

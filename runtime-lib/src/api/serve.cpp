@@ -5,6 +5,7 @@
 #include <janus/spawn.hpp>
 
 #include "api/front_end.hpp"
+#include "api/refusal_log.hpp"
 #include "api/socket_actor.hpp"
 #include "http/origin.hpp"
 #include "message/runtime.hpp"
@@ -17,6 +18,8 @@ namespace {
 // A migration costs a request little time, and a new host is noticed within half a second.
 constexpr Duration min_request_backoff = milliseconds(10);
 constexpr Duration max_request_backoff = milliseconds(500);
+
+using HttpHeaders = HashMap<String, String>;
 
 enum class OriginTrust : std::uint8_t { own, listed, any, refused };
 
@@ -60,11 +63,12 @@ Task<Response> ask_with_retries(Address address, Request request, bool& maybe_ex
         if (reply.is_ok()) {
             co_return *std::move(reply);
         }
-        maybe_executed |= reply.error().maybe_executed();
+        ApiFailure failure = ApiFailure::of_ask(reply.error());
+        maybe_executed |= failure.maybe_executed;
         Duration const delay = backoff.next(runtime.random());
         time_left = deadline - front_end_time() - delay;
-        if (!is_repeatable(request, reply.error()) || time_left <= backoff.last()) {
-            ApiFailure failure = ApiFailure::of_ask(reply.error());
+        if (!failure.is_transient() || !is_repeatable(request, reply.error()) ||
+            time_left <= backoff.last()) {
             failure.maybe_executed = maybe_executed && std::is_same_v<Request, ApiCall>;
             throw failure;
         }
@@ -109,8 +113,9 @@ HttpResponse preflight_for(HttpRequest const& request)
     return response;
 }
 
+// Adds to `headers` what belongs in the response even if the request fails.
 Task<HttpResponse> respond_below_prefix(HttpRequest const& request, std::string_view path,
-                                        ApiSettings const& settings)
+                                        ApiSettings const& settings, HttpHeaders& headers)
 {
     if (request.method == "OPTIONS") {
         co_return preflight_for(request);
@@ -118,17 +123,28 @@ Task<HttpResponse> respond_below_prefix(HttpRequest const& request, std::string_
     if (path == "socket") {
         co_return open_api_socket(request, settings);
     }
-    ApiRoute const route = find_route(settings.types, path, request);
-    char const* const method = route.api_case->read != nullptr ? "GET" : "POST";
-    if (request.method != method) {
-        ApiFailure const failure{405, "MethodNotAllowed",
-                                 fmt::format("this case needs {}", method)};
-        co_return failure.response().with_header("allow", method);
+    std::optional<ApiRoute> route;
+    if (path != "caller") {
+        route = find_route(settings.types, path, request);
+    }
+    bool const allows_get = route && route->api_case->read != nullptr;
+    if (request.method != "POST" && !(allows_get && request.method == "GET")) {
+        headers.set("allow", allows_get ? "GET, POST" : "POST");
+        throw ApiFailure{405, "MethodNotAllowed", allows_get ? "use GET or POST" : "use POST"};
     }
     auto identifying = identify_caller(settings.identify, request);
     Caller caller = co_await identifying;
-    own_front_end().limits->admit_request(caller.id, settings.options, front_end_time());
-    ApiTarget const target = decode_target(route, request);
+    String const digest = digest_of(caller);
+    if (request.headers.get("janus-caller").unwrap_or(digest) != digest) {
+        throw ApiFailure::caller_changed();
+    }
+    headers.set("janus-caller", digest);
+    std::size_t const bytes = request.body.view().size() + request.query.view().size();
+    own_front_end().limits->admit_request(caller.id, bytes, settings.options, front_end_time());
+    if (!route) {
+        co_return http_response(200, json_stringify(digest), "application/json");
+    }
+    ApiTarget const target = decode_target(*route, request);
     ApiCall call{std::move(caller), target.message};
     if (!target.is_view()) {
         decode_call_headers(request, call);
@@ -136,6 +152,20 @@ Task<HttpResponse> respond_below_prefix(HttpRequest const& request, std::string_
     auto running = call_or_read(target, std::move(call));
     std::string const body = co_await running;
     co_return http_response(200, body, "application/json");
+}
+
+ApiFailure origin_refused(HttpRequest const& request)
+{
+    constexpr std::size_t max_quoted_bytes = 200;
+    auto const quoted = [](String const& text) { return text.view().substr(0, max_quoted_bytes); };
+    String const origin = *request.header("origin");
+    String const host = request.forwarded_host.is_empty() ? request.header("host").unwrap_or("")
+                                                          : request.forwarded_host;
+    return {403, "OriginRefused",
+            fmt::format("a page of {} may not call {}; list its origin in `origins` of `http.api`. "
+                        "If a proxy is in between, let it keep the header Host, or name it with "
+                        "--trusted-proxies",
+                        quoted(origin), quoted(host))};
 }
 
 // Returns what follows the prefix and its slash, or nothing for a path outside the prefix.
@@ -161,12 +191,6 @@ Task<HttpResponse> serve_api(HttpRequest request, ApiTypes types, HttpIdentify i
         co_return ApiFailure::not_found().response();
     }
     OriginTrust const trust = trust_in_origin(request, settings.options.origins);
-    if (trust == OriginTrust::refused) {
-        ApiFailure const failure{403, "Forbidden",
-                                 "the origin is foreign; list it in `origins`, or name the proxy "
-                                 "in front of this server with --trusted-proxies"};
-        co_return failure.response();
-    }
     // A browser adds these by itself, also for a page that the user has no reason to trust.
     if (trust == OriginTrust::any) {
         request.headers.remove("cookie");
@@ -175,20 +199,29 @@ Task<HttpResponse> serve_api(HttpRequest request, ApiTypes types, HttpIdentify i
         }
     }
     HttpResponse response;
+    HttpHeaders headers;
     try {
-        auto responding = respond_below_prefix(request, *path, settings);
+        if (trust == OriginTrust::refused) {
+            throw origin_refused(request);
+        }
+        auto responding = respond_below_prefix(request, *path, settings, headers);
         response = co_await responding;
     } catch (ApiFailure const& failure) {
+        current_runtime().get<RefusalLog>().report(failure, request.client);
         response = failure.response();
+    }
+    for (auto const& [name, value] : headers) {
+        response.headers.set(name, value);
     }
     if (request.method != "POST") {
         response.headers.set("cache-control", "no-store");
     }
+    // A refused page may read its refusal, if it sends a request that needs no preflight.
     if (trust != OriginTrust::own) {
         bool const is_listed = trust == OriginTrust::listed;
         response.headers.set("access-control-allow-origin",
                              is_listed ? *request.header("origin") : String("*"));
-        response.headers.set("access-control-expose-headers", "retry-after");
+        response.headers.set("access-control-expose-headers", "janus-caller, retry-after");
         response.headers.set("vary", "origin");
         if (is_listed) {
             response.headers.set("access-control-allow-credentials", "true");

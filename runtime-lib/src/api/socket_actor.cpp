@@ -5,11 +5,15 @@
 #include <fmt/format.h>
 
 #include <janus/mailbox.hpp>
+#include <janus/process.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "api/feeds.hpp"
+#include "api/front_end.hpp"
 #include "message/countdown.hpp"
+#include "message/runtime.hpp"
 
 namespace janus::detail {
 
@@ -17,19 +21,23 @@ namespace {
 
 constexpr Duration hello_timeout = seconds(10);
 constexpr Duration ping_interval = seconds(20);
-constexpr int pings_per_minute = 3;
+// A session can end at any time, so `identify` runs this often even if the client sends nothing.
+constexpr Duration identify_interval = minutes(1);
+// Views continue for this long after the last result of `identify`, to outlast a brief outage.
+constexpr Duration max_identity_age = identify_interval * 2;
 constexpr std::size_t max_calls_in_flight = 256;
+constexpr std::size_t max_batch_frames = 256;
 // Each refusal costs a frame, which a client that does not read would make the server keep.
 constexpr int max_refusals_per_ping = 2'000;
 
-/// Is thrown to close the socket.
-struct SocketEnd {
-    enum Code : std::int64_t { reconnect = 1'012, malformed = 4'400, unauthenticated = 4'401 };
-
-    Code code;
-    String reason;
+/// The frames that had arrived at one moment. One run of `identify` is valid for all of them.
+struct Batch {
+    std::vector<NetEvent> events;
+    bool is_identified = false;
+    Option<ApiFailure> outage = {}; ///< Why that run had no result.
 };
 
+// The methods throw ApiFailure to close the socket.
 class SocketActor {
 public:
     SocketActor(NetSocket socket, HttpRequest request, ApiSettings settings)
@@ -37,7 +45,7 @@ public:
     {}
     SocketActor(SocketActor const&) = delete;
     SocketActor& operator=(SocketActor const&) = delete;
-    ~SocketActor();
+    ~SocketActor() { leave_feeds(); }
 
     Behaviour run(Mailbox<NetEvent>& inbox);
 
@@ -61,12 +69,23 @@ private:
     };
 
     Task<> serve(Mailbox<NetEvent>& inbox);
+    Task<Batch> receive_batch(Mailbox<NetEvent>& inbox);
+    Task<> handle_frame(String const& text, Batch& batch);
     Task<> greet(frames::Hello hello);
+    Task<Caller> identify();
+    Task<Option<ApiFailure>> identify_again();
     Task<> on_timer();
-    Task<> begin_request(frames::Request request);
-    void handle_control(ClientFrame const& frame);
+    void set_timer();
+    Task<> begin_request(frames::Request request, std::size_t bytes, Batch& batch);
+    Task<> refresh(frames::Refresh request);
+    void refuse(std::int64_t id, ApiFailure const& failure);
+    bool has_ended_call() const { return std::ranges::any_of(calls_, &PendingCall::has_ended); }
+    void reply_to_ended_calls();
     void send_reply(PendingCall& call);
+    void leave_feeds();
+    Task<> close(ApiFailure failure);
 
+    RefusalLog& refusal_log_ = current_runtime().get<RefusalLog>();
     NetSocket const socket_;
     HttpRequest request_;
     ApiSettings const settings_;
@@ -74,76 +93,95 @@ private:
     CallerLimits::Permit permit_;
     std::list<PendingCall> calls_;
     std::optional<Countdown> timer_;
-    int pings_ = 0;
-    int stalled_pings_ = 0;
+    // These are times of `front_end_time`.
+    Duration identified_at_;
+    Duration identity_expires_at_;
+    Duration next_ping_at_;
     int refusals_ = 0; // since the last ping
 };
 
-SocketActor::~SocketActor()
-{
-    if (link_ != nullptr) {
-        for (auto const& [id, subscription] : link_->remove_all()) {
-            subscription.feed->post({subscription.viewer, FeedCommand::Leave{true}});
-        }
-    }
-}
-
 Behaviour SocketActor::run(Mailbox<NetEvent>& inbox)
 {
+    Option<ApiFailure> reason;
     try {
         auto serving = serve(inbox);
         co_await serving;
-    } catch (SocketEnd const& end) {
-        socket_.close(end.code, end.reason);
+        co_return;
     } catch (ApiFailure const& failure) {
-        bool const is_first_refusal = failure.status == 401 && link_ == nullptr;
-        socket_.close(failure.status == 400 ? SocketEnd::malformed
-                      : is_first_refusal    ? SocketEnd::unauthenticated
-                                            : SocketEnd::reconnect,
-                      failure.message);
+        reason = failure;
     }
+    auto closing = close(*reason);
+    co_await closing;
 }
 
+// Returns when the client has closed the socket.
 Task<> SocketActor::serve(Mailbox<NetEvent>& inbox)
 {
     Cell& cell = inbox.cell();
     timer_.emplace(cell, hello_timeout);
     for (;;) {
         ConditionWait next(cell, message_wait, [this, &cell] {
-            return has_message(cell) || timer_->has_ended() ||
-                   std::ranges::any_of(calls_, &PendingCall::has_ended);
+            return has_message(cell) || timer_->has_ended() || has_ended_call();
         });
         co_await next;
-        calls_.remove_if(
-            [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
+        reply_to_ended_calls();
         if (timer_->has_ended()) {
             auto ticking = on_timer();
             co_await ticking;
         }
-        if (!has_message(cell)) {
-            continue;
+        auto receiving = receive_batch(inbox);
+        Batch batch = co_await receiving;
+        for (NetEvent const& event : batch.events) {
+            if (holds<NetEvent::Closed>(event)) {
+                co_return;
+            }
+            if (!holds<NetEvent::Text>(event)) {
+                throw ApiFailure::bad_request("a frame must be text");
+            }
+            auto handling = handle_frame(as<NetEvent::Text>(event).text, batch);
+            co_await handling;
         }
+    }
+}
+
+Task<Batch> SocketActor::receive_batch(Mailbox<NetEvent>& inbox)
+{
+    Batch batch;
+    std::size_t bytes = 0;
+    while (batch.events.size() < max_batch_frames && bytes < max_api_bytes &&
+           has_message(inbox.cell())) {
         auto receiving = inbox.receive();
-        NetEvent const event = co_await receiving;
-        if (holds<NetEvent::Closed>(event)) {
-            co_return;
+        NetEvent event = co_await receiving;
+        if (holds<NetEvent::Text>(event)) {
+            bytes += as<NetEvent::Text>(event).text.view().size();
         }
-        if (!holds<NetEvent::Text>(event)) {
-            throw SocketEnd{SocketEnd::malformed, "a frame must be text"};
+        batch.events.push_back(std::move(event));
+    }
+    co_return batch;
+}
+
+Task<> SocketActor::handle_frame(String const& text, Batch& batch)
+{
+    ClientFrame frame = decode_client_frame(text);
+    if (std::holds_alternative<frames::Hello>(frame) != (link_ == nullptr)) {
+        throw ApiFailure::bad_request("the first frame must be hello, and no other may be");
+    }
+    if (auto* const hello = std::get_if<frames::Hello>(&frame)) {
+        auto greeting = greet(std::move(*hello));
+        co_await greeting;
+        batch.is_identified = true;
+    } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
+        auto beginning = begin_request(std::move(*request), text.view().size(), batch);
+        co_await beginning;
+    } else if (auto const* const wanted = std::get_if<frames::Refresh>(&frame)) {
+        auto refreshing = refresh(*wanted);
+        co_await refreshing;
+    } else if (auto const* const ack = std::get_if<frames::Ack>(&frame)) {
+        if (!link_->acknowledge(ack->total)) {
+            throw ApiFailure::bad_request("the acknowledgement is impossible");
         }
-        ClientFrame frame = decode_client_frame(as<NetEvent::Text>(event).text);
-        if (std::holds_alternative<frames::Hello>(frame) != (link_ == nullptr)) {
-            throw SocketEnd{SocketEnd::malformed, "only the first frame must be hello"};
-        }
-        if (auto* const hello = std::get_if<frames::Hello>(&frame)) {
-            auto greeting = greet(std::move(*hello));
-            co_await greeting;
-        } else if (auto* const request = std::get_if<frames::Request>(&frame)) {
-            auto beginning = begin_request(std::move(*request));
-            co_await beginning;
-        } else {
-            handle_control(frame);
-        }
+    } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
+        removed->feed->post({removed->viewer, FeedCommand::Leave{false}});
     }
 }
 
@@ -151,52 +189,104 @@ Task<> SocketActor::greet(frames::Hello hello)
 {
     constexpr std::size_t max_token_bytes = 16 * 1024;
     if (hello.token && hello.token->view().size() > max_token_bytes) {
-        throw SocketEnd{SocketEnd::malformed, "the token has more than 16 KiB"};
+        throw ApiFailure::bad_request("the token has more than 16 KiB");
     }
     if (hello.token) {
         request_.headers.set("authorization", String("Bearer ") + *hello.token);
     }
-    auto identifying = identify_caller(settings_.identify, request_);
+    auto identifying = identify();
     Caller caller = co_await identifying;
+    String const digest = digest_of(caller);
+    if (hello.caller_digest.unwrap_or(digest) != digest) {
+        throw ApiFailure::caller_changed();
+    }
     CallerLimits& limits = *own_front_end().limits;
-    limits.admit_request(caller.id, settings_.options, front_end_time());
+    limits.admit_request(caller.id, 0, settings_.options, front_end_time());
     permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
-    link_ = std::make_shared<ClientLink>(socket_, std::move(caller));
-    socket_.send(String(R"(["ready"])"));
-    timer_.emplace(current_cell(), ping_interval);
+    link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client, refusal_log_);
+    link_->set_expiry(identity_expires_at_);
+    link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));
+    next_ping_at_ = identified_at_ + ping_interval;
+    set_timer();
 }
 
-// A caller whose roles have changed reconnects, so that each view is authorised with the new ones.
+// Runs the program's `identify`, and records for how long its result holds.
+Task<Caller> SocketActor::identify()
+{
+    Duration const began_at = front_end_time();
+    Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
+    expiry = now() + max_identity_age;
+    auto identifying = identify_caller(settings_.identify, request_);
+    Caller caller = co_await identifying;
+    identified_at_ = began_at;
+    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
+    co_return caller;
+}
+
+// Yields the reason if `identify` has no result at present. A caller whose roles have changed
+// reconnects, so that each view is authorised with the new roles.
+Task<Option<ApiFailure>> SocketActor::identify_again()
+{
+    Caller caller;
+    try {
+        auto identifying = identify();
+        caller = co_await identifying;
+    } catch (ApiFailure const& failure) {
+        if (failure.status == 401 || front_end_time() >= identity_expires_at_) {
+            throw;
+        }
+        co_return failure;
+    }
+    if (caller != link_->caller) {
+        throw ApiFailure{401, "Unauthenticated", "the caller or its roles have changed"};
+    }
+    link_->set_expiry(identity_expires_at_);
+    co_return none;
+}
+
 Task<> SocketActor::on_timer()
 {
     if (link_ == nullptr) {
-        throw SocketEnd{SocketEnd::reconnect, "hello has not arrived in time"};
+        throw ApiFailure{408, "Timeout", "hello has not arrived in time"};
     }
-    timer_.emplace(current_cell(), ping_interval);
-    refusals_ = 0;
-    stalled_pings_ = link_->check_for_stall() ? stalled_pings_ + 1 : 0;
-    if (stalled_pings_ == pings_per_minute) {
-        throw SocketEnd{SocketEnd::reconnect, "the client has acknowledged nothing for a minute"};
+    Duration const time = front_end_time();
+    if (time >= next_ping_at_) {
+        next_ping_at_ = time + ping_interval;
+        refusals_ = 0;
+        link_->send(String(R"(["ping"])"));
     }
-    socket_.send(String(R"(["ping"])"));
-    if (++pings_ % pings_per_minute == 0) {
-        auto identifying = identify_caller(settings_.identify, request_);
-        Caller const caller = co_await identifying;
-        if (caller != link_->caller) {
-            throw SocketEnd{SocketEnd::reconnect, "the caller has changed"};
+    if (time >= std::min(identified_at_ + identify_interval, identity_expires_at_)) {
+        auto identifying = identify_again();
+        if (Option<ApiFailure> const outage = co_await identifying) {
+            refusal_log_.report(*outage, request_.client);
         }
     }
+    set_timer();
 }
 
-Task<> SocketActor::begin_request(frames::Request request)
+void SocketActor::set_timer()
+{
+    Duration const time_left = std::min(next_ping_at_, identity_expires_at_) - front_end_time();
+    timer_.emplace(current_cell(), std::max(time_left, milliseconds(1)));
+}
+
+// As over HTTP, `identify` begins after the request has arrived, so an ended session runs nothing.
+Task<> SocketActor::begin_request(frames::Request request, std::size_t bytes, Batch& batch)
 {
     if (link_->find(request.id)) {
-        throw SocketEnd{SocketEnd::malformed, "the id is in use"};
+        throw ApiFailure::bad_request("the id is in use");
+    }
+    if (!std::exchange(batch.is_identified, true) || front_end_time() >= identity_expires_at_) {
+        auto identifying = identify_again();
+        batch.outage = co_await identifying;
+    }
+    if (batch.outage) {
+        co_return refuse(request.id, *batch.outage);
     }
     FrontEnd& front_end = own_front_end();
     Caller const& caller = link_->caller;
     try {
-        front_end.limits->admit_request(caller.id, settings_.options, front_end_time());
+        front_end.limits->admit_request(caller.id, bytes, settings_.options, front_end_time());
         ApiTarget target = decode_target(settings_.types, request);
         CallerLimits::Permit permit;
         if (request.is_view) {
@@ -215,26 +305,66 @@ Task<> SocketActor::begin_request(frames::Request request)
             calls_.emplace_back(request.id, target, caller, may_be_invented);
         }
     } catch (ApiFailure const& failure) {
-        link_->send_error(request.id, failure);
-        if (++refusals_ > max_refusals_per_ping) {
-            throw SocketEnd{SocketEnd::reconnect, "too many requests were refused"};
+        refuse(request.id, failure);
+    }
+}
+
+// A refresh makes the grain run the view, so it counts as a request. It waits instead of failing.
+Task<> SocketActor::refresh(frames::Refresh request)
+{
+    Duration const delay = own_front_end().limits->reserve_request(
+        link_->caller.id, settings_.options, front_end_time());
+    if (delay > Duration()) {
+        auto pause = sleep(delay);
+        co_await pause;
+    }
+    if (auto const found = link_->find(request.id)) {
+        found->feed->post({found->viewer, FeedCommand::Refresh{request.number}});
+    }
+}
+
+void SocketActor::refuse(std::int64_t id, ApiFailure const& failure)
+{
+    link_->send_error(id, failure);
+    if (++refusals_ > max_refusals_per_ping) {
+        throw ApiFailure::too_many("too many requests were refused");
+    }
+}
+
+void SocketActor::leave_feeds()
+{
+    if (link_ != nullptr) {
+        for (auto const& [id, subscription] : link_->remove_all()) {
+            subscription.feed->post({subscription.viewer, FeedCommand::Leave{true}});
         }
     }
 }
 
-void SocketActor::handle_control(ClientFrame const& frame)
+// Each call that has begun gets its outcome first, so the client knows that no other call has run.
+Task<> SocketActor::close(ApiFailure failure)
 {
-    if (auto const* const ack = std::get_if<frames::Ack>(&frame)) {
-        if (!link_->acknowledge(ack->total)) {
-            throw SocketEnd{SocketEnd::malformed, "the acknowledgement is impossible"};
-        }
-    } else if (auto const* const refresh = std::get_if<frames::Refresh>(&frame)) {
-        if (auto const found = link_->find(refresh->id)) {
-            found->feed->post({found->viewer, FeedCommand::Refresh{refresh->number}});
-        }
-    } else if (auto const removed = link_->remove(std::get<frames::Unsubscribe>(frame).id)) {
-        removed->feed->post({removed->viewer, FeedCommand::Leave{false}});
+    if (link_ != nullptr) {
+        link_->set_expiry({});
     }
+    leave_feeds();
+    while (!calls_.empty()) {
+        ConditionWait next(current_cell(), plain_wait, [this] { return has_ended_call(); });
+        co_await next;
+        reply_to_ended_calls();
+    }
+    refusal_log_.report(failure, request_.client);
+    socket_.send(String(fmt::format(R"(["error",null,{},{}])", failure.status, failure.json())));
+    bool const refuses_hello = link_ == nullptr && (failure.status == 401 || failure.status == 412);
+    socket_.close(failure.status == 400 ? close_malformed
+                  : refuses_hello       ? close_unauthenticated
+                                        : close_to_reconnect,
+                  failure.name);
+}
+
+void SocketActor::reply_to_ended_calls()
+{
+    calls_.remove_if(
+        [this](PendingCall& call) { return call.has_ended() && (send_reply(call), true); });
 }
 
 void SocketActor::send_reply(PendingCall& call)
@@ -250,7 +380,7 @@ try {
         own_front_end().limits->note_invented_key(link_->caller.id, front_end_time());
     }
     std::string const value = json_of(value_in(*reply, call.api_case), call.api_case);
-    socket_.send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));
+    link_->send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));
 } catch (ApiFailure const& failure) {
     link_->send_error(call.id, failure);
 }

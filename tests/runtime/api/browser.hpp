@@ -66,6 +66,7 @@ struct View {
     std::int64_t frames = 0; ///< Since the one with the tag.
     std::string last_delta = {};
     std::int64_t fresh = 0;
+    std::string stale_reason = {}; ///< The name of the error in the last frame `stale`.
 
     std::string text() const { return value.to_text().to_std(); }
     bool has_failed() const { return status[0] < 'a'; }
@@ -232,6 +233,8 @@ inline void Browser::on_frame(String const& text)
         view->fresh = *frame.at(2)->as_int();
     } else {
         view->status = kind.to_std();
+        view->stale_reason =
+            frame.len() == 4 ? frame.at(3)->get("error")->as_string()->to_std() : "";
     }
     on_change(*view);
 }

@@ -29,7 +29,7 @@ TEST_CASE("an unknown and an unexposed case look the same", "[api]")
         CHECK(response.body == body);
     }
     CHECK(site.get("Room/ann/Do", "ann") == "405 MethodNotAllowed");
-    CHECK(site.post("Room/ann/All", "ann", "{}") == "405 MethodNotAllowed");
+    CHECK(Site::summary(site.request("PUT", "Room/ann/All", "ann")) == "405 MethodNotAllowed");
     CHECK(room_counts.activations == 0);
 }
 
@@ -225,8 +225,17 @@ TEST_CASE("an integer is never rounded", "[api]")
 TEST_CASE("a foreign origin is refused unless it is listed", "[api]")
 {
     Site site(1, {.origins = {"https://App.example/"}});
-    CHECK(site.act("ann", "", 1, {{"origin", "https://evil.example"}}) == "403 Forbidden");
-    CHECK(site.get("socket", "ann", {{"origin", "null"}}) == "403 Forbidden");
+    CHECK(site.act("ann", "", 1, {{"origin", "https://evil.example"}}) == "403 OriginRefused");
+    CHECK(site.get("socket", "ann", {{"origin", "null"}}) == "403 OriginRefused");
+    // The page may read the refusal, but may send nothing that needs a preflight.
+    for (char const* method : {"POST", "OPTIONS"}) {
+        auto const refusal =
+            site.request(method, "caller", "", {}, {{"origin", "https://evil.example"}});
+        CHECK(Site::summary(refusal) == "403 OriginRefused");
+        CHECK(refusal.body.contains("https://evil.example"));
+        CHECK(refusal.header("access-control-allow-origin") == String("*"));
+        CHECK(refusal.header("access-control-allow-credentials").is_none());
+    }
     CHECK(site.act("ann", "", 1, {{"origin", "http://localhost:8000"}}) == "200 1");
     auto const preflight = site.request(
         "OPTIONS", "Room/ann/Do", "", {},
@@ -348,7 +357,7 @@ TEST_CASE("calls on the socket keep their order through a migration", "[api]")
     CHECK(site.post("Game/ann/Do", "ann", "{}", sequence(1)) == "400 BadRequest");
     site.place_room(1);
     Browser& ann = site.open("ann");
-    std::vector<std::string> expected{R"(["ready"])"};
+    std::vector<std::string> expected = ann.others;
     for (int id = 1; id <= 200; ++id) {
         ann.send(fmt::format(R"(["call",{},"Room",["ann"],"Do",{{"number":1}}])", id));
         expected.push_back(fmt::format(R"(["reply",{0},{0}])", id));

@@ -20,6 +20,8 @@ using janus::milliseconds;
 using janus::seconds;
 using Headers = janus::HashMap<String, String>;
 
+inline constexpr char const* whole_room = R"("Room",["ann"],"All",{})";
+
 class Site : public world_test::Cluster {
 public:
     using Adjust = std::function<void(janus::detail::World::Settings&)>;
@@ -113,6 +115,9 @@ public:
 
     std::set<String> signed_out;
     std::set<String> admins{"root"};
+    std::map<String, janus::Error> failures;         ///< What `identify` returns for these tokens.
+    std::optional<janus::HttpIdentify> own_identify; ///< Replaces `identify` if it is set.
+    int identifications = 0;
 
 private:
     template <class T> using Option = janus::Option<T>;
@@ -136,6 +141,10 @@ private:
         if (*id == "later") {
             co_return janus::Error(janus::AskError{janus::AskError::Timeout{}});
         }
+        if (failures.contains(*id)) {
+            co_return failures.at(*id);
+        }
+        ++identifications;
         Caller caller{*id};
         if (admins.contains(*id)) {
             caller.roles.push("admin");
@@ -146,7 +155,8 @@ private:
     janus::Behaviour run_server(std::int64_t port)
     {
         janus::HttpIdentify const identifier = [this](janus::HttpRequest request) {
-            return identify(std::move(request));
+            return own_identify ? (*own_identify)(std::move(request))
+                                : identify(std::move(request));
         };
         janus::HttpHandler const handler = [this, identifier](janus::HttpRequest request) {
             return janus::http_api<Room, Game, Club>(std::move(request), identifier, options_);

@@ -6,7 +6,6 @@ namespace api_test {
 
 namespace {
 
-constexpr char const* whole_room = R"("Room",["ann"],"All",{})";
 constexpr char const* own_note = R"("Room",["ann"],"Mine",{})";
 
 std::int64_t total_in(View const& view)
@@ -170,6 +169,7 @@ TEST_CASE("a view waits for a grain whose activation panics", "[api]")
     site.pass(seconds(20));
     CHECK(room_counts.activations > 1);
     CHECK(view.value.is_null());
+    CHECK(view.stale_reason == "ActivationFailed");
     room_counts.activation_panics = false;
     site.pass(seconds(60));
     CHECK(std::tuple(view.status, total_in(view)) == std::tuple("live", 0));
@@ -316,10 +316,10 @@ TEST_CASE("a slow client holds up no other, and later gets one merged delta", "[
     site.settle();
     CHECK(std::tuple(late.frames, total_in(late), late.fresh) == std::tuple(17, 30, 1));
     change_often();
-    site.pass(seconds(50));
-    CHECK(slow.close_code == 0);
-    site.pass(seconds(35));
-    CHECK(slow.close_code == 1012);
+    site.pass(janus::minutes(5)); // a large frame may take this long
+    slow.acknowledge();
+    site.settle();
+    CHECK(std::tuple(slow.close_code, total_in(late)) == std::tuple(0, 60));
 }
 
 TEST_CASE("a client gets at most a mebibyte ahead", "[api]")
@@ -336,26 +336,59 @@ TEST_CASE("a client gets at most a mebibyte ahead", "[api]")
     CHECK(room_counts.views == 4); // the grain does no work for a client that does not read
 }
 
-TEST_CASE("subscriptions and retained values have limits", "[api]")
+TEST_CASE("a caller's subscriptions have a limit", "[api]")
 {
-    Site site(1, {.max_subscriptions = 2, .view_memory = 100'000});
-    site.act("ann", "fill a", 60'000);
-    site.post("Room/bob/Do", "bob", R"({"text":"fill a","number":60000})");
+    Site site(1, {.max_subscriptions = 2});
     Browser& ann = site.open("ann");
-    View const& first = ann.subscribe(whole_room);
+    ann.subscribe(whole_room);
     View const& second = ann.subscribe(own_note);
     View& third = ann.subscribe(own_note);
     site.settle();
-    View const& bobs = site.open("bob").subscribe(R"("Room",["bob"],"All",{})");
-    site.act("ann", "", 1);
-    site.settle();
-    CHECK(std::tuple(third.status, bobs.status) ==
-          std::tuple("TooManyRequests", "TooManyRequests"));
-    CHECK(std::tuple(first.status, total_in(first)) == std::tuple("live", 1));
+    CHECK(third.status == "TooManyRequests");
     ann.send(fmt::format(R"(["unsubscribe",{}])", second.id));
     ann.renew(third);
     site.settle();
     CHECK(third.status == "live");
+}
+
+TEST_CASE("the memory for views is taken from its largest user", "[api]")
+{
+    Site site(1, {.view_memory = 200'000});
+    View const& early = site.open("ann").subscribe(whole_room);
+    Browser& bob = site.open("bob");
+    // Each of Bob's views is smaller than Ann's will be.
+    for (int number = 0; number < 60; ++number) {
+        bob.subscribe(fmt::format(R"("Room",["bob"],"Mine",{{"number":{},"text":"{}"}})", number,
+                                  std::string(2'000, 'x')));
+        site.settle();
+    }
+    site.act("ann", "fill a", 60'000);
+    View const& late = site.open("eve").subscribe(R"("Room",["eve"],"All",{})");
+    site.settle();
+    CHECK(std::tuple(early.status, early.frames, late.status) == std::tuple("live", 2, "live"));
+    CHECK(site.front_end().feeds->retained_bytes <= 200'000);
+    CHECK(std::ranges::count(bob.views, "live", &View::status) > 10);
+    CHECK(std::ranges::count(bob.views, "TooManyRequests", &View::status) > 10);
+    CHECK(site.log.has("view_memory"));
+}
+
+TEST_CASE("the old values of slow viewers are dropped before any view ends", "[api]")
+{
+    Site site(1, {.view_memory = 300'000});
+    site.act("ann", "invite bob");
+    site.act("ann", "fill a", 60'000);
+    View const& prompt = site.open("ann").subscribe(whole_room);
+    std::vector<View const*> slow;
+    for (int change = 0; change < 40; ++change) {
+        Browser& bob = site.open("bob");
+        bob.acknowledges = false;
+        slow.push_back(&bob.subscribe(whole_room));
+        site.act("ann", "", 1);
+        site.settle();
+        CHECK(site.front_end().feeds->retained_bytes <= 300'000);
+    }
+    CHECK(std::tuple(prompt.status, total_in(prompt)) == std::tuple("live", 40));
+    CHECK(std::ranges::none_of(slow, &View::has_failed));
 }
 
 TEST_CASE("when all clients have left, no feed and no poll remains", "[api]")
