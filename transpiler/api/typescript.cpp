@@ -264,7 +264,7 @@ private:
             }
             text += fmt::format("  {0}({1}): {0}Grain;\n", grain.name, fmt::join(key, ", "));
         }
-        return text + "  /** Fails all calls and views, and closes the connection. */\n"
+        return text + "  /** Fails the present calls and views, and closes the connection. */\n"
                       "  close(): void;\n}\n";
     }
 

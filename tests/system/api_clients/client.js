@@ -1,4 +1,5 @@
 // The generated client against a real server, which the test kills and drains.
+const fs = require("node:fs");
 const WebSocket = require("ws");
 const { assert, follow, generate, once, plain, service, start, tests } = require("./harness");
 
@@ -211,6 +212,115 @@ tests({
     const values = total.states.map(({ value }) => value ?? 0);
     assert.deepEqual(values, [...values].sort((one, other) => one - other));
   },
+  async "a client acts for no other caller than its first"() {
+    let user = "ann";
+    const api = as(() => user), counter = api.Counter("bound", 1), total = follow(counter.total());
+    await total.until(({ status }) => status === "live");
+    user = "bob";
+    assert.deepEqual(await failure(counter.add(1)), ["CallerChanged", 412, false]);
+    assert.deepEqual([total.states.at(-1).value, total.states.at(-1).error.code], [undefined, "CallerChanged"]);
+    user = "ann";
+    assert.deepEqual(await failure(api.Cursor().add(1)), ["CallerChanged", 412, false]);
+
+    const lossy = async (url, request) => {
+      const response = await fetch(url, request);
+      if (url.endsWith("caller") || user === "bob") return response;
+      user = "bob";
+      throw new Error("the response is lost");
+    };
+    assert.deepEqual(await failure(as(() => user, { fetch: lossy }).Counter("bound", 1).add(1)), ["CallerChanged", 412, true]);
+    assert.equal(await as("ann").Counter("bound", 1).total().get(), 1);
+  },
+  async "views end when the user signs out, and resume when the user returns"() {
+    let user = "ann";
+    const counter = as(() => user).Counter("bound", 1), total = follow(counter.total());
+    await total.until(({ status }) => status === "live");
+    user = "nobody";
+    assert.deepEqual(await failure(counter.add(1)), ["Unauthenticated", 401, false]);
+    const { value, error } = await total.until(({ status }) => status === "failed");
+    assert.deepEqual([value, error.code], [undefined, "Unauthenticated"]);
+    user = "ann";
+    assert.equal((await total.until(({ status }) => status === "live")).value, 1);
+  },
+  async "a call on the WebSocket runs once with a renewed token"() {
+    let token = "ann:first";
+    const record = recording(), cursor = as(() => token, record).Cursor();
+    const before = await cursor.add(0);
+    token = "ann:second";
+    await fetch(`http://127.0.0.1:${port}/revoke/ann:first`);
+    assert.deepEqual(await Promise.all([cursor.add(1), cursor.add(1)]), [before + 1, before + 2]);
+    assert.equal(record.sockets.length, 2);
+  },
+  async "a view waits with the reason while identify has an outage"() {
+    let token = "outage";
+    const total = follow(as(() => token).Counter("bound", 1).total());
+    const { status, error } = await total.until(({ error }) => error);
+    assert.deepEqual([status, error.code, error.status], ["loading", "Unavailable", 503]);
+    token = "ann";
+    await total.until(({ status }) => status === "live");
+  },
+  async "a refused origin reaches calls and views as such"() {
+    const origin = "https://other.example";
+    const api = as("ann", {
+      fetch: (url, request) => fetch(url, { ...request, headers: { ...request.headers, origin } }),
+      WebSocket: class extends WebSocket { constructor(url) { super(url, { origin }); } },
+    });
+    for (const start of [() => api.Counter("a", 1).add(1), () => api.Cursor().add(1), () => api.Cursor().total().refresh()]) {
+      assert.deepEqual(await failure(start()), ["OriginRefused", 403, false]);
+    }
+  },
+  async "a transfer may be slow for as long as it makes progress"() {
+    const timers = new Set();
+    let time = 0, attempts = 0;
+    async function pass(milliseconds) {
+      await new Promise(setImmediate);
+      time += milliseconds;
+      for (const timer of [...timers]) if (timer.due <= time && timers.delete(timer)) timer.action();
+    }
+    // The request takes 100 s, and each byte of the response 9 s.
+    const slow = async (_, { signal }) => {
+      attempts++;
+      await pass(100_000);
+      const parts = [..."12345"];
+      return new Response(new ReadableStream({
+        async pull(stream) {
+          await pass(9000);
+          if (signal.aborted) stream.error(new Error("aborted"));
+          else if (parts.length) stream.enqueue(Buffer.from(parts.shift()));
+          else stream.close();
+        },
+      }, { highWaterMark: 0 }));
+    };
+    let socket, isClosed = false;
+    class Slow {
+      constructor() { socket = this; }
+      send() {}
+      close() { isClosed = true; }
+    }
+    // This copy of the client has virtual timers.
+    const source = fs.readFileSync("api.mjs", "utf8").replaceAll(/^export /gm, "");
+    const connect = new Function("setTimeout", "clearTimeout", `${source}; return connect;`)(
+      (action, delay) => [...timers.add({ action, due: time + delay })].at(-1), (timer) => timers.delete(timer));
+    const api = connect("http://localhost/api", { token: "ann", fetch: slow, WebSocket: Slow, timeout: Infinity });
+    assert.deepEqual([await api.Counter("slow", 1).add("x".repeat(700_000)), attempts], [12345, 1]);
+    follow(api.Cursor().total());
+    await pass(0);
+    socket.onopen();
+    socket.onmessage({ data: '["ping",1000000]' });
+    await pass(200_000);
+    assert.equal(isClosed, false);
+    await pass(100_000);
+    assert.equal(isClosed, true);
+  },
+  async "a read may have arguments that are too long for a URL"() {
+    assert.equal((await as("ann").Table("views").log({ from: "0".repeat(100_000) }).get()).total, 3);
+  },
+  async "connecting draws no random number"() {
+    const draw = crypto.getRandomValues;
+    crypto.getRandomValues = assert.fail;
+    as("ann").Counter("quiet", 1);
+    crypto.getRandomValues = draw;
+  },
   async "the progress of a workflow is a view"() {
     const order = as("ann").Order("ann", 1), progress = follow(order.track());
     await progress.until(({ value }) => value?.status === "New");
@@ -233,6 +343,9 @@ tests({
     api.close();
     assert.equal((await call)[0], "Closed");
     assert.equal(total.states.at(-1).error.code, "Closed");
+    // React's StrictMode runs the clean-up of an effect, and then uses the same client again.
+    await follow(api.Cursor().total()).until(({ status }) => status === "live");
+    api.close();
     await server.end();
   },
 });
