@@ -13,5 +13,8 @@ mkdir "$work/seeds"
 corpus "$work/seeds"
 learnt=${JANUS_CORPUS:-$work/learnt}
 mkdir -p "$learnt"
+# A target whose input is not Janus may have a dictionary of its own.
+dictionary=$(dirname "$0")/${target##*fuzz_}.dict
+[[ -e "$dictionary" ]] || dictionary=$(dirname "$0")/janus.dict
 "$target" "$learnt" "$work/seeds" -max_total_time="$seconds" -max_len=5000 -timeout=20 \
-    -rss_limit_mb=4096 -dict="$(dirname "$0")/janus.dict" -print_final_stats=1 "$@"
+    -rss_limit_mb=4096 -dict="$dictionary" -print_final_stats=1 "$@"

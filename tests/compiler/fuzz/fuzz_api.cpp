@@ -101,10 +101,49 @@ ApiTypes types()
     return all;
 }
 
+ApiTarget decode_request(String const& path, String const& query, String const& body)
+{
+    HttpRequest const request{"POST", path, query, {{"content-type", "application/json"}}, body};
+    return decode_target(find_route(types(), path.view(), request), request);
+}
+
+// Returns the arguments as a view would show them.
+String write_arguments(ApiTarget const& target)
+{
+    NoReferences references;
+    OwnedEnvelope const message(
+        decode_message(target.message.bytes.view(), type_info<AnyMsg>::wire, references).envelope);
+    auto const& call = as<AnyMsg::Call>(*static_cast<AnyMsg*>(message->payload()));
+    std::string text;
+    for_each_field(
+        call, [&]<class Field>(std::string_view name, [[maybe_unused]] Field const& field) {
+            if constexpr (!std::is_same_v<Field, Caller>) {
+                Option<String> const json = api_json(field);
+                if (json.is_none()) {
+                    std::abort();
+                }
+                text += (text.empty() ? "{\"" : ",\"") + std::string(name) + "\":" + json->to_std();
+            }
+        });
+    return text + "}";
+}
+
+// What is decoded can be written again. A page may then send that back, and it must not change.
+void check_round_trip(ApiTarget const& target)
+try {
+    String const written = write_arguments(target);
+    if (write_arguments(decode_request("Any/a/1/Call", "", written)) != written) {
+        std::abort();
+    }
+} catch (ApiFailure const&) {
+    std::abort();
+}
+
 void try_request(String const& path, String const& query, String const& body)
 try {
-    HttpRequest const request{"POST", path, query, {{"content-type", "application/json"}}, body};
-    check_readable(decode_target(find_route(types(), path.view(), request), request));
+    ApiTarget const target = decode_request(path, query, body);
+    check_readable(target);
+    check_round_trip(target);
 } catch (ApiFailure const& failure) {
     if (json_parse(failure.json()).is_error()) {
         std::abort();
