@@ -12,12 +12,12 @@ choose_build() {
 }
 
 # Splits the seeds evenly between the cores, which is possible because seeds are independent.
-run_seeds() { # PROGRAM SEEDS
+run_seeds() { # PROGRAM SEEDS [OPTION...]
     local program="$1" seeds="$2" share first=1 status=0 id running=()
     share=$(((seeds + jobs - 1) / jobs))
     while ((first <= seeds)); do
         ((first + share - 1 <= seeds)) || share=$((seeds - first + 1))
-        "$program" --first "$first" --seeds "$share" &
+        "$program" --first "$first" --seeds "$share" "${@:3}" &
         running+=($!)
         first=$((first + share))
     done
@@ -28,10 +28,10 @@ run_seeds() { # PROGRAM SEEDS
 }
 
 command_sim() {
-    local preset=clang seeds=1000 arguments=()
+    local preset=clang seeds=1000 arguments=() options=()
     ! choose_build "${1:-}" || shift
-    [[ "${1:-}" =~ ^(supervision|cluster|grains|membership)$ ]] ||
-        fail "sim: expected 'supervision', 'cluster', 'grains' or 'membership' (see ./dev --help)" 2
+    [[ "${1:-}" =~ ^(supervision|cluster|grains|callers|membership)$ ]] ||
+        fail "sim: expected supervision, cluster, grains, callers or membership; see --help" 2
     local target="sim_$1"
     [[ "$1" != membership ]] || seeds=1 # one seed takes minutes
     shift
@@ -39,18 +39,22 @@ command_sim() {
         case "$1" in
         --seeds) seeds="${2:-}" && shift ;;
         --seed) arguments=(--seed "${2:-}") && shift ;;
+        --only) options+=(--only "${2:-}") && shift ;;
+        --sockets) options+=(--sockets) ;;
         *) fail "sim: unknown argument '$1' (see ./dev --help)" 2 ;;
         esac
         shift
     done
     [[ "$seeds" =~ ^[1-9][0-9]*$ ]] || fail "sim: --seeds needs a number" 2
+    [[ "$target" == sim_callers ]] || ((${#options[@]} == 0)) ||
+        fail "sim: only callers takes ${options[0]}" 2
     set_up_for "$preset"
     build "$preset" "$target"
     local program="$root/build/$preset/bin/$target"
     if ((${#arguments[@]} > 0)); then
-        "$program" "${arguments[@]}"
+        "$program" "${arguments[@]}" ${options[@]+"${options[@]}"}
     else
-        run_seeds "$program" "$seeds"
+        run_seeds "$program" "$seeds" ${options[@]+"${options[@]}"}
     fi
 }
 

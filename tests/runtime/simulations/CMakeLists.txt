@@ -46,6 +46,16 @@ if(JANUS_PLANTED_BUGS)
   set_tests_properties("${bugs}" "${api_bugs}" PROPERTIES LABELS simulations TIMEOUT 300)
 endif()
 
+janus_folder_sources(caller_sources "${CMAKE_CURRENT_SOURCE_DIR}/callers")
+add_simulation(sim_callers ${caller_sources})
+janus_compile_together(sim_callers ${caller_sources})
+set(callers "${JANUS_TEST_PREFIX}simulations/an honest caller works")
+add_test(NAME "${callers} beside each misbehaviour" COMMAND sim_callers --each --first 4 --seeds 3)
+add_test(NAME "${callers} beside random misbehaviours" COMMAND sim_callers --seeds 45)
+add_test(NAME "${callers} on real sockets" COMMAND sim_callers --sockets)
+set_tests_properties("${callers} beside each misbehaviour" "${callers} beside random misbehaviours"
+  "${callers} on real sockets" PROPERTIES LABELS simulations TIMEOUT 300)
+
 janus_folder_sources(membership_sources "${CMAKE_CURRENT_SOURCE_DIR}/membership")
 add_simulation(sim_membership ${membership_sources})
 janus_compile_together(sim_membership ${membership_sources})
