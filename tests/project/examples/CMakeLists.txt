@@ -27,6 +27,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/agent"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/agent.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace.py")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace sign-in"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_sign_in.py")
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace simulated"
     COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
