@@ -3,6 +3,7 @@ import { connect } from "./api.js";
 
 const STAGES = ["Reserving", "Paying", "Packing", "Shipped"];
 const POLL_INTERVAL_MS = 2000;
+const SIGN_IN_ERRORS = { 401: "wrong password", 429: "too many attempts, so try again later" };
 
 const api = connect();
 const byId = (id) => document.getElementById(id);
@@ -29,10 +30,17 @@ function reporting(action) {
       await action(event);
       byId("problem").hidden = true;
     } catch (error) {
-      byId("problem").textContent = `That did not work: ${words(error.code ?? error.message)}.`;
+      const reason = error.status === 409 ? words(error.code) : error.message;
+      byId("problem").textContent = `That did not work: ${reason}.`;
       byId("problem").hidden = false;
     }
   };
+}
+
+// Shows one part of the page: "login", "shop", "changed" or "failed".
+function showPart(name) {
+  for (const id of ["login", "shop", "changed", "failed"]) byId(id).hidden = id !== name;
+  byId("account").hidden = name !== "shop";
 }
 
 function followOrder(order) {
@@ -54,9 +62,14 @@ function followOrder(order) {
 
 function followCart(buyer, cart) {
   const followed = new Map();
-  cart.show().subscribe(({ value }) => {
-    if (!value) return;
-    const { lines, recent_orders } = value;
+  cart.show().subscribe(({ value, status, error }) => {
+    // All tabs share the cookie. If another tab signs out, the view fails until this user is back.
+    // If it signs in under another name, the view ends, and no call of this page runs as that user.
+    const parts = { Unauthenticated: "login", CallerChanged: "changed" };
+    showPart(status === "failed" ? parts[error.code] ?? "failed" : "shop");
+    byId("stale").hidden = status !== "stale";
+    if (status === "loading") return;
+    const { lines, recent_orders } = value ?? { lines: [], recent_orders: [] };
     byId("lines").replaceChildren(...lines.map(({ seller, product, quantity, price }) =>
       row(`${quantity} × ${product}`, `from ${seller}`, money(quantity * price),
         button("Remove", () => cart.put({ seller, product, price, quantity: 0 })))));
@@ -77,7 +90,7 @@ function followCart(buyer, cart) {
 
 // The catalogue and the sums come from the database and not from one grain, so the page polls them.
 async function poll(path, show) {
-  const response = await fetch(path).catch(() => null);
+  const response = byId("shop").hidden ? null : await fetch(path).catch(() => null);
   if (response?.ok) show(await response.json());
   setTimeout(() => poll(path, show), POLL_INTERVAL_MS);
 }
@@ -85,7 +98,6 @@ async function poll(path, show) {
 function openShop({ id: name, roles }) {
   const cart = api.Cart(name);
   byId("user").textContent = `Signed in as ${name}`;
-  byId("shop").hidden = false;
   byId("checkout").onclick = reporting(() => cart.checkOut());
   followCart(name, cart);
 
@@ -112,14 +124,18 @@ function openShop({ id: name, roles }) {
   });
 }
 
-byId("login").onsubmit = reporting(async ({ target: form }) => {
-  const body = JSON.stringify(Object.fromEntries(new FormData(form)));
+// Reloads the page afterwards, because a client belongs to one user.
+async function changeSession(path, fields) {
   const headers = { "content-type": "application/json" };
-  const response = await fetch("sign-in", { method: "POST", headers, body });
-  if (!response.ok) throw new Error(response.statusText);
+  const response = await fetch(path, { method: "POST", headers, body: JSON.stringify(fields) });
+  if (!response.ok) throw new Error(SIGN_IN_ERRORS[response.status] ?? `status ${response.status}`);
   location.reload();
-});
+}
 
-const me = await fetch("me");
-if (me.ok) openShop(await me.json());
-else byId("login").hidden = false;
+byId("login").onsubmit = reporting(({ target: form }) =>
+  changeSession("sign-in", Object.fromEntries(new FormData(form))));
+byId("signOut").onclick = reporting(() => changeSession("sign-out", {}));
+
+const me = await fetch("me").catch(() => null);
+if (me?.ok) openShop(await me.json());
+else showPart(me?.status === 401 ? "login" : "failed");
