@@ -10,7 +10,7 @@ tests({
   async "the project is formatted, and passes its test"() {
     assert.match(await run("janusc new notes --web"), /janusc run --watch/);
     assert.equal(await run("cd notes && janusc fmt --check && janusc check"), "");
-    assert.match(await run("cd notes && janusc test"), /1 passed/);
+    assert.match(await run("cd notes && janusc test"), /2 passed/);
   },
   async "a file that janusc has not written is left alone"() {
     fs.writeFileSync("notes/public/api.js", "// mine\n");
