@@ -1,13 +1,14 @@
 // The project of `janusc new --web` in two windows of Chromium, while `janusc run --watch` follows
 // an edit, and the to-do list of the guide. Set SCREENSHOTS to a folder to see the page.
 const fs = require("node:fs");
-const { assert, generate, once, run, start, tests } = require("./harness");
+const { assert, generate, run, start, tests } = require("./harness");
+const { codeBlock, freePort, startTodoList } = require("./guide");
 const { open, quit } = require("../net/chromium");
 
 let watcher, port;
 
 tests({
-  async "the project is formatted, and passes its test"() {
+  async "the project is formatted, and passes its tests"() {
     assert.match(await run("janusc new notes --web"), /janusc run --watch/);
     assert.equal(await run("cd notes && janusc fmt --check && janusc check"), "");
     assert.match(await run("cd notes && janusc test"), /2 passed/);
@@ -19,9 +20,7 @@ tests({
     fs.rmSync("notes/public/api.js");
   },
   async "the page updates live, also after the program has been edited"() {
-    const probe = require("node:net").createServer().listen(0);
-    port = probe.address().port;
-    await once(probe.close(), "close");
+    port = await freePort();
     watcher = await start(`cd notes && exec janusc run --watch -- --port ${port}`);
     const writer = await open(port), reader = await open(port);
     await writer.value("text.focus()");
@@ -43,15 +42,11 @@ tests({
     await Promise.all([writer.close(), reader.close()]);
   },
   async "the to-do list of the guide is short, and two users share it"() {
-    const guide = fs.readFileSync(`${__dirname}/../../../docs/guides/browsers.md`, "utf8");
-    const [, grain, , server, , , , page] = guide.split(/^```.*\n/m);
-    assert((grain + server).trimEnd().split("\n").length < 60);
+    const todos = await startTodoList(port);
     fs.mkdirSync("public");
-    fs.writeFileSync("public/index.html", page);
-    fs.writeFileSync("todos.jan", grain + server);
+    fs.writeFileSync("public/index.html", codeBlock("<title>To do</title>"));
     generate("javascript", "todos.jan", "public/api.js");
-    const todos = await start(`echo 0; exec janusc run todos.jan -- --port ${port} --key "$(head -c 32 /dev/urandom | base64)"`);
-    while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
+    assert(fs.readFileSync("todos.jan", "utf8").trimEnd().split("\n").length < 75);
     const fill = (window, field, text) => window.value(`${field}.focus()`).then(() => window.enter(text));
     async function signIn(window, name, password, shown) {
       await window.value(`user.value = "${name}"; old = true`);
@@ -74,6 +69,8 @@ tests({
     await bob.shows("list", "Buy jam");
     await bob.value("list.firstElementChild.click()");
     await ann.shows("list", "☑ Buy tea");
+    const refusal = 'import("./api.js").then(({ connect }) => connect().Todos("ann").add({ text: "x".repeat(201) })).catch((error) => error.code)';
+    assert.equal(await bob.value(refusal), "too_large");
     await todos.end();
     await quit();
   },
