@@ -23,6 +23,7 @@ tests({
     port = await freePort();
     watcher = await start(`cd notes && exec janusc run --watch -- --port ${port}`);
     const writer = await open(port), reader = await open(port);
+    await reader.shows("document.body", "No notes yet");
     await writer.value("text.focus()");
     await writer.enter("<b>first</b>");
     await reader.shows("notes", "<b>first</b>");
@@ -36,9 +37,10 @@ tests({
     await reader.shows("notes", "second");
     await reader.shows("state", "live");
     if (process.env.SCREENSHOTS) await reader.screenshot(`${process.env.SCREENSHOTS}/web_project.png`);
-    await reader.value("notes.querySelector('button').click()");
+    await reader.value("notes.lastElementChild.querySelector('button').click()");
     await writer.until("notes.children.length === 1 && notes.innerText.includes('second')");
     await watcher.end();
+    await reader.shows("document.body", "may be out of date");
     await Promise.all([writer.close(), reader.close()]);
   },
   async "the to-do list of the guide is short, and two users share it"() {
