@@ -15,7 +15,7 @@ foreach(name client web_project)
   add_test(NAME "${JANUS_TEST_PREFIX}api_clients/${name}"
     COMMAND bash "${here}/../net/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()
-foreach(name tools random_values)
+foreach(name tools random_values vite)
   add_test(NAME "${JANUS_TEST_PREFIX}api_clients/${name}"
     COMMAND bash "${here}/with_npm.sh" "$<TARGET_FILE_DIR:janusc>"
             "${CMAKE_CURRENT_BINARY_DIR}/npm" "${here}/${name}.js")

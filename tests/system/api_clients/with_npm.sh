@@ -4,9 +4,9 @@
 here=$(cd "$(dirname "$0")" && pwd)
 libraries=(typescript@5.9.3 @types/node@20.19.43 @redocly/cli@1.34.21 ajv@8.21.0
     openapi-typescript@7.13.0 openapi-fetch@0.17.0 react@19.3.1 react-test-renderer@19.3.1
-    @types/react@19.3.4)
+    @types/react@19.3.4 react-dom@19.3.1 vite@8.4.6 @vitejs/plugin-react@6.4.0)
 mkdir -p "$2"
-[[ -d $2/node_modules/openapi-fetch ]] ||
+[[ -d $2/node_modules/vite ]] ||
     timeout 240 npm install --silent --ignore-scripts --no-audit --prefix "$2" "${libraries[@]}" ||
     { echo "skipped: needs nodejs, and npm to install ${libraries[*]}" && exit 77; }
 PATH=$2/node_modules/.bin:$PATH NODE_PATH=$2/node_modules \
