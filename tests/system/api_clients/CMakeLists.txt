@@ -11,7 +11,7 @@ foreach(name activation schema_diff)
   add_test(NAME "${JANUS_TEST_PREFIX}api_clients/${name}"
     COMMAND bash "${here}/${name}.sh" "$<TARGET_FILE:janusc>")
 endforeach()
-foreach(name client web_project)
+foreach(name client two_tabs web_project)
   add_test(NAME "${JANUS_TEST_PREFIX}api_clients/${name}"
     COMMAND bash "${here}/../net/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/${name}.js")
 endforeach()

@@ -24,8 +24,9 @@ browser.stdio[4].setEncoding("utf8").on("data", (text) => {
 const call = (method, params, sessionId) => new Promise((done) =>
   browser.stdio[3].write(JSON.stringify({ id: waiting.push(done) - 1, method, params, sessionId }) + "\0"));
 
-async function open(port, query = "") {
-  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/${query}`, newWindow: true });
+// Opens a window, or else a tab that hides the other tabs of the last window.
+async function open(port, query = "", { newWindow = true } = {}) {
+  const { targetId } = await call("Target.createTarget", { url: `http://127.0.0.1:${port}/${query}`, newWindow });
   const { sessionId } = await call("Target.attachToTarget", { targetId, flatten: true });
   const window = {
     call: (method, params) => call(method, params, sessionId),
