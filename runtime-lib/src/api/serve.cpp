@@ -163,8 +163,8 @@ ApiFailure origin_refused(HttpRequest const& request)
                                                           : request.forwarded_host;
     return {403, "OriginRefused",
             fmt::format("a page of {} may not call {}; list its origin in `origins` of `http.api`. "
-                        "If a proxy is in between, let it keep the header Host, or name it with "
-                        "--trusted-proxies",
+                        "If a proxy is in between, let it keep the header Host (in Vite, without "
+                        "`changeOrigin`), or name it with --trusted-proxies",
                         quoted(origin), quoted(host))};
 }
 
