@@ -17,6 +17,7 @@
 #include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/posted_messages.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
+#include "semantics/analyse/grains/replied_secrets.hpp"
 #include "semantics/analyse/grains/shared_names.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
 #include "semantics/analyse/growing_types.hpp"
@@ -305,6 +306,7 @@ void FinalChecks::check_program()
     check_outliving_tasks(program, diagnostics);
     check_backfilled_fields(program, diagnostics);
     check_read_only_code(program, diagnostics);
+    check_replied_secrets(program, diagnostics);
     check_step_helpers(environment_);
     check_workflows(environment_);
     warn_of_varying_constants(program, diagnostics);
