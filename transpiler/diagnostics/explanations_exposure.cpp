@@ -19,8 +19,10 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "end\n"},
     {Code::S8002,
      "The fields and the reply of an exposed case travel as JSON. They cannot hold a reference to\n"
-     "an actor or a grain. A reply cannot hold a `@secret` field. A `Caller` must be a field of\n"
-     "the case itself, because the server fills in only those.",
+     "an actor or a grain, or a private field. A reply cannot hold a `@secret` field, or a value\n"
+     "that is derived from a secret. A `Caller` must be the library's type and a field of the "
+     "case\n"
+     "itself, because the server fills in only those.",
      "message RoomMsg { Invite { guests: [Caller] } }\n"
      "@expose(calls: [.Invite])\n"
      "grain Room(name: String) implements RoomMsg do\n"

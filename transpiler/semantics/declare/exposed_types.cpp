@@ -1,11 +1,15 @@
 #include "semantics/declare/exposed_types.hpp"
 
+#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/program/containment.hpp"
 #include "semantics/program/json_support.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/substitute.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
+
+#include <set>
 
 namespace janus::semantics {
 
@@ -24,6 +28,26 @@ bool is_exposable_library_type(TypeRef type)
                                   "List", "Set", "SortedMap", "String", "Timestamp"});
 }
 
+/// Returns whether the type is one that a reader of the program may take for the real `Caller`.
+/// `files` are those in which the type may have been written.
+bool resembles_caller(Environment const& environment, TypeRef type,
+                      std::set<std::uint32_t> const& files)
+{
+    std::string_view const name = type->structure  ? type->structure->name
+                                  : type->variants ? type->variants->name
+                                                   : type->name;
+    if (is_caller(type) || type->kind == TypeKind::error) {
+        return false;
+    }
+    return name == "Caller" ||
+           std::ranges::any_of(environment.scopes, [&](ModuleScope const& scope) {
+               bool const is_written_here = scope.module && files.contains(scope.module->file);
+               AliasEntity const* const alias =
+                   is_written_here ? scope.find("Caller").alias : nullptr;
+               return alias && alias->resolved && may_be_same(alias->resolved, type);
+           });
+}
+
 /// Applies the rules that go beyond those of JSON.
 std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
 {
@@ -34,6 +58,13 @@ std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
     if (direction == Direction::to_client && part.field && part.field->is_secret) {
         return Refusal{"it is `@secret`, and JSON does not mask it",
                        "reply with a struct that lacks this field"};
+    }
+    if (part.field && part.field->is_private) {
+        return direction == Direction::to_client
+                   ? Refusal{"it is private, and JSON would show it",
+                             "reply with a struct that has only public fields"}
+                   : Refusal{"it is private, and a client could give it any value",
+                             "receive a struct with public fields, and make the value from that"};
     }
     if (is_library_type(type, {"ActorRef", "GrainRef"})) {
         return because("refers to an actor or a grain, and would bypass `on_authorize`",
@@ -80,16 +111,42 @@ std::optional<Refusal> refuse_type(TypeTable& types, TypeRef whole, Direction di
     return std::nullopt;
 }
 
+/// Checks a type that a client sends. `files` are those in which the type may have been written.
+std::optional<Refusal> refuse_argument(Environment& environment, TypeRef whole,
+                                       std::set<std::uint32_t> files)
+{
+    auto reason = find_rejected_part(environment.types, whole, [&](ValuePart part) -> PartVerdict {
+        if (part.field) {
+            files.insert(part.field->span.file);
+        }
+        if (resembles_caller(environment, part.type, files)) {
+            return RejectPart{"the program declares a `Caller` of its own, which the server does "
+                              "not fill in, so a client could pose as any caller"};
+        }
+        return InspectPart{};
+    });
+    if (reason) {
+        return Refusal{*std::move(reason),
+                       "remove that declaration to get the library's `Caller`, or rename it"};
+    }
+    return refuse_type(environment.types, whole, Direction::from_client);
+}
+
+Substitution arguments_of_variants(TypeRef type)
+{
+    Substitution arguments;
+    for (std::size_t at = 0; at < type->arguments.size(); ++at) {
+        arguments[type->variants->generics[at].type->number] = type->arguments[at];
+    }
+    return arguments;
+}
+
 } // namespace
 
 void check_exposed_types(Environment& environment, ExposedCase const& exposed)
 {
     Case const& message = *exposed.message;
-    Substitution arguments;
-    for (std::size_t at = 0; at < exposed.protocol->arguments.size(); ++at) {
-        arguments[exposed.protocol->variants->generics[at].type->number] =
-            exposed.protocol->arguments[at];
-    }
+    Substitution const arguments = arguments_of_variants(exposed.protocol);
     for (Field const& field : message.fields) {
         // The server fills in only a field that is declared as a `Caller`.
         if (!field.type || is_caller(field.type)) {
@@ -97,8 +154,9 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed)
         }
         TypeRef const type = substitute(environment.types, field.type, arguments);
         bool const is_reply = &field - message.fields.data() == message.reply_field;
-        auto const refusal = refuse_type(environment.types, is_reply ? type->arguments[0] : type,
-                                         is_reply ? Direction::to_client : Direction::from_client);
+        auto const refusal =
+            is_reply ? refuse_type(environment.types, type->arguments[0], Direction::to_client)
+                     : refuse_argument(environment, type, {field.span.file, exposed.span.file});
         if (!refusal) {
             continue;
         }
@@ -117,8 +175,7 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed)
 void check_exposed_key(Environment& environment, Actor const& grain)
 {
     for (Local const* const part : grain.parameters) {
-        if (auto const refusal =
-                refuse_type(environment.types, part->type, Direction::from_client)) {
+        if (auto const refusal = refuse_argument(environment, part->type, {part->span.file})) {
             environment.report(
                 Diagnostic{Code::S8002, part->span,
                            fmt::format("a client cannot send `{}`, which is in the key of `{}`",
