@@ -8,6 +8,7 @@
 
 #include <janus/api_json.hpp>
 #include <janus/caller.hpp>
+#include <janus/detail/api/exposed_types.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 
 namespace janus::detail {
@@ -107,12 +108,15 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
 
     static bool set_caller(void* message, Caller const& caller)
     {
+        check_api_types<ApiDirection::to_client, Value>();
         bool has_caller = false;
         for_each_field(janus::as<Case>(*static_cast<Protocol*>(message)),
                        [&]<class Field>(std::string_view, [[maybe_unused]] Field& field) {
                            if constexpr (std::is_same_v<Field, Caller>) {
                                field = caller;
                                has_caller = true;
+                           } else if constexpr (!is_instance<Reply, Field>) {
+                               check_api_types<ApiDirection::from_client, Field>();
                            }
                        });
         return has_caller;
@@ -234,6 +238,7 @@ template <class T> struct ApiTypeOf {
 
     static std::string encode_parts(JsonPlace const& from, [[maybe_unused]] bool is_text)
     {
+        check_api_types<ApiDirection::from_client, Key>();
         from.length(std::tuple_size_v<Key>);
         Key key{};
         std::int64_t position = 0;
