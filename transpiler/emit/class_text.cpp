@@ -199,6 +199,9 @@ std::string api_traits(cpp::Actor const& actor)
     return fmt::format("static constexpr std::string_view api_name = \"{}\";\n", api.name) +
            (api.calls.empty() ? "" : names_text("exposed_calls", api.calls)) +
            (api.views.empty() ? "" : names_text("exposed_views", api.views)) +
+           (api.error_fields.empty()
+                ? ""
+                : list_text("using error_fields = std::tuple<", api.error_fields, ">;", 4)) +
            (api.authorizes_after_activation
                 ? "static constexpr bool authorizes_after_activation = true;\n"
                 : "");

@@ -20,7 +20,7 @@ struct Header {
 // tests/project/cmake/headers.sh checks that these are the right ones, and that core.hpp has the
 // others.
 constexpr std::array headers{
-    Header{"api.hpp", " api_table "},
+    Header{"api.hpp", " ErrorField api_table "},
     Header{"detail/actor/recursive_call.hpp", " RecursiveCall "},
     Header{"detail/codec/stored_field.hpp", " local_field secret_field stored_field "},
     Header{"detail/foreign/blocking_call.hpp", " call_blocking "},

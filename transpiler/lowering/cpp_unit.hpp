@@ -139,6 +139,7 @@ struct Api {
     std::string name; // of the grain, as clients write it
     std::vector<std::string> calls;
     std::vector<std::string> views;
+    std::vector<std::string> error_fields; // each is a `janus::ErrorField`
     bool authorizes_after_activation = false;
 };
 

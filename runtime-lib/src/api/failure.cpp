@@ -8,12 +8,40 @@ namespace janus::detail {
 
 namespace {
 
-// Clients repeat a request after status 503, so a handler that may have had an effect gets 500.
-ApiFailure failure_of_handler(AskError const& error, bool is_view)
+// An error explains a refusal, and is not a way to return data. The limit is that of a stored
+// reply.
+constexpr std::size_t max_error_fields_bytes = 16 * 1024;
+
+/// Leaves out a field that has no exact JSON or does not fit, so that the error keeps its name.
+String fields_of_error(AskError const& error, ApiCase const& api_case)
 {
+    if (!holds<AskError::Failed>(error)) {
+        return {};
+    }
+    std::string members;
+    for (ErrorFieldWriter const write : api_case.error_fields) {
+        std::string member;
+        try {
+            write(member, as<AskError::Failed>(error).error);
+        } catch (UnsafeNumber const&) {
+            continue;
+        } catch (Panic const&) { // The value is nested too deeply.
+            continue;
+        }
+        if (!member.empty() && members.size() + member.size() + 2 <= max_error_fields_bytes) {
+            members += (members.empty() ? "{" : ",") + member;
+        }
+    }
+    return members.empty() ? String() : String(members + "}");
+}
+
+// Clients repeat a request after status 503, so a handler that may have had an effect gets 500.
+ApiFailure failure_of_handler(AskError const& error, ApiCase const& api_case)
+{
+    bool const is_view = api_case.read != nullptr;
     if (holds<AskError::Failed>(error) || holds<AskError::Unhandled>(error)) {
         return {409, error.name(), "the grain has refused the message",
-                error.maybe_executed() && !is_view};
+                error.maybe_executed() && !is_view, fields_of_error(error, api_case)};
     }
     if (is_view ? error.is_refusal() : !error.maybe_executed()) {
         ApiFailure failure = ApiFailure::of_ask(error);
@@ -81,8 +109,9 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
 
 std::string ApiFailure::json() const
 {
-    return fmt::format(R"({{"error":{},"message":{},"maybeExecuted":{}}})",
-                       json_stringify(name).view(), json_stringify(message).view(), maybe_executed);
+    return fmt::format(R"({{"error":{},"message":{},"maybeExecuted":{}{}{}}})",
+                       json_stringify(name).view(), json_stringify(message).view(), maybe_executed,
+                       fields.is_empty() ? "" : R"(,"fields":)", fields.view());
 }
 
 HttpResponse ApiFailure::response() const
@@ -124,7 +153,7 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
         throw ApiFailure::internal(!is_view);
     }
     if (AskError const* const error = reply.reply.refusal()) {
-        throw failure_of_handler(*error, is_view);
+        throw failure_of_handler(*error, api_case);
     }
     std::shared_ptr<void> value = api_case.reply->make();
     Bytes const* const bytes = reply.reply.reply();

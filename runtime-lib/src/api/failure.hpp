@@ -15,7 +15,8 @@ struct ApiFailure {
     String name;
     String message;
     bool maybe_executed = false;
-    String cause = {}; ///< Appears only in the log.
+    String fields = {}; ///< The fields of a handler's error as a JSON object, or empty for none.
+    String cause = {};  ///< Appears only in the log.
 
     static ApiFailure bad_request(String message) { return {400, "BadRequest", message}; }
     static ApiFailure forbidden();

@@ -7,6 +7,8 @@
 #include <janus/grain.hpp>
 #include <janus/nursery.hpp>
 
+#include "sample_error.hpp"
+
 namespace api_test {
 
 using janus::Caller;
@@ -114,6 +116,7 @@ struct RoomTraits {
     static constexpr bool grain = true;
     static constexpr std::array<std::string_view, 2> exposed_calls{"RoomMsg.Do", "RoomMsg.Echo"};
     static constexpr std::array<std::string_view, 2> exposed_views{"RoomMsg.Mine", "RoomMsg.All"};
+    using error_fields = RoomErrorFields;
 };
 
 } // namespace api_test
@@ -199,6 +202,9 @@ inline void Room::act(Request<std::int64_t>& request)
     if (verb == "refuse") {
         return request.reply.fail(janus::AskError{janus::AskError::Failed{"not_yours"}});
     }
+    if (verb == "lock") {
+        return request.reply.fail(locked_error(request.number, rest));
+    }
     if (verb == "busy") {
         return request.reply.fail(janus::AskError{janus::AskError::Overloaded{}});
     }
@@ -253,6 +259,9 @@ inline void Room::janus_view(RoomMsg& message)
     String const note = board_.notes.get_or(mine.by.id, "");
     if (note == "panic") {
         janus::panic("", "the view panics");
+    }
+    if (note == "locked") {
+        return mine.reply.fail(locked_error(1, note));
     }
     if (note == "end the process") {
         room_counts.end_process();

@@ -1,8 +1,10 @@
 #include "lowering/declarations/exposed_grains.hpp"
 
+#include "lowering/bodies/value.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
+#include "semantics/declare/exposed_types.hpp"
 
 #include <fmt/format.h>
 
@@ -20,6 +22,13 @@ std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grai
     for (ExposedCase const& one : grain.exposed) {
         (one.is_view ? made.views : made.calls)
             .push_back(fmt::format("{}.{}", one.protocol->variants->name, one.message->name));
+    }
+    for (ShownErrorField const& one : error_fields_for_clients(module.program, grain)) {
+        std::string const error =
+            module.globally([&] { return module.spell(*one.error, one.type_arguments); });
+        made.error_fields.push_back(fmt::format("janus::ErrorField<{0}, &{0}::{1}::{2}>", error,
+                                                case_name(*one.case_, *one.error),
+                                                module.field(*one.field)));
     }
     made.authorizes_after_activation = authorizes_after_activation(module.program, grain);
     return made;

@@ -141,6 +141,34 @@ Substitution arguments_of_variants(TypeRef type)
     return arguments;
 }
 
+/// Only an error that can be encoded still has its fields in a stored reply or on another node.
+bool is_own_encodable_error(Variants const* type)
+{
+    return type && type->kind == VariantsKind::error && type->module && !type->module->graft &&
+           type->cpp_name.empty() && !why_error_stays_local(*type);
+}
+
+/// Returns the instances of generic errors that the grain's code mentions.
+std::vector<TypeRef> generic_errors_in(Program const& program, Actor const& grain)
+{
+    std::vector<Expr*> code{grain.message_body};
+    std::ranges::transform(grain.arms, std::back_inserter(code), &Arm::body);
+    std::vector<TypeRef> found;
+    std::set<TypeRef> seen;
+    find_reached({program, Reach::named_calls, &grain}, code, [&](ReachedNode reached) {
+        return seen.insert(reached.node->type).second &&
+               any_part(reached.node->type, [&](TypeRef part) {
+                   if (!part->open && !part->arguments.empty() &&
+                       is_own_encodable_error(part->variants) &&
+                       std::ranges::count(found, part) == 0) {
+                       found.push_back(part);
+                   }
+                   return false;
+               });
+    });
+    return found;
+}
+
 } // namespace
 
 void check_exposed_types(Environment& environment, ExposedCase const& exposed)
@@ -184,6 +212,34 @@ void check_exposed_key(Environment& environment, Actor const& grain)
                     .suggest("use a string or a number as the key"));
         }
     }
+}
+
+std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain)
+{
+    std::vector<ShownErrorField> shown;
+    TypeTable scratch;
+    auto const add = [&](TypeRef error) {
+        Substitution const arguments = arguments_of_variants(error);
+        for (Case const& one : error->variants->cases) {
+            for (Field const& field : one.fields) {
+                if (!field.is_secret &&
+                    !refuse_type(scratch, substitute(scratch, field.type, arguments),
+                                 Direction::to_client)) {
+                    shown.push_back({error->variants, error->arguments, &one, &field});
+                }
+            }
+        }
+    };
+    for (Module const* const module : program.modules) {
+        for (Declaration const& declared : module->declarations) {
+            if (is_own_encodable_error(declared.variants) && declared.variants->generics.empty() &&
+                sees(*grain.module, *module)) {
+                add(scratch.variants(declared.variants));
+            }
+        }
+    }
+    std::ranges::for_each(generic_errors_in(program, grain), add);
+    return shown;
 }
 
 } // namespace janus::semantics

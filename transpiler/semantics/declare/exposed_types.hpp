@@ -11,4 +11,16 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed);
 /// Reports S8002 for each part of the grain's key that a client cannot send.
 void check_exposed_key(Environment& environment, Actor const& grain);
 
+/// A field of a case of a declared error type.
+struct ShownErrorField {
+    Variants const* error = nullptr;
+    std::span<TypeRef const> type_arguments;
+    Case const* case_ = nullptr;
+    Field const* field = nullptr;
+};
+
+/// Returns the fields that a client gets if the grain replies with an error. These are the fields
+/// that a reply could have, in the errors that the grain's module declares or imports.
+std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain);
+
 } // namespace janus::semantics

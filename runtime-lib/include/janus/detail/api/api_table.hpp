@@ -8,6 +8,7 @@
 
 #include <janus/api_json.hpp>
 #include <janus/caller.hpp>
+#include <janus/detail/api/error_fields.hpp>
 #include <janus/detail/api/exposed_types.hpp>
 #include <janus/detail/grain/grain_body.hpp>
 
@@ -36,6 +37,7 @@ struct ApiCase {
     bool (*authorize)(void* object, Caller const& caller, void const* message) = nullptr;
     /// Runs the arm of a view. It is null for a call.
     Result<ApiValue> (*read)(void* object, void const* message) = nullptr;
+    std::span<ErrorFieldWriter const> error_fields = {};
 };
 
 struct ApiType {
@@ -209,6 +211,7 @@ template <class T> struct ApiTypeOf {
             if constexpr (is_view) {
                 next->read = &Of::read;
             }
+            next->error_fields = error_fields_in<Traits>();
             ++next;
         }
     }
