@@ -43,7 +43,12 @@ public:
     void refuse(CallRefusal reason) override;
     void fail(AskError const& error) override { call_.reply.fail(error); }
 
+    /// Implements `PartKind::try_deny`.
+    bool try_deny();
+
 private:
+    bool has_stored_outcome() const;
+    bool try_authorize();
     CallKey own_key() const { return {call_.key, call_.caller.id, call_.sequence != 0}; }
     void reject(ApiOutcome outcome) { call_.reply.send(ApiReply{outcome}); }
 
@@ -82,11 +87,42 @@ Envelope* PendingExposedCall::load()
     return loaded_ ? &loaded_->envelope() : nullptr;
 }
 
+// The queue replies to such a call without asking the hook.
+bool PendingExposedCall::has_stored_outcome() const
+{
+    auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
+    if (call_.key.is_empty() || stored == nullptr) {
+        return false;
+    }
+    Option<StoredReply> const known = stored->replies().get(own_key());
+    return known.is_some() && known->sequence >= call_.sequence;
+}
+
+bool PendingExposedCall::try_deny()
+{
+    if (has_stored_outcome()) {
+        return false;
+    }
+    if (load() == nullptr) {
+        send_denial(grain_, [this] { reject(ApiOutcome::unknown_case); });
+        return true;
+    }
+    return !try_authorize();
+}
+
+bool PendingExposedCall::try_authorize()
+{
+    bool const is_allowed = loaded_->authorize(grain_, call_.caller) ||
+                            grain_.runtime().should_inject(bugs::runs_denied_call);
+    if (!is_allowed) {
+        send_denial(grain_, [this] { reject(ApiOutcome::denied); });
+    }
+    return is_allowed;
+}
+
 bool PendingExposedCall::try_admit()
 {
-    if (!loaded_->authorize(grain_, call_.caller) &&
-        !grain_.runtime().should_inject(bugs::runs_denied_call)) {
-        reject(ApiOutcome::denied);
+    if (!try_authorize()) {
         return false;
     }
     auto const* const replies = grain_.incarnation().state().hidden.find<ReplyState>();
@@ -165,6 +201,12 @@ public:
     std::string name_of_call(Envelope& request) const override
     {
         return text_of_message(api_call_in(request).message);
+    }
+    bool screens(GrainType const& type) const override { return authorizes_before_hooks(type); }
+    // It examines a copy, because a call that passes stays in the mailbox.
+    bool try_deny(GrainActivation& grain, Envelope& request) const override
+    {
+        return PendingExposedCall(grain, api_call_in(request)).try_deny();
     }
 };
 

@@ -5,6 +5,7 @@
 #include "activation/incarnation.hpp"
 #include "actor/turn_memory.hpp"
 #include "delivery/stored_message.hpp"
+#include "message/countdown.hpp"
 #include "net/network.hpp"
 
 namespace janus::detail {
@@ -33,6 +34,32 @@ private:
     GrainState& state_;
     bool const was_untouched_;
     EffectBuffer* const effects_;
+};
+
+// Keeps a state that was loaded only to deny a request, so that a stream of such requests costs one
+// load each second. Further denials do not extend that time.
+class ScreeningPart final : public GrainPart {
+public:
+    static constexpr int rank = 95;
+
+    void keep_loaded(Cell& cell)
+    {
+        if (!kept_) {
+            kept_.emplace(cell, seconds(1));
+        }
+    }
+    bool needs(PartNeed what) const override
+    {
+        return what == PartNeed::to_stay_active && kept_ && !kept_->has_ended();
+    }
+    std::optional<Duration> on_end(IncarnationEnd const&) override
+    {
+        kept_.reset();
+        return std::nullopt;
+    }
+
+private:
+    std::optional<Countdown> kept_;
 };
 
 } // namespace
@@ -85,6 +112,29 @@ Result<ApiValue> ExposedMessage::read(GrainActivation& grain)
 void ExposedMessage::report_panic(std::string_view subject, std::exception_ptr const& failure) const
 {
     report_failure(fmt::format("api: {} {}.{}", subject, type_->name, case_->name), failure);
+}
+
+bool authorizes_before_hooks(GrainType const& grain)
+{
+    ApiType const* const type = find_api_type(grain);
+    return type == nullptr || type->make_initial != nullptr;
+}
+
+void send_denial(GrainActivation& grain, std::function<void()> const& send)
+{
+    Incarnation& incarnation = grain.incarnation();
+    GrainState const& state = incarnation.state();
+    if (incarnation.is_screening() && state.row.stored_at.is_some()) {
+        grain.parts.ensure<ScreeningPart>().keep_loaded(grain.cell());
+    }
+    // In these two cases no handler has run yet, so the denial depends on no uncommitted turn.
+    bool const needs_no_commit =
+        !grain.is_in_use() || (state.unstored_values == UnstoredValues::unseen &&
+                               !incarnation.committer().is_handling_message());
+    EffectBuffer* const effects = current().effects;
+    current().effects = needs_no_commit ? nullptr : effects;
+    send();
+    current().effects = effects;
 }
 
 } // namespace janus::detail

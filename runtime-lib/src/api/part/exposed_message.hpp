@@ -2,6 +2,7 @@
 // ExposedMessage is a decoded message of an exposed case, with which the hook and the arm of a view
 // can be run outside a turn.
 
+#include <functional>
 #include <optional>
 
 #include "api/part/requests.hpp"
@@ -42,6 +43,13 @@ private:
 
 /// Returns the description of a grain type's exposed cases, or null if it has none.
 ApiType const* find_api_type(GrainType const& grain);
+
+/// Implements `PartKind::screens`.
+bool authorizes_before_hooks(GrainType const& grain);
+
+/// Sends the reply to a request that runs nothing in the grain, by calling `send`. Unlike other
+/// replies, it never makes the grain store initial values that vary.
+void send_denial(GrainActivation& grain, std::function<void()> const& send);
 
 PartKind const& calls_kind();
 PartKind const& views_kind();

@@ -34,6 +34,28 @@ struct AcceptedPoll : ApiPoll {
     bool is_abandoned() const { return reply.reply_slot()->is_abandoned(); }
 };
 
+// Runs the hook for each caller, and notes in `reply` who is denied. If it returns no message, it
+// has sent that reply, because no caller may see the view.
+std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& poll,
+                                             PollReply& reply)
+{
+    Runtime& runtime = grain.runtime();
+    auto message = ExposedMessage::load(runtime, grain.type(), poll.message, true);
+    bool const skips_hook =
+        poll.version.activation != 0 && runtime.should_inject(bugs::authorizes_view_once);
+    for (std::int64_t i = 0; message && i < poll.callers.len(); ++i) {
+        if (!message->authorize(grain, std::as_const(poll.callers)[i]) && !skips_hook) {
+            reply.denied.push(i);
+        }
+    }
+    if (message && reply.denied.len() < poll.callers.len()) {
+        return message;
+    }
+    reply.result.outcome = message ? ApiOutcome::denied : ApiOutcome::unknown_case;
+    send_denial(grain, [&] { poll.reply.send(std::move(reply)); });
+    return std::nullopt;
+}
+
 class ViewsPart final : public GrainPart {
 public:
     // It is last, so that it shows what the other parts have changed.
@@ -210,20 +232,11 @@ bool ViewsPart::try_reply(AcceptedPoll& poll)
         return poll.is_abandoned();
     }
     PollReply reply{.version = changes_.version};
-    auto message = ExposedMessage::load(runtime, grain_.type(), poll.message, true);
-    bool const skips_hook =
-        poll.version.activation != 0 && runtime.should_inject(bugs::authorizes_view_once);
-    for (std::int64_t i = 0; message && i < poll.callers.len(); ++i) {
-        if (!message->authorize(grain_, std::as_const(poll.callers)[i]) && !skips_hook) {
-            reply.denied.push(i);
-        }
-    }
+    std::optional<ExposedMessage> message = authorize_poll(grain_, poll, reply);
     if (!message) {
-        reply.result.outcome = ApiOutcome::unknown_case;
-    } else if (reply.denied.len() == poll.callers.len()) {
-        reply.result.outcome = ApiOutcome::denied;
-    } else if (AttemptVerdict const verdict = request_attempt(poll);
-               verdict < AttemptVerdict::run) {
+        return true;
+    }
+    if (AttemptVerdict const verdict = request_attempt(poll); verdict < AttemptVerdict::run) {
         return false;
     } else if (verdict != AttemptVerdict::run) {
         reply.result.outcome = ApiOutcome::panicked;
@@ -320,6 +333,13 @@ public:
             return std::nullopt;
         }
         return milliseconds(wall_milliseconds(current_cell())) - resubscription_time;
+    }
+    bool screens(GrainType const& type) const override { return authorizes_before_hooks(type); }
+    bool try_deny(GrainActivation& grain, Envelope& request) const override
+    {
+        auto& poll = *static_cast<ApiPoll*>(request.payload());
+        PollReply reply;
+        return !poll.reply || !authorize_poll(grain, poll, reply);
     }
 };
 

@@ -78,6 +78,8 @@ public:
     virtual std::shared_ptr<TaskEffectQueue> task_effect_queue() = 0;
     // Returns this object for the layers that know grains; see `activation_of`.
     virtual GrainActivation& grain_activation() noexcept = 0;
+    /// Returns true if monitors must not fire, because the incarnation has only denied requests.
+    virtual bool ends_unnoticed(ExitReason const& reason) const = 0;
 
 protected:
     Activation() = default;

@@ -433,7 +433,9 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
     cold_state->stop_grace.reset();
     cold_state->full_target = {};
     reset_incarnation_state(cell, reason);
-    notify_watchers(cell, reason);
+    if (cold_state->grain == nullptr || !cold_state->grain->ends_unnoticed(reason)) {
+        notify_watchers(cell, reason);
+    }
     if (cold_state->grain != nullptr) {
         cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
         cold_state->grain->ended(phase, reason);

@@ -38,6 +38,17 @@ ReplySlot* first_request(Cell const& cell) noexcept
     return nullptr;
 }
 
+Incarnation::Purpose purpose_of_first_message(GrainContext const& grain)
+{
+    using enum Incarnation::Purpose;
+    Cell& cell = grain.cell();
+    if (!has_message(cell) || role_of_request(*cell.queue) == RequestRole::command) {
+        return maintenance;
+    }
+    PartKind const* const kind = kind_for_request(*cell.queue);
+    return kind != nullptr && kind->screens(grain.type()) ? screening : use;
+}
+
 } // namespace
 
 GrainActivation::GrainActivation(GrainHost& host, GrainType const& type, std::string const& key,
@@ -188,11 +199,10 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     for (PartKind const* const kind : part_kinds()) {
         kind->before_activation(*this);
     }
-    bool const is_for_use =
-        std::exchange(is_activation_requested_, false) ||
-        (has_message(cell()) && role_of_request(*cell().queue) != RequestRole::command);
-    incarnation_ = std::make_unique<Incarnation>(
-        *this, is_for_use ? Incarnation::Purpose::use : Incarnation::Purpose::maintenance);
+    Incarnation::Purpose const purpose = std::exchange(is_activation_requested_, false)
+                                             ? Incarnation::Purpose::use
+                                             : purpose_of_first_message(*this);
+    incarnation_ = std::make_unique<Incarnation>(*this, purpose);
     RequestShare(first_request(cell())).give_to(cell());
     cell().body = type().make_body(cell(), *this, key());
     begin_activation_span(cell());
@@ -312,6 +322,11 @@ bool GrainActivation::repeats_turn() const
            which(error_for_callers()) == AskError::Case::ActorCrashed;
 }
 
+bool GrainActivation::ends_unnoticed(ExitReason const& reason) const
+{
+    return incarnation_ && incarnation_->is_screening() && holds<ExitReason::idle>(reason);
+}
+
 bool GrainActivation::is_in_use() const
 {
     return incarnation_ && !incarnation_->is_for_maintenance();
@@ -369,7 +384,7 @@ std::shared_ptr<TaskEffectQueue> GrainActivation::task_effect_queue()
 void GrainActivation::ended(Phase phase, ExitReason const& reason)
 {
     turn_metrics_.on_exit(*this, reason);
-    if (route() != nullptr) {
+    if (route() != nullptr && !ends_unnoticed(reason)) {
         route()->ended(reason);
     }
     release_store_permit();

@@ -53,6 +53,7 @@ public:
     EffectBuffer* effects() override;
     std::shared_ptr<TaskEffectQueue> task_effect_queue() override;
     GrainActivation& grain_activation() noexcept override { return *this; }
+    bool ends_unnoticed(ExitReason const& reason) const override;
 
     // -- Commands
     /// Activates the grain even if it has no message.

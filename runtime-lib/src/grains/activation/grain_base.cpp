@@ -180,6 +180,10 @@ Behaviour Grain::run_without_code()
 
 Behaviour Grain::deactivate_without_hooks()
 {
+    // The last commit would otherwise store the initial values as a new session.
+    if (Incarnation& incarnation = activation_->incarnation(); incarnation.is_screening()) {
+        incarnation.state().promise_no_change();
+    }
     Saving saving = save_last();
     co_await saving;
     finish_deactivation();

@@ -129,6 +129,7 @@ try {
     if (GrainRoute* const route = grain_.route(); route != nullptr && route->transferred_state()) {
         restore_transferred_state(grain_, std::move(*std::exchange(route->transferred_state(), {})),
                                   loaded, state_);
+        purpose_ = is_screening() ? Purpose::use : purpose_; // that state is in no row
     }
     state_.unstored_fields.reset(); // a request may have come before the row
     restore_parts(loaded.result.row);
@@ -157,11 +158,24 @@ void Incarnation::restore_parts(StoreRow const& row)
     for (auto const& part : grain_.parts) {
         part->on_restore(row);
     }
-    if (is_for_maintenance() &&
-        (std::exchange(grain_.is_activation_requested_, false) || transfers_state(grain_.type()) ||
-         has_message(grain_.cell()) || scheduler_.needs_hooks())) {
+    are_parts_restored_ = true;
+    // Looking for a message denies requests. Without a lease, `step_for_maintenance` does so later.
+    auto const has_work = [this] {
+        return is_screening() ? !is_waiting_for_lease_ && has_message(grain_.cell())
+                              : transfers_state(grain_.type()) || has_message(grain_.cell());
+    };
+    if (is_for_maintenance() && (std::exchange(grain_.is_activation_requested_, false) ||
+                                 has_work() || scheduler_.needs_hooks())) {
         purpose_ = Purpose::use;
     }
+}
+
+// Due work comes first, because an expiry or a reminder may change who has permission.
+bool Incarnation::may_screen() const
+{
+    return are_parts_restored_ && grain_.cell().body != nullptr &&
+           (grain_.phase() == Phase::starting || grain_.phase() == Phase::running) &&
+           !is_waiting_for_lease_ && !scheduler_.needs_hooks();
 }
 
 void Incarnation::finish_activation()
@@ -201,7 +215,7 @@ bool Incarnation::try_intercept(Envelope& request)
     JANUS_ASSERT(kind != nullptr);
     RequestRole const role = kind->role_of(request);
     if (is_for_maintenance() && role != RequestRole::query && role != RequestRole::command) {
-        return false;
+        return kind->screens(grain_.type()) && may_screen() && kind->try_deny(grain_, request);
     }
     if (may_requests_stay_ && workflow_defers_requests(grain_)) {
         return false;
@@ -402,7 +416,7 @@ std::optional<Duration> Incarnation::end(Phase phase, ExitReason const& reason)
     for (auto const& part : grain_.parts) {
         current().effects = nullptr; // the replies of the parts wait for no commit
         if (std::optional<Duration> const delay =
-                part->on_end({state, reason, error_for_callers()})) {
+                part->on_end({state, reason, error_for_callers(), is_screening()})) {
             earliest = std::min(*delay, earliest.value_or(*delay));
         }
     }

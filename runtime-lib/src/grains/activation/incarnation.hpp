@@ -26,7 +26,10 @@ public:
         use,
         /// Only the runtime's bookkeeping needs the grain. No hook runs, because a hook could renew
         /// the state or bring an erased one back.
-        maintenance
+        maintenance,
+        /// Is like `maintenance`, but for a request whose caller may have no permission. The
+        /// program does not notice the incarnation, unless a request passes.
+        screening
     };
 
     /// Begins a new incarnation. Until `restore` has returned, its purpose may still become `use`.
@@ -58,7 +61,8 @@ public:
     /// which the incarnation has ended. Returns after how long a part needs the grain again.
     std::optional<Duration> end(Phase phase, ExitReason const& reason);
 
-    bool is_for_maintenance() const { return purpose_ == Purpose::maintenance; }
+    bool is_for_maintenance() const { return purpose_ != Purpose::use; }
+    bool is_screening() const { return purpose_ == Purpose::screening; }
     /// Returns the step that begins the deactivation of an expired grain.
     Step begin_expiry();
 
@@ -80,6 +84,7 @@ private:
     void admit_messages();
     void bind_own_messages();
     void restore_parts(StoreRow const& row);
+    bool may_screen() const;
     Step settle(Activation::Wait wait);
 
     GrainActivation& grain_;
@@ -97,6 +102,7 @@ private:
     bool may_requests_stay_ = false;
     bool is_waiting_for_lease_ = false;
     bool is_shutting_down_ = false;
+    bool are_parts_restored_ = false;
 };
 
 } // namespace janus::detail

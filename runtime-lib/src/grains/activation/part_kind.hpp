@@ -67,6 +67,12 @@ public:
     /// Returns an error for the log while such work is unfinished, and otherwise an empty string.
     virtual std::string_view drain_problem(Runtime&) const { return {}; }
 
+    // -- Requests from callers who may have no permission; see `Incarnation::Purpose::screening`
+    /// Returns true if a grain of the type can deny the kind's requests before its hooks have run.
+    virtual bool screens(GrainType const&) const { return false; }
+    /// Replies to the request and returns true, if the restored state denies it.
+    virtual bool try_deny(GrainActivation&, Envelope&) const { return false; }
+
 protected:
     ~PartKind() = default;
 };

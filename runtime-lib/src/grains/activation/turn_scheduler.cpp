@@ -270,10 +270,10 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
     idle_.end_message();
     if (has_message(cell)) {
-        idle_.begin_message();
         if (cell.queue->operations->is_for_runtime) [[unlikely]] {
-            return step_to_request();
+            return step_to_request(); // it may be denied, so only its turn ends the idle time
         }
+        idle_.begin_message();
         committer_.begin_turn(TurnCause::message, !is_ask(*cell.queue));
         has_had_turn_ = true;
         if (sampled_turn != nullptr && !must_yield) [[unlikely]] {

@@ -26,7 +26,8 @@ struct IncarnationEnd {
 
     State state;
     ExitReason const& reason;
-    AskError error; ///< For the callers that are left without a reply.
+    AskError error;             ///< For the callers that are left without a reply.
+    bool was_screening = false; ///< It has only denied requests, which is no use of the grain.
 };
 
 /// What a part can need from its grain.

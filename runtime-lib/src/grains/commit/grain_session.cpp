@@ -165,9 +165,13 @@ void GrainSession::add_changes(Commit& commit)
     commit.replicas.push_back({replica_, std::move(bytes)});
 }
 
-std::optional<Duration> GrainSession::on_end(IncarnationEnd const&)
+std::optional<Duration> GrainSession::on_end(IncarnationEnd const& end)
 {
-    if (replica_ != nullptr && local_ != nullptr) {
+    if (end.was_screening) {
+        if (local_ != nullptr && local_->bytes.empty()) {
+            local_.reset(); // this incarnation has made it, so no timer would end it
+        }
+    } else if (replica_ != nullptr && local_ != nullptr) {
         disarm(local_expiry_);
         arm(local_expiry_, grain_.cell(), (grain_.now() + session_lifetime).millis());
     }

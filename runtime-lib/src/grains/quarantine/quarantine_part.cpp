@@ -72,8 +72,10 @@ public:
         }
         Expiry const& expiry = grain_.incarnation().committer().expiry();
         // A hook that has committed a post before it ended its process runs again after the
-        // delivery. The activation for that delivery says nothing about the hook.
-        if (!grain_.is_in_use() && expiry.is_past_deadline()) {
+        // delivery. The activation for that delivery says nothing about the hook. Nor does one
+        // that has only denied a request.
+        if (grain_.incarnation().is_screening() ||
+            (!grain_.is_in_use() && expiry.is_past_deadline())) {
             std::ranges::for_each(attempts_, &Attempt::abandon);
         }
         if (!expiry.is_due()) {

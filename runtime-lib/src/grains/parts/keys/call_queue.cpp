@@ -96,6 +96,11 @@ bool CallQueue::accept(Envelope& request, bool may_stay)
         return false;
     }
     auto call = static_cast<CallKind const*>(kind_for_request(request))->take_call(grain_, request);
+    // Calls that have timed out must not keep others out. The first call may be running.
+    while (calls_.size() + parked_.size() >= max_waiting_calls && calls_.size() > 1 &&
+           std::next(calls_.begin())->request->is_abandoned()) {
+        calls_.erase(std::next(calls_.begin()));
+    }
     if (calls_.size() + parked_.size() >= max_waiting_calls) {
         call->fail(AskError{AskError::MailboxFull{}});
     } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
@@ -193,11 +198,12 @@ CallQueue::Progress CallQueue::examine(QueuedCall& call)
     if (message == nullptr) {
         return refuse(CallRefusal::unreadable);
     }
-    if (call.key.is_some() && call.record.is_empty()) {
-        call.record = Bytes(std::string_view(record_request(*message, *call.message)));
-    }
     if (!call.pending->try_admit()) {
         return Progress::ended;
+    }
+    if (call.key.is_some() && call.record.is_empty()) {
+        // `load` removes what the admission has filled in.
+        call.record = Bytes(std::string_view(record_request(*call.pending->load(), *call.message)));
     }
     if (Option<AskError> const error = find_overload(call, *message)) {
         call.pending->fail(*error);
