@@ -67,7 +67,7 @@ void Audience::handle(FeedCommand command)
 // than what it has seen through another node.
 void Audience::join(std::uint64_t number, FeedCommand::Join joining)
 {
-    Viewer viewer{std::move(joining.link), joining.id, joining.may_be_invented};
+    Viewer viewer{std::move(joining.link), joining.id};
     if (joining.resumes) {
         viewer.base = find_base(*joining.resumes, viewer.link->caller.id);
     }
@@ -208,9 +208,6 @@ void Audience::fail_polled(ApiFailure const& failure, List<std::int64_t> const* 
             (only != nullptr &&
              !std::binary_search(only->begin(), only->end(), viewer.caller_index))) {
             continue;
-        }
-        if (only != nullptr && viewer.may_be_invented && !viewer.is_admitted) {
-            own_front_end().limits->note_invented_key(viewer.link->caller.id, front_end_time());
         }
         viewer.link->fail(viewer.id, entry->first, failure);
         leave(entry, false);

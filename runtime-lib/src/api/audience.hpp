@@ -75,7 +75,6 @@ private:
     struct Viewer {
         std::shared_ptr<ClientLink> link;
         std::int64_t id;
-        bool may_be_invented;
         Base base = nullptr;            // the client's value, or null if it is unknown
         ViewPosition position = {};     // of `base`
         std::int64_t caller_index = -1; // in the poll, or -1 if the viewer has joined since

@@ -8,10 +8,6 @@ namespace janus::detail {
 
 namespace {
 
-// A caller may be denied by 30 unknown grains at once, and then by one more each minute.
-constexpr Duration invented_key_cost = minutes(1);
-constexpr Duration invented_key_allowance = minutes(30);
-
 // Decoding this many bytes costs about as much as serving a small request.
 constexpr std::size_t bytes_per_request = 64 * 1024;
 
@@ -39,8 +35,7 @@ Duration& CallerLimits::requests_until(String const& caller, Duration now)
     if (callers_.size() > next_sweep_) {
         std::erase_if(callers_, [now](auto const& entry) {
             Usage const& usage = entry.second;
-            return usage.requests_until <= now && usage.invented_keys_until <= now &&
-                   usage.held == Usage().held;
+            return usage.requests_until <= now && usage.held == Usage().held;
         });
         next_sweep_ = 2 * callers_.size() + 64;
     }
@@ -96,21 +91,6 @@ CallerLimits::Permit CallerLimits::acquire(String const& caller, Resource resour
         LockGuard const guard(self->lock_);
         --self->callers_.at(caller).held[index];
     });
-}
-
-void CallerLimits::admit_unknown_grain(String const& caller, Duration now)
-{
-    LockGuard const guard(lock_);
-    if (callers_[caller].invented_keys_until - now >= invented_key_allowance) {
-        throw ApiFailure::too_many("too many unknown grains have denied this caller");
-    }
-}
-
-void CallerLimits::note_invented_key(String const& caller, Duration now)
-{
-    LockGuard const guard(lock_);
-    Duration& until = callers_[caller].invented_keys_until;
-    until = std::max(until, now) + invented_key_cost;
 }
 
 std::size_t CallerLimits::caller_count()

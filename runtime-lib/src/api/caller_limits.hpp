@@ -20,22 +20,17 @@ public:
     /// Counts a request that is never refused. Returns for how long it must wait.
     Duration reserve_request(String const& caller, HttpApiOptions const& options, Duration now);
 
-    // These three throw ApiFailure if the caller has reached the limit.
+    // These two throw ApiFailure if the caller has reached the limit.
     void admit_request(String const& caller, std::size_t bytes, HttpApiOptions const& options,
                        Duration now);
     Permit acquire(String const& caller, Resource resource, HttpApiOptions const& options);
-    /// Admits a request for a grain that may not exist, and that only its activation can deny.
-    void admit_unknown_grain(String const& caller, Duration now);
-    /// Reports that such a request was denied.
-    void note_invented_key(String const& caller, Duration now);
 
     std::size_t caller_count();
 
 private:
-    // Each time is when a token bucket will be full again (the generic cell rate algorithm).
+    // The time is when the token bucket will be full again (the generic cell rate algorithm).
     struct Usage {
         Duration requests_until;
-        Duration invented_keys_until;
         std::array<std::int64_t, 2> held{}; // by Resource
     };
 

@@ -19,7 +19,6 @@ struct FeedCommand {
         std::shared_ptr<ClientLink> link;
         std::int64_t id;
         Option<ViewPosition> resumes;
-        bool may_be_invented; ///< See `check_unknown_grain`.
     };
     struct Leave {
         bool may_return; ///< The connection has broken, so the viewer's value is kept for a while.

@@ -5,10 +5,9 @@
 #include <janus/encoding.hpp>
 #include <janus/spawn.hpp>
 
-#include "activation/grain_host.hpp"
+#include "activation/grain_presence.hpp"
 #include "api/part/exposed_message.hpp"
 #include "http/handler_failure.hpp"
-#include "message/node_directory.hpp"
 #include "task/completion.hpp"
 
 namespace janus::detail {
@@ -53,21 +52,6 @@ ApiFailure failure_to_identify(Error const& error)
     return failure;
 }
 
-// A row without a state counts too, because its owner may have the grain in memory.
-Task<bool> has_row(GrainHost& host, StoreKey key)
-{
-    Completion<LoadResult> const locating;
-    host.store().locate(std::move(key), locating.callback());
-    auto waiting = locating.wait(deadline_in(default_ask_timeout.millis()));
-    bool const is_done = co_await waiting;
-    if (!is_done || locating.result().status != StoreStatus::done) {
-        bool const is_permanent = is_done && locating.result().failure.is_row_specific;
-        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{.is_permanent = {is_permanent}}});
-    }
-    StoreRow const& row = locating.result().row;
-    co_return row.has_state || row.etag != 0 || row.owner != 0;
-}
-
 } // namespace
 
 FrontEnd& own_front_end()
@@ -105,36 +89,31 @@ String digest_of(Caller const& caller)
     return base64_encode(Bytes(digest.view().substr(0, digest_bytes)), true);
 }
 
-Task<bool> check_unknown_grain(ApiTarget const& target, Caller const& caller)
+Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller)
 {
     Runtime& runtime = current_runtime();
     GrainHost& host = host_of(runtime);
     GrainType const& type = target.type->grain();
-    auto const is_known = [&] {
-        return host.inspect(type, target.key,
-                            [](NameRecord const* name) { return name != nullptr; });
-    };
-    if (is_known()) {
-        co_return false;
+    if (target.type->make_initial == nullptr || is_grain_in_memory(host, type, target.key)) {
+        co_return;
     }
-    if (target.type->make_initial != nullptr) {
-        auto message = ExposedMessage::load(runtime, type, target.message, target.is_view());
-        if (message && message->authorize_initial(target.key, caller)) {
-            co_return false;
-        }
+    if (auto message = ExposedMessage::load(runtime, type, target.message, target.is_view());
+        message && message->authorize_initial(target.key, caller)) {
+        co_return;
     }
-    if (!is_client(runtime) && (type.persist != Persist::never || host.routes != nullptr)) {
-        auto looking = has_row(host, {std::string(type.name), target.key});
-        bool const exists = co_await looking;
-        if (exists || is_known()) {
-            co_return false;
-        }
-    }
-    if (target.type->make_initial != nullptr && !is_client(runtime)) {
+    Completion<GrainPresence> const finding;
+    find_presence(host, type, target.key, finding.callback());
+    auto waiting = finding.wait(deadline_in(default_ask_timeout.millis()));
+    bool const is_done = co_await waiting;
+    GrainPresence const presence = is_done ? finding.result() : GrainPresence::unknown;
+    if (presence == GrainPresence::absent) {
         throw ApiFailure::forbidden();
     }
-    own_front_end().limits->admit_unknown_grain(caller.id, front_end_time());
-    co_return true;
+    // A grain that is active on another node can be reached while the store is away.
+    auto const is_known = [](NameRecord const* name) { return name != nullptr; };
+    if (presence == GrainPresence::unknown && !host.inspect(type, target.key, is_known)) {
+        throw ApiFailure::of_ask(AskError{AskError::StorageFailed{false}});
+    }
 }
 
 Address address_of_target(ApiTarget const& target)

@@ -31,9 +31,8 @@ Task<Caller> identify_caller(HttpIdentify identify, HttpRequest request);
 String digest_of(Caller const& caller);
 
 /// Denies a request for a grain that does not exist, if its initial state denies the caller. The
-/// node would otherwise keep the invented name forever. Yields true if the node cannot tell, so
-/// that a later denial must be reported to `note_invented_key`.
-Task<bool> check_unknown_grain(ApiTarget const& target, Caller const& caller);
+/// node would otherwise keep the invented name forever, and a cluster would claim a row for it.
+Task<> check_unknown_grain(ApiTarget const& target, Caller const& caller);
 
 /// Call it only after `check_unknown_grain`.
 Address address_of_target(ApiTarget const& target);

@@ -80,7 +80,7 @@ Task<Response> ask_with_retries(Address address, Request request, bool& maybe_ex
 Task<std::string> call_or_read(ApiTarget const& target, ApiCall call)
 {
     auto checking = check_unknown_grain(target, call.caller);
-    bool const may_be_invented = co_await checking;
+    co_await checking;
     PollReply reply;
     bool maybe_executed = false;
     if (target.is_view()) {
@@ -90,9 +90,6 @@ Task<std::string> call_or_read(ApiTarget const& target, ApiCall call)
     } else {
         auto calling = ask_with_retries(address_of_target(target), call, maybe_executed);
         reply.result = co_await calling;
-    }
-    if (may_be_invented && reply.result.outcome == ApiOutcome::denied) {
-        own_front_end().limits->note_invented_key(call.caller.id, front_end_time());
     }
     try {
         co_return json_of(value_in(reply, *target.api_case), *target.api_case);

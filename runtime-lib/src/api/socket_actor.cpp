@@ -51,9 +51,8 @@ public:
 
 private:
     struct PendingCall {
-        PendingCall(std::int64_t call_id, ApiTarget const& target, Caller const& caller,
-                    bool is_unchecked)
-            : id(call_id), api_case(*target.api_case), may_be_invented(is_unchecked),
+        PendingCall(std::int64_t call_id, ApiTarget const& target, Caller const& caller)
+            : id(call_id), api_case(*target.api_case),
               asking(ActorRef<ApiCall>(address_of_target(target))
                          .ask(ApiCall{caller, target.message})),
               timeout(current_cell(), default_ask_timeout)
@@ -63,7 +62,6 @@ private:
 
         std::int64_t const id;
         ApiCase const& api_case;
-        bool const may_be_invented;
         Asking<ApiReply> asking;
         Countdown const timeout;
     };
@@ -296,13 +294,12 @@ Task<> SocketActor::begin_request(frames::Request request, std::size_t bytes, Ba
             throw ApiFailure::too_many("a connection may have 256 calls in flight");
         }
         auto checking = check_unknown_grain(target, caller);
-        bool const may_be_invented = co_await checking;
+        co_await checking;
         if (request.is_view) {
-            front_end.feeds->join(std::move(target),
-                                  {link_, request.id, request.resumes, may_be_invented},
+            front_end.feeds->join(std::move(target), {link_, request.id, request.resumes},
                                   std::move(permit), settings_.options.view_memory);
         } else {
-            calls_.emplace_back(request.id, target, caller, may_be_invented);
+            calls_.emplace_back(request.id, target, caller);
         }
     } catch (ApiFailure const& failure) {
         refuse(request.id, failure);
@@ -375,9 +372,6 @@ try {
     Result<ApiReply> const reply = call.asking.await_resume();
     if (reply.is_error()) {
         throw ApiFailure::of_ask(reply.error());
-    }
-    if (call.may_be_invented && reply->outcome == ApiOutcome::denied) {
-        own_front_end().limits->note_invented_key(link_->caller.id, front_end_time());
     }
     std::string const value = json_of(value_in(*reply, call.api_case), call.api_case);
     link_->send(String(fmt::format(R"(["reply",{},{}])", call.id, value)));

@@ -315,17 +315,6 @@ TEST_CASE("a guest reaches a grain that the front end has never heard of", "[api
     CHECK(site.post("Game/ann/Do", "bob", "{}", {}, node) == "200 0");
 }
 
-TEST_CASE("a caller may invent only a few keys if the hook needs the activation", "[api]")
-{
-    Site site;
-    for (int key = 0; key < 50; ++key) {
-        site.post(fmt::format("Club/{}/Do", key), "eve", "{}");
-    }
-    CHECK(room_counts.activations <= 31);
-    CHECK(site.post("Club/new/Do", "eve", "{}") == "429 TooManyRequests");
-    CHECK(site.post("Club/ann/Do", "ann", "{}") == "200 0");
-}
-
 TEST_CASE("a call that ends the process of its own front end is quarantined", "[api]")
 {
     Site site(5, {}, [](auto& settings) { settings.has_quarantine = true; });

@@ -31,8 +31,9 @@ struct ListedNode {
 struct StatusFrame {
     static constexpr FrameKind kind = FrameKind::client_status;
 
-    bool is_serving = false;  // the node holds a lease, so it can reach grains
-    bool is_draining = false; // the node is about to leave, and waits for a ReleaseFrame
+    bool is_serving = false;   // the node holds a lease, so it can reach grains
+    bool is_draining = false;  // the node is about to leave, and waits for a ReleaseFrame
+    bool accepts_find = false; // the node knows FindFrame, and does not drop a client for it
     List<ListedNode> nodes = {};
     List<NodeId> dead = {}; // the members that have recently been declared dead
 
@@ -42,6 +43,7 @@ struct StatusFrame {
         archive& boost::serialization::make_nvp("is_draining", is_draining);
         archive& boost::serialization::make_nvp("nodes", nodes);
         archive& boost::serialization::make_nvp("dead", dead);
+        archive& boost::serialization::make_nvp("accepts_find", accepts_find);
     }
 };
 
@@ -57,6 +59,37 @@ struct LocateFrame {
     {
         archive& boost::serialization::make_nvp("grain", grain);
         archive& boost::serialization::make_nvp("number", number);
+    }
+};
+
+/// Asks a node whether a grain exists. Unlike a LocateFrame, it leaves no trace of the grain.
+struct FindFrame {
+    static constexpr FrameKind kind = FrameKind::client_find;
+
+    String type; // the stored name
+    Bytes key;
+    std::uint64_t number = 0;
+
+    std::uint64_t& call_number() { return number; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("type", type);
+        archive& boost::serialization::make_nvp("key", key);
+        archive& boost::serialization::make_nvp("number", number);
+    }
+};
+
+struct FoundFrame {
+    static constexpr FrameKind kind = FrameKind::client_found;
+
+    std::uint64_t number = 0;
+    std::uint8_t presence = 0; // a GrainPresence
+
+    std::uint64_t& call_number() { return number; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("number", number);
+        archive& boost::serialization::make_nvp("presence", presence);
     }
 };
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "activation/grain_presence.hpp"
 #include "client/grain_description.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
@@ -49,6 +50,7 @@ Gateway::Gateway(Peers& peers, GrainHost& host, StatusSource status)
 {
     peers.on_client_link_event = [this](Peer& peer) { on_link_event(peer); };
     peers.frames().add<LocateFrame>(std::bind_front(&Gateway::on_locate, this));
+    peers.frames().add<FindFrame>(std::bind_front(&Gateway::on_find, this));
     peers.frames().add<ReleaseFrame>(std::bind_front(&Gateway::on_release, this));
     peers.frames().add<DescribeFrame>(std::bind_front(&Gateway::on_describe, this));
 }
@@ -100,6 +102,7 @@ void Gateway::on_link_event(Peer& peer)
     } else if (is_connected) {
         StatusFrame status = status_();
         status.is_draining = draining_since_.has_value();
+        status.accepts_find = true;
         std::string frame = to_frame(status);
         std::size_t const hash = std::hash<std::string>()(frame);
         if (std::exchange(client.status_hash, hash) != hash) {
@@ -122,6 +125,26 @@ void Gateway::on_locate(Peer& peer, LocateFrame const& frame)
             route.find_host(found);
         });
     }
+}
+
+void Gateway::on_find(Peer& peer, FindFrame const& frame)
+{
+    peer.context().references.request_opened();
+    auto const reply = [client = peer.context().handle,
+                        number = frame.number](GrainPresence found) {
+        client.post([=](Peer& asker) {
+            asker.send_frame(BulkLane::features,
+                             to_frame(FoundFrame{number, static_cast<std::uint8_t>(found)}));
+            asker.context().references.request_closed();
+        });
+    };
+    GrainType const* const type = find_grain_type(host_, frame.type.view());
+    std::string key(frame.key.view());
+    // Another version of the program may have such a grain.
+    if (type == nullptr || type->key_text(key).empty()) {
+        return reply(GrainPresence::possible);
+    }
+    find_presence(host_, *type, std::move(key), reply);
 }
 
 void Gateway::on_release(Peer& peer, ReleaseFrame const& frame)

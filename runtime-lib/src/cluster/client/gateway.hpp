@@ -41,6 +41,7 @@ private:
 
     void on_link_event(Peer& peer);
     void on_locate(Peer& peer, LocateFrame const& frame);
+    void on_find(Peer& peer, FindFrame const& frame);
     void on_release(Peer& peer, ReleaseFrame const& frame);
     void on_describe(Peer& peer, DescribeFrame const& frame);
     Duration now() const { return milliseconds(peers_.runtime().elapsed_milliseconds()); }

@@ -114,11 +114,32 @@ void Gateways::on_status(NodeId sender, StatusFrame status)
     LockGuard const guard(lock_);
     if (auto const link = links_.find(sender); link != links_.end()) {
         link->second->is_draining = status.is_draining;
+        link->second->accepts_find = status.accepts_find;
         link->second->is_serving = status.is_serving;
     }
     if (status.is_serving) {
         status_ = std::move(status);
     }
+}
+
+GatewayPresence::GatewayPresence(Gateways& gateways) : gateways_(gateways)
+{
+    gateways.peers.frames().add<FoundFrame>(
+        [](Peer& peer, FoundFrame frame) { peer.calls().frames().on_reply(frame); });
+}
+
+void GatewayPresence::find_presence(GrainType const& type, std::string key, PresenceFound done)
+{
+    Gateways::LinkPointer const link = gateways_.choose(0);
+    if (link == nullptr || !link->accepts_find) {
+        return done(link == nullptr ? GrainPresence::unknown : GrainPresence::possible);
+    }
+    auto const on_reply = [done](Result<FoundFrame> reply) {
+        done(reply.is_ok() ? static_cast<GrainPresence>(reply->presence) : GrainPresence::unknown);
+    };
+    gateways_.peers.call<FoundFrame>(link->node,
+                                     FindFrame{String(type.name), Bytes(std::string_view(key))},
+                                     default_ask_timeout, on_reply);
 }
 
 } // namespace janus::detail

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "activation/grain_presence.hpp"
 #include "activation/grain_route.hpp"
 #include "client/client_frames.hpp"
 #include "peer/peers.hpp"
@@ -27,9 +28,10 @@ struct GatewayLink {
 
     NodeId const node;
     PeerHandle const peer;
-    // These two are from the node's last StatusFrame.
+    // These three are from the node's last StatusFrame.
     std::atomic<bool> is_serving{false};
     std::atomic<bool> is_draining{false};
+    std::atomic<bool> accepts_find{false};
     WorkCounter routes;       ///< The routes that send through this link.
     WorkCounter locates;      ///< The LocateFrames without a reply.
     bool is_released = false; ///< A ReleaseFrame has been sent. Only the Connector uses it.
@@ -71,6 +73,18 @@ private:
     std::map<NodeId, LinkPointer> links_;
     NodeId last_chosen_ = 0;
     StatusFrame status_;
+};
+
+/// Lets the code of a client ask its nodes whether a grain exists.
+class GatewayPresence final : public RemotePresence {
+public:
+    /// Registers its frame, so it must be constructed before the client connects.
+    explicit GatewayPresence(Gateways& gateways);
+
+    void find_presence(GrainType const& type, std::string key, PresenceFound done) override;
+
+private:
+    Gateways& gateways_;
 };
 
 } // namespace janus::detail

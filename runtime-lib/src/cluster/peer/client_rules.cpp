@@ -37,6 +37,7 @@ bool may_client_send(PeerContext const& context, Frame const& frame)
     case FrameKind::client_locate:
     case FrameKind::client_release:
     case FrameKind::client_describe:
+    case FrameKind::client_find:
         return true;
     case FrameKind::signal: {
         Option<SignalFrame> const signal = frame.as<SignalFrame>();

@@ -61,6 +61,8 @@ enum class FrameKind : std::uint8_t {
     client_description,
     revoke_cached, // this kind and the next are in placement/cached_subscriptions.cpp
     release_cached,
+    client_find, // this kind and the next are in client/client_frames.hpp
+    client_found,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

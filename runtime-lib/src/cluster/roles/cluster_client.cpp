@@ -15,6 +15,8 @@ ClusterClient::ClusterClient(Options const& options, Net* net, GrainHost& host)
     peers_.begin_as(new_client_id(runtime_.random()));
     runtime_.nodes = this;
     host.routes = &gateways_;
+    runtime_.slots.emplace<GatewayPresence>(gateways_);
+    runtime_.slots.set<RemotePresence>(runtime_.find<GatewayPresence>());
     connector_.start();
 }
 
