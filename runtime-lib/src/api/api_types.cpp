@@ -6,6 +6,7 @@
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
 #include "api/part/exposed_message.hpp"
+#include "api/part/waiting_requests.hpp"
 #include "api/refusal_log.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
@@ -28,6 +29,8 @@ public:
             node_.runtime().slots.emplace<RefusalLog>(node_.runtime());
             node_.runtime().slots.emplace<FrontEnd>(
                 FrontEnd{std::make_shared<CallerLimits>(), std::make_shared<Feeds>()});
+            node_.runtime().slots.emplace<WaitingRequests>();
+            node_.runtime().slots.set<ExposedRequests>(node_.runtime().find<WaitingRequests>());
         }
     }
 

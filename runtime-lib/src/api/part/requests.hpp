@@ -34,6 +34,16 @@ struct ApiReply {
     }
 };
 
+/// Keeps a request counted in WaitingRequests. It stays with the envelope that was counted, so a
+/// copy is empty.
+struct WaitingMark {
+    WaitingMark() = default;
+    WaitingMark(WaitingMark const&) noexcept {}
+    WaitingMark& operator=(WaitingMark const&) noexcept { return *this; }
+
+    std::shared_ptr<void const> count;
+};
+
 struct ApiCall {
     Caller caller;
     StoredMessage message;
@@ -41,6 +51,7 @@ struct ApiCall {
     std::uint64_t sequence = 0; ///< 0 unless `key` is a client's id.
     bool is_repeated = false;   ///< An earlier attempt may have ended the process of the grain.
     Reply<ApiReply> reply = {};
+    WaitingMark waiting = {};
     Bytes client_digest = {}; ///< See `StoredReply`. It is empty for a call without a key.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -93,6 +104,7 @@ struct ApiPoll {
     bool is_subscription = false; ///< The poll is repeated even if it ends a process.
     Reply<PollReply> reply = {};
     bool is_local = false; ///< It is not encoded, so it is true only on the node of the sender.
+    WaitingMark waiting = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -16,6 +16,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/admitted_mark.hpp"
 #include "message/mailbox/backpressure.hpp"
+#include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/message_memory.hpp"
@@ -122,13 +123,16 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
         Level const total = level + cell.backlog.load(std::memory_order_relaxed);
         outcome = Delivery::delivered;
         if (kind.limits.are_exceeded_by(total)) {
+            Level const limited = limited_level(cell, level);
             std::uintptr_t const again = reload_inbox(cell);
             if (again != word) {
                 word = again;
                 continue;
             }
-            outcome = may_exceed_limit(cell, *envelope) ? Delivery::delivered
-                                                        : when_full(kind, total, limit);
+            bool const fits = !kind.limits.are_exceeded_by(limited) ||
+                              is_exposed_request(cell, *envelope) ||
+                              may_exceed_limit(cell, *envelope);
+            outcome = fits ? Delivery::delivered : when_full(kind, limited, limit);
             if (outcome == Delivery::full) {
                 if (kind.limits.policy == MailboxPolicy::drop_oldest) {
                     return keep_newest(cell, envelope);
@@ -293,7 +297,7 @@ Delivery predict_strict(Address to, Envelope const& envelope, EffectBuffer& effe
     bool const evicts_oldest =
         to.cell->kind.load(std::memory_order_relaxed)->limits.policy == MailboxPolicy::drop_oldest;
     return evicts_oldest || has_capacity(to, effects.held_for(to) + level_of(envelope)) ||
-                   may_exceed_limit(*to.cell, envelope)
+                   is_exposed_request(*to.cell, envelope) || may_exceed_limit(*to.cell, envelope)
                ? Delivery::delivered
                : Delivery::full;
 }
@@ -537,6 +541,10 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
             return;
         }
         drop_silently(envelope, AskError{AskError::Deadlock{cycle_text(slot, to)}});
+        return;
+    }
+    if (envelope->operations->is_for_runtime && try_refuse_exposed_request(to, envelope))
+        [[unlikely]] {
         return;
     }
     // If the message cannot be delivered, it is dropped and its reply fails with the reason.

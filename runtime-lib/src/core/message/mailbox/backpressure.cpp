@@ -5,6 +5,7 @@
 #include "message/actor_life.hpp"
 #include "message/call_chain.hpp"
 #include "message/grain_directory.hpp"
+#include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/node_directory.hpp"
 #include "message/remote_actors.hpp"
@@ -27,6 +28,9 @@ bool is_half_empty(Cell const& cell) noexcept
     auto const is_low = [&limits](Level level) {
         return messages_of(level) <= limits.messages / 2 && weight_of(level) <= limits.weight / 2;
     };
+    if (exposed_requests_of(cell) != nullptr) [[unlikely]] {
+        return is_low(limited_level(cell, inbox_level(cell.inbox.load(std::memory_order_acquire))));
+    }
     // The newest envelope is in its sender's cache, so read it only if it affects the result.
     Level const taken = cell.backlog.load(std::memory_order_relaxed);
     return is_low(taken) && is_low(taken + inbox_level(cell.inbox.load(std::memory_order_acquire)));
@@ -62,10 +66,13 @@ bool has_capacity(Address address, Level more) noexcept
     for (;;) {
         std::uintptr_t const word = cell.inbox.load(std::memory_order_seq_cst);
         if (cell.generation.load(std::memory_order_relaxed) != address.generation ||
-            (word & closed) != 0 ||
-            !cell.kind.load(std::memory_order_relaxed)
-                 ->limits.are_exceeded_by(inbox_level(word) + more +
-                                          cell.backlog.load(std::memory_order_relaxed))) {
+            (word & closed) != 0) {
+            return true;
+        }
+        MailboxLimits const& limits = cell.kind.load(std::memory_order_relaxed)->limits;
+        Level const inbox = inbox_level(word) + more;
+        if (!limits.are_exceeded_by(inbox + cell.backlog.load(std::memory_order_relaxed)) ||
+            !limits.are_exceeded_by(limited_level(cell, inbox))) {
             return true;
         }
         if (reload_inbox(cell) == word) {

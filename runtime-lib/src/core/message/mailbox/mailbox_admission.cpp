@@ -9,6 +9,7 @@
 
 #include "message/dead_letter.hpp"
 #include "message/grain_directory.hpp"
+#include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/actor_name.hpp"
@@ -40,8 +41,9 @@ bool is_waiting(SharedRequest const& probe) noexcept
 
 } // namespace
 
-std::optional<AskError> MailboxAdmission::judge(Address to, ReplySlot& request)
+std::optional<AskError> MailboxAdmission::judge(Address to, Envelope& ask)
 {
+    ReplySlot& request = *request_slot(ask.slot);
     if (to.is_grain() && to.cell->generation.load(std::memory_order_acquire) != to.generation) {
         to = present_address(to);
     }
@@ -52,8 +54,9 @@ std::optional<AskError> MailboxAdmission::judge(Address to, ReplySlot& request)
     Level const level = level_of_mailbox(*to.cell) + one_message;
     ActorKind const& kind = *to.cell->kind.load(std::memory_order_relaxed);
     // A mailbox that drops its oldest messages prefers the new ask to those ahead of it.
-    if (level < min_checked_level || kind.limits.policy == MailboxPolicy::drop_oldest ||
-        was_quick_for(*to.cell, request.deadline)) {
+    bool const evicts =
+        kind.limits.policy == MailboxPolicy::drop_oldest && !is_exposed_request(*to.cell, ask);
+    if (level < min_checked_level || evicts || was_quick_for(*to.cell, request.deadline)) {
         return std::nullopt;
     }
     Runtime& runtime = *to.cell->runtime;
@@ -62,6 +65,16 @@ std::optional<AskError> MailboxAdmission::judge(Address to, ReplySlot& request)
         find_excessive_delay(to, request, messages_of(level), now);
     if (!delay) {
         return std::nullopt;
+    }
+    // The callers who have filled the mailbox are refused, and not whoever comes after them.
+    if (ExposedRequests* const exposed = exposed_requests_of(*to.cell)) {
+        std::int64_t const all = messages_of(level);
+        std::int64_t const excess = exposed->count_beyond_share(to.generation, ask);
+        std::int64_t const fair_delay =
+            delay->nanoseconds() / all * std::max(all - excess, std::int64_t{1});
+        if (excess != 0 && fair_delay <= time_left(request, now).nanoseconds() / 2) {
+            return std::nullopt;
+        }
     }
     if (to.is_grain() && runtime.grains->lacks_store(to.generation)) {
         return AskError{AskError::StorageFailed{false}}; // the outage has been logged
@@ -163,8 +176,7 @@ bool try_refuse_late_ask(Address to, Envelope* envelope) noexcept
         (envelope->slot & interleaves) != 0) {
         return false;
     }
-    std::optional<AskError> const error =
-        to.cell->runtime->mailbox_admission.judge(to, *request_slot(envelope->slot));
+    std::optional<AskError> const error = to.cell->runtime->mailbox_admission.judge(to, *envelope);
     if (error) {
         drop_silently(envelope, *error);
     }

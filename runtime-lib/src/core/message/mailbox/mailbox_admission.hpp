@@ -36,7 +36,7 @@ public:
 
     /// Returns the error with which the caller must fail the ask. If there is none, the caller must
     /// deliver the ask to the local actor or grain at once.
-    std::optional<AskError> judge(Address to, ReplySlot& request);
+    std::optional<AskError> judge(Address to, Envelope& ask);
     /// Call it in the cell's turn when a request with `is_probe` leaves the mailbox.
     void end_probe(Cell const& cell, ReplySlot& probe) noexcept;
 

@@ -7,6 +7,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/dead_letter.hpp"
+#include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/marker.hpp"
 #include "message/mailbox/receiving.hpp"
@@ -133,9 +134,15 @@ void trim(Cell& cell) noexcept
     cell.backpressure.exchange(false, std::memory_order_acq_rel);
     absorb(cell);
     settle_consumed(cell);
-    while (cell.queue != nullptr &&
-           limits.are_exceeded_by(cell.backlog.load(std::memory_order_relaxed))) {
-        Envelope* const oldest = std::exchange(cell.queue, cell.queue->next);
+    Envelope** link = &cell.queue;
+    while (*link != nullptr &&
+           limits.are_exceeded_by(cell.backlog.load(std::memory_order_relaxed)) &&
+           limits.are_exceeded_by(limited_level(cell, 0))) {
+        if (is_exposed_request(cell, **link)) {
+            link = &(*link)->next;
+            continue;
+        }
+        Envelope* const oldest = std::exchange(*link, (*link)->next);
         count_out(cell, *oldest);
         drop_undelivered(address_of(cell), oldest, Delivery::full);
     }
