@@ -41,9 +41,12 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "    receive do | Visits(reply) => do visits += 1; reply.send(visits) end end\n"
      "end\n"},
     {Code::W0090,
-     "If `on_authorize` reads a field that `on_activate` writes, the grain must be activated\n"
-     "before the hook can decide. If that changes its stored state, a caller without permission\n"
-     "creates a row for every key that it invents.",
+     "`on_authorize` normally runs before the grain's other hooks, so a denied request has no\n"
+     "effect. That is impossible if the hook reads a module-level `var`, or a field that the\n"
+     "activation changes, be it in `on_activate`, in a task or through a message to `self`. A\n"
+     "caller without permission then activates a grain for every key that it invents. Initial\n"
+     "values and `migrate` steps always run before the hook, so move their effects into\n"
+     "`on_activate`.",
      "message PageMsg { Title(Reply[String]) }\n"
      "@expose(views: [.Title])\n"
      "grain Page(name: String) implements PageMsg do\n"
@@ -51,6 +54,20 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "    on_activate do title = name end\n"
      "    on_authorize(caller) do caller.id == title end\n"
      "    receive do | Title(reply) => reply.send(title) end\n"
+     "end\n"},
+    {Code::W0091,
+     "A panic returns a grain to its last commit. With `@persist(.interval)` or `.none`, that\n"
+     "discards changes that other callers have seen acknowledged. Any caller who can make an\n"
+     "exposed call panic, for example with a number that overflows, can do that at will. Store\n"
+     "the grain after every turn, or keep the fields in a replicated session, which needs no\n"
+     "write to the store. Mark a field `@transient` if losing it does no harm.",
+     "message ScoreMsg { Add { points: i64 } }\n"
+     "@expose(calls: [.Add])\n"
+     "@persist(.interval(1000))\n"
+     "grain Score(team: String) implements ScoreMsg do\n"
+     "    var total := 0\n"
+     "    on_authorize do true end\n"
+     "    receive do | Add { points } => total += points end\n"
      "end\n"},
 });
 

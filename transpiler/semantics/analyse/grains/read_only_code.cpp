@@ -5,6 +5,7 @@
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/containment.hpp"
+#include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -28,21 +29,18 @@ struct Violation {
 };
 
 /// Returns the name of a state field or module-level variable that `code` writes.
-std::optional<std::string_view> written_variable(Actor const& grain, Accesses const& code,
-                                                 bool only_stored)
+std::optional<std::string_view> written_variable(Actor const& grain, Accesses const& code)
 {
     for (Access const& access : code.places) {
         if (access.kind != Access::Kind::write) {
             continue;
         }
-        if (access.path.global && !only_stored) {
+        if (access.path.global) {
             return access.path.global->name;
         }
         bool const is_through_slice = !access.path.local && !access.path.global;
-        for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
-            Local const* const field = grain.state_locals[at];
-            if ((access.path.local == field || (is_through_slice && field->has_alias)) &&
-                !(only_stored && grain.state[at].transient)) {
+        for (Local const* const field : grain.state_locals) {
+            if (access.path.local == field || (is_through_slice && field->has_alias)) {
                 return field->name;
             }
         }
@@ -51,13 +49,13 @@ std::optional<std::string_view> written_variable(Actor const& grain, Accesses co
 }
 
 /// Finds a write by the node itself, or by an assignment directly in it.
-std::optional<Violation> find_write(Actor const& grain, Expr const& node, bool only_stored)
+std::optional<Violation> find_write(Actor const& grain, Expr const& node)
 {
     auto const write = [](Span span, std::string_view name) {
         return Violation{span, fmt::format("changes `{}`", name), "make the change in a call"};
     };
     if (node.kind != ExprKind::block) {
-        auto const name = written_variable(grain, accesses_during(node), only_stored);
+        auto const name = written_variable(grain, accesses_during(node));
         return name ? std::optional(write(node.span, *name)) : std::nullopt;
     }
     for (Stmt const* const statement : as<Block>(node).statements) {
@@ -65,7 +63,7 @@ std::optional<Violation> find_write(Actor const& grain, Expr const& node, bool o
             continue;
         }
         Accesses const accesses = accesses_during(as<Assign>(*statement));
-        if (auto const name = written_variable(grain, accesses, only_stored)) {
+        if (auto const name = written_variable(grain, accesses)) {
             return write(statement->span, *name);
         }
     }
@@ -170,6 +168,52 @@ bool runs_at_activation(Hook const& hook)
     return hook.kind == ast::HookKind::on_activate || hook.kind == ast::HookKind::on_start;
 }
 
+/// Only the strand of the variable's users may run such code, and a front end is not on it.
+std::optional<Violation> find_shared_variable(ReachedNode reached)
+{
+    if (reached.node->kind != ExprKind::global) {
+        return std::nullopt;
+    }
+    Global const& global = *as<GlobalRef>(*reached.node).global;
+    bool const is_plain_function = global.initial && named_function(*global.initial);
+    if (!global.mutable_ && !any_part(reached.node->type, [&](TypeRef part) {
+            return is_iterator(part) || part->kind == TypeKind::slice ||
+                   part->kind == TypeKind::reference || part->kind == TypeKind::dyn ||
+                   (part->kind == TypeKind::function && !is_plain_function);
+        })) {
+        return std::nullopt;
+    }
+    return Violation{reached.node->span,
+                     fmt::format("uses the module-level variable `{}`", global.name),
+                     "use a constant, a setting or a field, or let `identify` put the fact into "
+                     "the caller's `roles`"};
+}
+
+/// The effect `io` does not tell reading from writing, so this lists the functions that only read.
+bool reads_environment(Expr const& node)
+{
+    static constexpr std::string_view names[] = {"args", "env", "here", "nodes", "is_running"};
+    Function const* const callee = node.kind == ExprKind::call ? as<Call>(node).function : nullptr;
+    return callee && callee->kind == FunctionKind::builtin &&
+           std::ranges::count(names, callee->name.substr(callee->name.rfind('.') + 1)) != 0;
+}
+
+/// Finds what another party can notice, except for a line in the log.
+std::optional<Violation> find_outside_effect(ReachedNode reached)
+{
+    using enum EffectKind;
+    Expr const& node = *reached.node;
+    if (reached.effects.is_within(
+            {clock, random, output, panics, names_grain, dispatches, runs_defaults})) {
+        bool const logs =
+            node.kind == ExprKind::intrinsic && as<IntrinsicCall>(node).intrinsic == Intrinsic::log;
+        return reached.effects.has({output}) && !logs
+                   ? std::optional(Violation{node.span, "prints or updates a metric", {}})
+                   : std::nullopt;
+    }
+    return reads_environment(node) ? std::nullopt : find_effect(reached);
+}
+
 bool touches_field(Accesses const& code, Local const* field, bool only_writes)
 {
     return std::ranges::any_of(code.places, [&](Access const& access) {
@@ -179,26 +223,217 @@ bool touches_field(Accesses const& code, Local const* field, bool only_writes)
     });
 }
 
-/// Indirect calls count only with `whole`, which a check after an edit does not have.
-bool hook_needs_activation(Actor const& grain, Program const* whole)
-{
-    Accesses activation;
-    Accesses decision;
-    for (Hook const& hook : grain.hooks) {
-        if (hook.body && (runs_at_activation(hook) || hook.kind == ast::HookKind::on_authorize)) {
-            Accesses code = accesses_of(*hook.body);
-            (runs_at_activation(hook) ? activation : decision)
-                .add(whole ? with_indirect_calls(*whole, std::move(code)) : code);
+/// Finds out what a grain must run before `on_authorize` can decide. A denied caller causes all of
+/// that, so the runtime runs the hook first wherever this class finds no reason against it.
+class ActivationNeeds {
+public:
+    ActivationNeeds(Program const& program, Actor const& grain)
+        : search_{program, Reach::possible_calls, &grain}, grain_(grain)
+    {
+        for (Hook const& hook : grain.hooks) {
+            if (hook.body && hook.kind == ast::HookKind::on_authorize) {
+                decision_.push_back(hook.body);
+            } else if (hook.body && runs_at_activation(hook)) {
+                activation_.push_back(hook.body);
+            }
         }
     }
-    // A message to itself or a task may write any field.
-    bool const writes_later =
-        whole && activation.effects.has({EffectKind::sends, EffectKind::starts_task});
-    return std::ranges::any_of(grain.state_locals, [&](Local const* field) {
-        return ((writes_later && field->mutable_) || touches_field(activation, field, true)) &&
-               touches_field(decision, field, false);
-    });
-}
+
+    /// Returns why only an active grain can run the hook. The action is a whole clause.
+    [[nodiscard]] std::optional<Violation> find_need() const
+    {
+        std::optional<Violation> found;
+        find_reached(search_, decision_, [&](ReachedNode reached) {
+            return (found = find_shared_variable(reached)).has_value();
+        });
+        if (found) {
+            found->action = "`on_authorize` " + found->action;
+            return found;
+        }
+        found = find_in_initial_values([](ReachedNode reached) {
+            using enum EffectKind;
+            bool const needs_actor = reached.effects.may_have(
+                {sends, starts_actor, starts_task, creates_reply, uses_self, changes_grain});
+            return needs_actor ? find_effect(reached) : find_shared_variable(reached);
+        });
+        return found ? found : find_write_before_decision();
+    }
+
+    /// Returns an effect of constructing or loading the state, which precedes the hook in any case.
+    [[nodiscard]] std::optional<Violation> find_effect_of_loading() const
+    {
+        std::optional<Violation> found = find_in_initial_values(find_outside_effect);
+        for (Migration const& step : grain_.migrations) {
+            if (!found && find_reached(search_, {step.body}, [&](ReachedNode reached) {
+                    found = find_outside_effect(reached);
+                    found = found ? found : find_shared_variable(reached);
+                    return found.has_value();
+                })) {
+                return Violation{found->span,
+                                 fmt::format("the schema migration from revision {} {}", step.from,
+                                             found->action),
+                                 "set a field here, and act on that field in `on_activate`"};
+            }
+        }
+        return found;
+    }
+
+private:
+    template <class Test> std::optional<Violation> find_in_initial_values(Test const& test) const
+    {
+        for (Field const& field : grain_.state) {
+            std::optional<Violation> found;
+            if (find_in_initial_value(search_, field, [&](ReachedNode reached) {
+                    return (found = test(reached)).has_value();
+                })) {
+                return Violation{
+                    found->span,
+                    fmt::format("the initial value of `{}` {}", field.name, found->action),
+                    "make the field an option, and set it in `on_activate`"};
+            }
+        }
+        return std::nullopt;
+    }
+
+    /// Returns the fields that the hook may read.
+    [[nodiscard]] std::set<Local const*> deciding_fields() const
+    {
+        Accesses code;
+        std::set<Local const*> read;
+        for (Expr* const body : decision_) {
+            code.add(accesses_of(*body));
+        }
+        find_reached(search_, decision_, [&](ReachedNode reached) {
+            if (reached.node->kind == ExprKind::local) {
+                read.insert(as<LocalRef>(*reached.node).local);
+            }
+            return false;
+        });
+        std::set<Local const*> fields;
+        for (Local const* const field : grain_.state_locals) {
+            if (read.contains(field) || touches_field(code, field, false)) {
+                fields.insert(field);
+            }
+        }
+        return fields;
+    }
+
+    [[nodiscard]] std::optional<Violation> find_write_before_decision() const
+    {
+        std::set<Local const*> const fields = deciding_fields();
+        std::optional<Violation> found;
+        auto const check = [&](Span span, Accesses const& code, bool erases) {
+            for (Local const* const field : grain_.state_locals) {
+                if (!found && fields.contains(field) &&
+                    ((erases && field->mutable_) || touches_field(code, field, true))) {
+                    found = Violation{
+                        span,
+                        fmt::format("the activation changes `{}`, which `on_authorize` reads",
+                                    field->name),
+                        "let the hook read the key, or a field that only calls change"};
+                }
+            }
+        };
+        std::vector<Expr*> const code = code_of_activation();
+        find_reached(search_, code, [&](ReachedNode reached) {
+            Expr const& node = *reached.node;
+            if (node.kind != ExprKind::block) {
+                check(node.span, accesses_during(node), reached.effects.has({EffectKind::erases}));
+                return found.has_value();
+            }
+            for (Stmt const* const statement : as<Block>(node).statements) {
+                if (statement->kind == StmtKind::assign) {
+                    check(statement->span, accesses_during(as<Assign>(*statement)), false);
+                }
+            }
+            return found.has_value();
+        });
+        // This finds the writes that no single node makes, such as those of a loop.
+        for (Expr* const body : code) {
+            check(body->span, accesses_of(*body), false);
+        }
+        return found;
+    }
+
+    /// Returns the hooks of an activation, their tasks, and the arms of the messages that all these
+    /// send to the grain itself. A message from another actor is no part of the activation.
+    [[nodiscard]] std::vector<Expr*> code_of_activation() const
+    {
+        std::vector<Expr*> code = activation_;
+        for (std::size_t searched = 0; searched != code.size();) {
+            searched = code.size();
+            std::vector<Expr*> more;
+            std::set<Expr const*> receivers;
+            find_reached(search_, code, [&](ReachedNode reached) {
+                add_later_code(reached, receivers, more);
+                return false;
+            });
+            for (Expr* const body : more) {
+                if (body && std::ranges::count(code, body) == 0) {
+                    code.push_back(body);
+                }
+            }
+        }
+        return code;
+    }
+
+    /// `receivers` collects the references to this grain whose use is known. The search reaches
+    /// them after the call that uses them.
+    void add_later_code(ReachedNode reached, std::set<Expr const*>& receivers,
+                        std::vector<Expr*>& code) const
+    {
+        Expr const& node = *reached.node;
+        if (node.kind == ExprKind::spawn_task) {
+            if (Function const* const task = named_function(*as<SpawnTask>(node).closure)) {
+                code.push_back(task->body);
+            }
+        } else if (is_own_reference(node) && !receivers.contains(&node)) {
+            add_arms(nullptr, code);
+        } else if (node.kind == ExprKind::intrinsic &&
+                   reached.effects.has({EffectKind::sends, EffectKind::changes_grain})) {
+            auto const& arguments = as<IntrinsicCall>(node).arguments;
+            auto const receiver = std::ranges::find_if(
+                arguments, [this](Expr const* one) { return one && is_own_reference(*one); });
+            if (receiver == arguments.end()) {
+                return;
+            }
+            receivers.insert(*receiver);
+            if (reached.effects.has({EffectKind::sends})) {
+                Expr const* const message = receiver + 1 != arguments.end() ? receiver[1] : nullptr;
+                bool const is_known = message && message->kind == ExprKind::construct_case;
+                add_arms(is_known ? as<ConstructCase>(*message).case_ : nullptr, code);
+            }
+        }
+    }
+
+    [[nodiscard]] bool is_own_reference(Expr const& node) const
+    {
+        if (node.kind != ExprKind::intrinsic) {
+            return false;
+        }
+        auto const& call = as<IntrinsicCall>(node);
+        return call.intrinsic == Intrinsic::self_ref ||
+               (call.intrinsic == Intrinsic::grain_reference && call.actor == &grain_);
+    }
+
+    /// A null `message` stands for any message.
+    void add_arms(Case const* message, std::vector<Expr*>& code) const
+    {
+        std::vector<Arm const*> const reached =
+            message ? arms_reached_by(grain_, *message) : std::vector<Arm const*>();
+        for (Arm const& arm : grain_.arms) {
+            if (!message || std::ranges::count(reached, &arm) != 0) {
+                code.insert(code.end(), {arm.guard, arm.body});
+            }
+        }
+        code.push_back(grain_.message_body);
+    }
+
+    CodeSearch const search_;
+    Actor const& grain_;
+    std::vector<Expr*> decision_;
+    std::vector<Expr*> activation_;
+};
 
 class ReadOnlyChecker {
 public:
@@ -212,10 +447,10 @@ public:
         for (Hook const& hook : grain_.hooks) {
             if (hook.kind == ast::HookKind::on_authorize) {
                 check_authorization(hook);
-            } else if (runs_at_activation(hook) && hook_needs_activation(grain_, nullptr)) {
-                check_activation(hook);
             }
         }
+        check_activation();
+        check_durability();
         for (ExposedCase const& one : grain_.exposed) {
             if (one.is_view) {
                 check_view(one);
@@ -243,7 +478,7 @@ private:
             return std::nullopt; // S0012 reports a wait.
         }
         auto found = find_effect(reached);
-        found = found ? found : find_write(grain_, *reached.node, false);
+        found = found ? found : find_write(grain_, *reached.node);
         return found ? found : find_stored_code(*reached.node);
     }
 
@@ -260,22 +495,44 @@ private:
         }
     }
 
-    void check_activation(Hook const& hook)
+    void check_activation()
     {
-        auto const found = search({hook.body}, [this](ReachedNode reached) {
-            return reached.effects.has({EffectKind::changes_grain})
-                       ? find_effect(reached)
-                       : find_write(grain_, *reached.node, true);
-        });
-        if (found && grain_.options.persist != Persist::never) {
+        ActivationNeeds const needs(program_, grain_);
+        std::optional<Violation> const need = needs.find_need();
+        if (auto const found = need ? need : needs.find_effect_of_loading()) {
             diagnostics_.add(
-                Diagnostic{Code::W0090, found->span,
-                           fmt::format("`{}` of an exposed grain {}", ast::to_string(hook.kind),
-                                       found->action)}
-                    .note("`on_authorize` reads a field that this hook writes, so this hook runs "
-                          "first, and any caller can fill the store by inventing keys")
-                    .suggest("give that field an initial value, or set it in a call"));
+                Diagnostic{Code::W0090, found->span, found->action}
+                    .note(need ? fmt::format("`{}` must therefore be active before it can deny a "
+                                             "request, so a caller without permission runs its "
+                                             "hooks, and creates a grain for any key",
+                                             grain_.name)
+                               : "this code runs before `on_authorize`, so a caller without "
+                                 "permission can repeat its effect at will")
+                    .suggest(found->help));
         }
+    }
+
+    // The author of a transient field has said that it may be lost at any time.
+    void check_durability()
+    {
+        auto const call = std::ranges::find(grain_.exposed, false, &ExposedCase::is_view);
+        auto const field = std::ranges::find_if(grain_.state, [](Field const& one) {
+            return one.mutable_ && !one.transient && one.tag != MemoryTag::session_replicated;
+        });
+        if (grain_.options.persist == Persist::turn || call == grain_.exposed.end() ||
+            field == grain_.state.end()) {
+            return;
+        }
+        diagnostics_.add(
+            Diagnostic{Code::W0091, call->span,
+                       fmt::format("a panic in the call `{}` would discard what other callers "
+                                   "have changed",
+                                   call->message->name)}
+                .at(field->span, fmt::format("`{}` is not stored after every turn", field->name))
+                .note("a caller who finds arguments that cause a panic, such as an overflow, can "
+                      "crash the grain at will")
+                .suggest("remove `@persist`, make the field `Session.Replicated`, or mark it "
+                         "`@transient` if it may be lost"));
     }
 
     void check_view(ExposedCase const& view)
@@ -355,19 +612,7 @@ private:
 
 bool authorizes_after_activation(Program const& program, Actor const& grain)
 {
-    using enum EffectKind;
-    // Otherwise any thread may construct the object and run the hook, for any caller.
-    auto const needs_own_actor = [&](Field const& field) {
-        return find_in_initial_value(
-                   {program, Reach::possible_calls, &grain}, field,
-                   [](ReachedNode reached) {
-                       return reached.effects.may_have(
-                           {sends, starts_actor, starts_task, creates_reply, uses_self});
-                   })
-            .has_value();
-    };
-    return grain.shares_variables || std::ranges::any_of(grain.state, needs_own_actor) ||
-           hook_needs_activation(grain, &program);
+    return ActivationNeeds(program, grain).find_need().has_value();
 }
 
 void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics)
