@@ -6,6 +6,7 @@
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/suspend.hpp>
+#include <janus/mailbox.hpp>
 
 namespace janus::detail {
 
@@ -22,7 +23,13 @@ public:
     ConditionWait& operator=(ConditionWait const&) = delete;
 
     bool await_ready() const noexcept { return false; }
-    void await_suspend(std::coroutine_handle<> caller) noexcept { suspend(cell_, caller, *this); }
+    void await_suspend(std::coroutine_handle<> caller) noexcept
+    {
+        if (receives && cell_.request != 0) {
+            complete_message(cell_);
+        }
+        suspend(cell_, caller, *this);
+    }
     void await_resume() const noexcept {}
 
 private:
@@ -31,7 +38,8 @@ private:
 };
 
 inline constexpr Waiter plain_wait{nullptr};
-// A message wakes the cell, and a stop takes effect, during this wait.
+// A message wakes the cell, and a stop takes effect, during this wait. Like `Mailbox::receive`, it
+// acknowledges the previous message, whose sender may send nothing more until then.
 inline constexpr Waiter message_wait{.ready = nullptr, .receives = true};
 
 } // namespace janus::detail
