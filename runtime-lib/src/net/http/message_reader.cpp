@@ -168,9 +168,14 @@ void MessageReader<is_request>::on_field_impl(bh::field field, Text name, Text v
     }
     String const key = String(std::string_view(name)).to_ascii_lowercase();
     std::string_view const text = value;
-    Option<String> const earlier = message.headers.get(key);
-    message.headers.set(key, earlier ? *earlier + (field == bh::field::cookie ? "; " : ", ") + text
-                                     : String(text));
+    Option<String> merged = message.headers.get(key);
+    if (merged) {
+        // The map releases its copy first, so that appending does not copy the earlier values.
+        message.headers.set(key, String());
+        *merged += field == bh::field::cookie ? "; " : ", ";
+        *merged += text;
+    }
+    message.headers.set(key, merged ? *std::move(merged) : String(text));
     if constexpr (!is_request) {
         if (field == bh::field::set_cookie) {
             message.set_cookies.push(text);
