@@ -139,7 +139,8 @@ private:
     Step on_control_frame(unsigned opcode, std::string_view payload) const
     {
         if (opcode != close_frame) {
-            return {.reply = opcode == ping_frame ? control_frame(ping_frame + 1, payload) : ""};
+            return opcode == ping_frame ? Step{.reply = control_frame(ping_frame + 1, payload)}
+                                        : Step{.is_pong = true};
         }
         auto const code = static_cast<std::int64_t>(number_in(payload.substr(0, 2)));
         if (!may_be_sent(code)) {

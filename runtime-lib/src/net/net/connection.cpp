@@ -104,11 +104,11 @@ Task<> Connection::sent(std::int64_t timeout_ms)
     // paused.
     auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
-        std::size_t const before = stream_->unsent();
+        std::size_t const before = stream_->unsent() == 0 ? 0 : backlog();
         auto leaving =
             until([&] { return stream_->unsent() == 0 || has_failed(); }, deadline_in(timeout_ms));
         is_sent = co_await leaving;
-        if (!is_sent && stream_->unsent() + chunk_size > before) {
+        if (!is_sent && backlog() + chunk_size > before) {
             stream_->abort();
             fail_with(NetError::Timeout{});
         }

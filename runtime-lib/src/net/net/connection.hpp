@@ -25,6 +25,9 @@ public:
     // Queues the bytes for sending, and counts them.
     void write(std::string_view bytes) const;
     Stream& stream() const { return *stream_; }
+    // Returns the written bytes that the peer has not acknowledged. Only this number shows the
+    // progress of a slow reader, because the operating system may buffer several megabytes.
+    std::size_t backlog() const { return stream_->unsent() + stream_->unacknowledged(); }
     String const& address() const { return address_; }
     // Wakes the reader. This happens when bytes arrive and when all written bytes have been sent.
     void wake_reader() const;
@@ -46,7 +49,7 @@ public:
     // the deadline.
     Task<bool> receive(Deadline deadline);
     // Waits until the operating system has accepted all written bytes. Throws NetFailure if the
-    // stream fails, or if less than `chunk_size` bytes leave within `timeout_ms`.
+    // stream fails, or if the peer takes less than `chunk_size` bytes within `timeout_ms`.
     Task<> sent(std::int64_t timeout_ms);
 
     // The time since which closing this connection would lose nothing, or `no_deadline` while it is

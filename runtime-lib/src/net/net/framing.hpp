@@ -36,6 +36,7 @@ public:
         std::size_t used = 0; // bytes consumed; 0 without an event means that more input is needed
         std::optional<NetEvent> event = {};
         std::string reply = {}; // bytes to send at once, such as a pong
+        bool is_pong = false;   // whether the peer has replied to a ping
     };
 
     virtual ~Framing() = default;

@@ -53,7 +53,23 @@ void Outbox::send_ping()
     LockGuard const guard(lock_);
     if (is_open_ && !is_congested()) {
         connection_->write(framing->ping());
+        bytes_since_ping_ = 0;
+        ++unanswered_pings_;
     }
+}
+
+void Outbox::on_pong()
+{
+    LockGuard const guard(lock_);
+    if (unanswered_pings_ != 0 && --unanswered_pings_ == 0) {
+        unconfirmed_bytes_ = bytes_since_ping_;
+    }
+}
+
+std::size_t Outbox::unconfirmed_bytes()
+{
+    LockGuard const guard(lock_);
+    return unconfirmed_bytes_;
 }
 
 void Outbox::write_if_possible()
@@ -98,6 +114,8 @@ void Outbox::write_out()
     if (!bytes_.empty()) {
         connection_->write(bytes_);
         unsent_ += bytes_.size();
+        unconfirmed_bytes_ += bytes_.size();
+        bytes_since_ping_ += bytes_.size();
         if (connection_->idle_since != no_deadline) {
             // A client that only receives does not count as idle while data is sent to it.
             connection_->idle_since = now_milliseconds(*cell_.cell) + Connection::stall_timeout_ms;
@@ -182,12 +200,14 @@ void Outbox::on_message_received()
     connection_->idle_since = no_deadline;
 }
 
-bool Outbox::has_drained()
+Outbox::Backlog Outbox::check_backlog()
 {
     LockGuard const guard(lock_);
-    Stream& stream = connection_->stream();
-    std::size_t const before = std::exchange(unsent_, stream.unsent() + stream.unacknowledged());
-    return std::exchange(had_backlog_, unsent_ != 0) && unsent_ < before;
+    std::size_t const before = std::exchange(unsent_, connection_->backlog());
+    if (!std::exchange(had_backlog_, unsent_ != 0)) {
+        return Backlog::none;
+    }
+    return unsent_ < before ? Backlog::draining : Backlog::stalled;
 }
 
 void Outbox::detach()

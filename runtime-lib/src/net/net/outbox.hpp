@@ -55,8 +55,13 @@ public:
     std::optional<NetEvent::Closed> flush();
     // Exempts the connection from eviction, because the peer has sent a complete message.
     void on_message_received();
-    // Returns whether the peer had a backlog at the previous call and has read some of it since.
-    bool has_drained();
+    /// Describes the bytes that the peer had not acknowledged at the previous call.
+    enum class Backlog : std::uint8_t { none, draining, stalled };
+    Backlog check_backlog();
+    void on_pong();
+    /// Returns the written bytes that no pong has confirmed. The peer may still be reading them
+    /// from a buffer of its own or of a proxy.
+    std::size_t unconfirmed_bytes();
     // Releases the connection when the cell ends.
     void detach();
 
@@ -80,8 +85,11 @@ private:
     std::string bytes_;
     std::vector<std::size_t> sizes_; // sizes of the queued messages, kept only for `drop_oldest`
     std::vector<Cell*> waiting_;     // cells that wait in `NetSocket::flush`
-    std::size_t unsent_ = 0; // the backlog at the last `has_drained`, plus the bytes written since
+    std::size_t unsent_ = 0;         // the backlog at the last `check_backlog`, plus later writes
     bool had_backlog_ = false;
+    std::size_t unconfirmed_bytes_ = 0;
+    std::size_t bytes_since_ping_ = 0;
+    std::size_t unanswered_pings_ = 0;
     std::optional<NetEvent::Closed> reason_;
     std::atomic<bool> is_open_{true};
     bool has_new_state_ = false;

@@ -227,6 +227,9 @@ private:
             if (!step.reply.empty()) {
                 outbox_->send_reply(step.reply);
             }
+            if (step.is_pong) {
+                outbox_->on_pong();
+            }
             if (step.event) {
                 on_event(*std::move(step.event));
             }
@@ -292,11 +295,16 @@ private:
     void check_idle_and_ping()
     {
         auto const& settings = outbox_->settings;
-        bool const reads = settings.ping > 0 && outbox_->has_drained();
-        last_activity_ = window_->is_full() || reads ? now() : last_activity_;
-        Deadline due = settings.idle > 0
-                           ? last_activity_ + std::min<std::int64_t>(settings.idle, 1LL << 40)
-                           : no_deadline;
+        Outbox::Backlog const backlog =
+            settings.ping > 0 ? outbox_->check_backlog() : Outbox::Backlog::none;
+        if (window_->is_full() || backlog == Outbox::Backlog::draining) {
+            last_activity_ = now();
+        }
+        Deadline due = no_deadline;
+        if (settings.idle > 0) {
+            due = last_activity_ + std::min<std::int64_t>(settings.idle, 1LL << 40) +
+                  (backlog == Outbox::Backlog::stalled ? 0 : reading_time_ms());
+        }
         if (now() >= due) {
             return deliver_closed({"idle", going_away});
         }
@@ -310,6 +318,15 @@ private:
         if (due != no_deadline) {
             set_timer(due);
         }
+    }
+
+    // Returns the extra time for a pong. A proxy or the peer's operating system may have buffered
+    // the data ahead of our ping, so that we cannot see the peer's progress in reading that data.
+    std::int64_t reading_time_ms() const
+    {
+        constexpr std::size_t max_chunks = 16; // a dead peer behind a proxy must be noticed too
+        std::size_t const chunks = outbox_->unconfirmed_bytes() / Connection::chunk_size;
+        return static_cast<std::int64_t>(std::min(chunks, max_chunks)) * outbox_->settings.ping;
     }
 
     void deliver_closed(NetEvent::Closed reason, std::int64_t time = close_timeout_ms)
@@ -358,19 +375,21 @@ private:
         set_timer(now() + 1'000);
     }
 
-    // Lingering continues as long as the peer makes progress in reading.
+    // Lingering continues as long as the peer makes progress in reading. Input that arrived after
+    // the close would reset the connection, and discard what the operating system has buffered.
     bool has_finished_lingering(bool timer_fired)
     {
-        std::size_t const unsent = connection_->stream().unsent();
-        if (is_at_end_ && (unsent == 0 || !connection_->failure().empty())) {
+        if (is_at_end_ &&
+            (connection_->stream().unsent() == 0 || !connection_->failure().empty())) {
             return true;
         }
         if (!timer_fired) {
             return false;
         }
-        last_activity_ = std::exchange(unsent_, unsent) != unsent ? now() : last_activity_;
+        std::size_t const backlog = connection_->backlog();
+        last_activity_ = std::exchange(backlog_, backlog) != backlog ? now() : last_activity_;
         set_timer(now() + 1'000);
-        return now() - last_activity_ >= (unsent == 0 ? 1'000 : close_timeout_ms);
+        return now() - last_activity_ >= (backlog == 0 ? 1'000 : close_timeout_ms);
     }
 
     Network& network_ = Network::of_this_node();
@@ -384,7 +403,7 @@ private:
     bool has_unread_ = true; // whether the unread bytes may hold a complete message
     bool is_at_end_ = false; // whether the input has ended
     std::int64_t last_activity_ = 0;
-    std::size_t unsent_ = 0;
+    std::size_t backlog_ = 0; // at the last check while lingering
     UnfinishedMessages::MessageId unfinished_ = 0;
     NetEvent::Closed reason_;
     Timer timer_;

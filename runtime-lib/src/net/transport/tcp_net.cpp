@@ -41,6 +41,9 @@ constexpr Duration keepalive_idle = seconds(60);
 constexpr Duration keepalive_interval = seconds(10);
 // Without a limit, a path that has died holds unacknowledged bytes for a quarter of an hour.
 constexpr Duration retransmission_timeout = seconds(10);
+// The same limit ends a closed connection whose peer has a full receive window. A client on a slow
+// link needs longer than a node to open that window again.
+constexpr Duration closed_client_timeout = seconds(60);
 
 std::string text_of(tcp::endpoint const& at)
 {
@@ -55,7 +58,7 @@ class TcpConnection final : public Poller::Reader,
                             public std::enable_shared_from_this<TcpConnection> {
 public:
     TcpConnection(tcp::socket socket, PeerKind peer_kind)
-        : socket_(std::move(socket)), handle_(socket_.native_handle())
+        : socket_(std::move(socket)), handle_(socket_.native_handle()), peer_kind_(peer_kind)
     {
         if (peer_kind == PeerKind::nodes) {
             platform::limit_retransmission(handle_, retransmission_timeout);
@@ -105,7 +108,9 @@ public:
     void close()
     {
         is_closed_.store(true, std::memory_order_release);
-        platform::limit_retransmission(handle_, retransmission_timeout);
+        if (peer_kind_ != PeerKind::nodes) {
+            platform::limit_retransmission(handle_, closed_client_timeout);
+        }
         ::shutdown(handle_, SHUT_RD);
         // The workers may have stopped, so the poller cannot be relied on to release this object.
         if (LockGuard const guard(lock_); reading_ == Reading::by_poller) {
@@ -273,6 +278,7 @@ private:
 
     tcp::socket socket_;
     int const handle_;
+    PeerKind const peer_kind_;
     tcp::endpoint other_end_;
     std::atomic<bool> is_closed_{false};
     Lock read_lock_;
