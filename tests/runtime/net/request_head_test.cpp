@@ -69,3 +69,17 @@ TEST_CASE("only header names of visible ASCII are sent, whatever the sign of cha
     CHECK(janus::detail::are_valid_headers({{"X-Size", "groß"}}));
     CHECK_FALSE(janus::detail::are_valid_headers({{"X-Größe", "large"}}));
 }
+
+// Copying the earlier values for each repetition would move a terabyte.
+TEST_CASE("a header can be repeated as often as the head has space for", "[http]")
+{
+    constexpr std::size_t repetitions = 100'000;
+    std::string const value(200, 'x');
+    std::string head = "GET / HTTP/1.0\r\n";
+    for (std::size_t i = 0; i < repetitions; ++i) {
+        head.append("a:").append(value).append("\r\n");
+    }
+    janus::detail::MessageReader<true> reader({.max_head = 32 << 20});
+    reader.read(head + "\r\n");
+    CHECK(reader.message.header("a")->view().size() == repetitions * (value.size() + 2) - 2);
+}
