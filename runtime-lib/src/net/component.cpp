@@ -6,6 +6,7 @@
 #include "net/node_network.hpp"
 #include "node/component.hpp"
 #include "node/node.hpp"
+#include "task/served_clients.hpp"
 #include "transport/ip_address.hpp"
 
 namespace janus::detail {
@@ -22,6 +23,7 @@ public:
             Runtime& runtime = node_.runtime();
             runtime.slots.emplace<NetMetrics>(runtime.metrics.registry());
             runtime.slots.emplace<CertificateMonitor>(runtime);
+            runtime.slots.emplace<ServedClients>();
             runtime.slots.emplace<NodeNetwork>(runtime, node_.options());
         }
     }

@@ -5,11 +5,12 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 
 #include "seams/lock.hpp"
+#include "task/shared_budget.hpp"
 
 namespace janus::detail {
 
@@ -29,16 +30,19 @@ public:
     {}
 
     /// Queues a job, which must not throw, or returns false if the queue is full. The job is
-    /// skipped if its owner releases it before its turn.
-    bool try_add(std::weak_ptr<Job> job)
+    /// skipped if its owner releases it before its turn. A full queue drops a job of a client that
+    /// has more jobs than `client`, and calls the `on_dropped` of that job.
+    bool try_add(std::weak_ptr<Job> job, ClientId client, std::function<void()> on_dropped)
     {
         LockGuard const guard(lock_);
-        std::erase_if(waiting_, [](auto const& one) { return one.expired(); });
-        std::size_t const ahead = waiting_.size() / max_threads_;
-        if (ahead >= max_waiting_per_thread ||
-            static_cast<std::int64_t>(ahead) * last_job_ns_ > max_wait_ns) {
+        waiting_.remove_if(
+            [](Waiting const& one) { return one.job.expired() || one.share.is_evicted(); });
+        Waiting& added = waiting_.emplace_back(std::move(job), budget_, client);
+        if (!added.share.try_resize(1, max_waiting(), 0).is_granted) {
+            waiting_.pop_back();
             return false;
         }
+        added.share.allow_eviction(std::move(on_dropped), nullptr);
         if (threads_ < max_threads_) {
             start_thread_([this] {
                 while (std::shared_ptr<Job> const next = take_or_retire()) {
@@ -49,17 +53,33 @@ public:
             });
             ++threads_;
         }
-        waiting_.push_back(std::move(job));
         return true;
     }
 
 private:
+    struct Waiting {
+        Waiting(std::weak_ptr<Job> waiting_job, std::shared_ptr<SharedBudget> budget,
+                ClientId client)
+            : job(std::move(waiting_job)), share(std::move(budget), client)
+        {}
+
+        std::weak_ptr<Job> job;
+        SharedBudget::Share share;
+    };
+
+    std::size_t max_waiting() const
+    {
+        auto const jobs_in_time =
+            static_cast<std::size_t>(max_wait_ns / std::max<std::int64_t>(last_job_ns_, 1));
+        return max_threads_ * std::min(max_waiting_per_thread, jobs_in_time + 1);
+    }
+
     std::shared_ptr<Job> take_or_retire()
     {
         LockGuard const guard(lock_);
         std::shared_ptr<Job> job;
         for (; !job && !waiting_.empty(); waiting_.pop_front()) {
-            job = waiting_.front().lock();
+            job = waiting_.front().share.is_evicted() ? nullptr : waiting_.front().job.lock();
         }
         if (!job) {
             --threads_;
@@ -72,7 +92,8 @@ private:
     std::function<std::int64_t()> const now_;
     std::atomic<std::int64_t> last_job_ns_{0};
     Lock lock_;
-    std::deque<std::weak_ptr<Job>> waiting_;
+    std::shared_ptr<SharedBudget> const budget_ = std::make_shared<SharedBudget>();
+    std::list<Waiting> waiting_;
     std::size_t threads_ = 0;
 };
 

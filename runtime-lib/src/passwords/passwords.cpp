@@ -7,6 +7,7 @@
 #include "seams/blocking_pool.hpp"
 #include "seams/real_world.hpp"
 #include "task/completion.hpp"
+#include "task/served_clients.hpp"
 
 namespace janus {
 
@@ -62,19 +63,25 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
         co_return hash.tag_of(password);
     }
     Completion<Option<Bytes>> const computed;
-    auto const job = std::make_shared<HashQueue::Job>([hash, password, done = computed.callback()] {
+    auto const done = computed.callback();
+    auto const job = std::make_shared<HashQueue::Job>([hash, password, done] {
         try {
             done(hash.tag_of(password));
         } catch (std::exception const&) { // Memory has run out.
             done(none);
         }
     });
-    if (!hash_queue().try_add(job)) {
-        current_cell().runtime->warn("passwords: too many hashes are waiting, so one was refused");
-        co_return none;
+    if (!hash_queue().try_add(job, ServedClients::client_of(current_cell()),
+                              [done] { done(none); })) {
+        done(none);
     }
     auto waiting = computed.wait(no_deadline, WaitsFor::work);
     co_await waiting;
+    if (!computed.result()) {
+        Runtime& runtime = *current_cell().runtime;
+        runtime.metrics.refused_asks.increment("passwords");
+        runtime.warn("passwords: too many hashes are waiting, so one was refused");
+    }
     co_return computed.result();
 }
 

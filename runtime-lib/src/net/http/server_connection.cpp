@@ -12,7 +12,9 @@
 #include "http/message_writer.hpp"
 #include "http/request_metrics.hpp"
 #include "http/request_spans.hpp"
+#include "net/message_memory.hpp"
 #include "net/socket_body.hpp"
+#include "task/served_clients.hpp"
 
 namespace janus::detail {
 
@@ -21,7 +23,7 @@ namespace {
 // The idle timeout is long, because few clients retry a request that races with the close.
 constexpr std::int64_t max_idle_ms = 300'000;
 // All request bodies together may use this many times `max_body` bytes.
-constexpr std::int64_t max_concurrent_bodies = 8;
+constexpr std::size_t max_concurrent_bodies = 8;
 
 [[gnu::noinline]] void append_date(std::string& out, Runtime& runtime)
 {
@@ -40,7 +42,6 @@ public:
     {}
     ~ServerConnection()
     {
-        reserve_body_bytes(0);
         if (is_between_requests_) {
             server_.acceptor->enqueue(connection_);
         } else if (owes_response_) {
@@ -95,6 +96,11 @@ public:
     }
 
 private:
+    struct Client {
+        String address; // behind a trusted proxy, the address that the proxy reports
+        std::optional<ServedClients::Entry> entry;
+    };
+
     Task<> exchange()
     {
         HttpSpan span;
@@ -106,7 +112,6 @@ private:
             HttpRequest request = co_await reading;
             method_ = request.method;
             path_ = request.path;
-            client_ = request.client;
             owes_response_ = true;
             request_metrics_.on_request(method_.view());
             span.begin_serving(request, server_.acceptor->is_secure());
@@ -143,7 +148,7 @@ private:
         }
         span.set_status(response.status);
         owes_response_ = false;
-        reserve_body_bytes(0);
+        body_memory_.reset();
         if (!write_head(response)) {
             auto sending = send_body(std::move(response));
             co_await sending;
@@ -201,14 +206,14 @@ private:
     {
         MessageReader<true> reader(server_.limits);
         Deadline deadline = 0;
-        for (std::size_t renew_at_size = 0;;) {
+        for (std::size_t renew_at_size = 0, progress_at_size = 0;;) {
             bool const had_head = reader.is_header_done();
             connection_->consume(reader.read(connection_->unread()));
             if (!had_head && reader.is_header_done()) {
                 on_head(reader);
                 continue;
             }
-            if (!reserve_body_bytes(std::ssize(reader.body))) {
+            if (!try_charge_body(reader.body.size(), reader.is_done())) {
                 throw BadMessage{503, "the server is receiving too many large requests"};
             }
             if (reader.is_done()) {
@@ -218,7 +223,8 @@ private:
                 renew_at_size = reader.body.size() + Connection::chunk_size;
                 deadline = deadline_in(server_.limits.timeout.millis());
             }
-            if (reader.is_header_done()) {
+            if (reader.is_header_done() && reader.body.size() >= progress_at_size) {
+                progress_at_size = reader.body.size() + Connection::min_progress_bytes;
                 connection_->idle_since =
                     runtime_.coarse_milliseconds() + Connection::stall_timeout_ms;
             }
@@ -230,13 +236,12 @@ private:
         connection_->idle_since = no_deadline;
         keeps_alive_ = reader.keep_alive();
         reader.message.body = reader.body;
-        reader.message.client = connection_->address();
-        server_.proxies.resolve_client(reader.message);
         co_return std::move(reader.message);
     }
 
     void on_head(MessageReader<true>& reader)
     {
+        identify_client(reader.message);
         is_http_1_0_ = reader.version < 11;
         is_head_ = reader.message.method == "HEAD";
         has_no_length_ = !reader.chunked() && !reader.content_length();
@@ -258,14 +263,38 @@ private:
         }
     }
 
-    // Records the size of this connection's request body. Returns false if the bodies of all
-    // connections exceed their shared limit. A body of at most 64 KiB is always admitted.
-    bool reserve_body_bytes(std::int64_t size)
+    void identify_client(HttpRequest& request)
     {
-        std::int64_t const more = size - std::exchange(reserved_body_bytes_, size);
-        return more == 0 ||
-               (server_.bodies += more) / max_concurrent_bodies <= server_.limits.max_body ||
-               std::cmp_less_equal(size, Connection::chunk_size);
+        request.client = connection_->address();
+        server_.proxies.resolve_client(request);
+        if (!client_.entry || request.client != client_.address) {
+            client_.address = request.client;
+            connection_->set_client(client_at(client_.address.view()));
+            client_.entry.emplace(runtime_.get<ServedClients>(), address_of(current_cell()),
+                                  connection_->client());
+        }
+    }
+
+    // Charges the request body to the limit that all connections share. Returns false if the body
+    // is refused or has been evicted. A body of at most 64 KiB is always admitted.
+    bool try_charge_body(std::size_t bytes, bool is_complete)
+    {
+        if (bytes <= Connection::chunk_size) {
+            return true;
+        }
+        if (!body_memory_) {
+            body_memory_.emplace(Network::of_this_node(), server_.bodies, connection_->client(),
+                                 [known = std::weak_ptr(connection_)] {
+                                     if (auto const still = known.lock()) {
+                                         still->interrupt();
+                                     }
+                                 });
+        }
+        std::size_t const max_body = std::min(static_cast<std::size_t>(server_.limits.max_body),
+                                              SIZE_MAX / max_concurrent_bodies);
+        return body_memory_->try_resize(bytes, SharedLimit::request_bodies,
+                                        max_concurrent_bodies * max_body) &&
+               (!is_complete || body_memory_->try_pin());
     }
 
     // Writes the head, together with the body if that is small. Returns true if nothing is left to
@@ -332,7 +361,7 @@ private:
             } else if (StreamedBody const& streamed_body = *response.streamed_body;
                        streamed_body.framing) {
                 SocketSettings settings = streamed_body.settings;
-                settings.address = client_;
+                settings.address = client_.address;
                 auto opening =
                     open_socket(std::move(connection_), streamed_body.framing(is_chunked_),
                                 settings, streamed_body.accept);
@@ -382,8 +411,8 @@ private:
     // These members describe the latest request.
     String method_;
     String path_;
-    String client_;
-    std::int64_t reserved_body_bytes_ = 0;
+    Client client_;
+    std::optional<MessageMemory> body_memory_;
     bool is_http_1_0_ = false;
     bool is_head_ = false;
     bool has_no_length_ = false;

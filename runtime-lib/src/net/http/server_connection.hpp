@@ -11,8 +11,9 @@ struct janus::HttpServer::State {
     std::shared_ptr<detail::Acceptor> const acceptor;
     HttpLimits const limits;
     detail::TrustedProxies const proxies;
-    std::atomic<std::int64_t> bodies{0}; // total bytes of the request bodies in memory
-    std::atomic<int> servings{0};        // number of running calls of `serve`
+    // The memory of the large request bodies.
+    std::shared_ptr<detail::SharedBudget> const bodies = std::make_shared<detail::SharedBudget>();
+    std::atomic<int> servings{0}; // number of running calls of `serve`
 };
 
 namespace janus::detail {

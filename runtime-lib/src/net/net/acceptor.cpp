@@ -1,10 +1,8 @@
 #include "net/acceptor.hpp"
 
-#include <fmt/format.h>
-
 #include "actor/pledge.hpp"
 #include "net/certificate_monitor.hpp"
-#include "net/net_metrics.hpp"
+#include "transport/open_file_limit.hpp"
 #include "transport/tcp_net.hpp"
 #include "transport/tls_stream.hpp"
 
@@ -20,6 +18,10 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
     Network& network = Network::of_this_node();
     auto const made = std::make_shared<Acceptor>(network);
     made->max_connections_ = static_cast<std::size_t>(std::max<std::int64_t>(max_connections, 1));
+    if (network.is_real() && max_descriptors_of_port() < made->max_connections_) {
+        made->max_connections_ = max_descriptors_of_port();
+        made->limit_ = SharedLimit::open_files;
+    }
     if (!tls.is_empty() && network.is_real()) {
         made->certificates_ = server_certificates(tls.to_std(), network.warning());
         network.runtime.get<CertificateMonitor>().watch(made->certificates_, *network.net);
@@ -42,59 +44,53 @@ std::shared_ptr<Acceptor> Acceptor::open(std::int64_t port, String const& addres
 
 void Acceptor::accepted(std::unique_ptr<Stream> stream)
 {
-    if (stream == nullptr) { // File descriptors have run out, and all ports share them.
-        for (auto const& known : network_.acceptors()) {
-            if (auto const other = known.lock(); other && other.get() != this) {
-                LockGuard const guard(other->lock_);
-                other->evict_idle();
-            }
-        }
+    if (stream == nullptr) {
+        return free_descriptors();
     }
-    std::shared_ptr<Connection> made;
+    if (network_.runtime.is_stopping()) {
+        return;
+    }
+    auto share = std::make_unique<SharedBudget::Share>(budget_, client_at(stream->other_address()));
+    SharedBudget::Outcome const outcome =
+        share->try_resize(1, max_connections_, network_.runtime.coarse_milliseconds());
+    network_.report_losers(limit_, outcome.losers);
+    if (!outcome.is_granted) {
+        return;
+    }
+    std::shared_ptr<Connection> made = Connection::open(
+        net_,
+        certificates_ ? secure(std::move(stream), certificates_->new_session(false), certificates_)
+                      : std::move(stream),
+        network_.runtime, Connection::Side::server);
+    made->share = std::move(share);
+    made->share->allow_eviction(
+        [known = std::weak_ptr(made)] {
+            if (auto const still = known.lock()) {
+                still->stream().abort();
+            }
+        },
+        &made->idle_since);
     {
         LockGuard const guard(lock_);
-        if (connections_.size() >= std::min(next_sweep_, max_connections_)) {
+        if (connections_.size() >= next_sweep_) {
             std::erase_if(connections_, [](auto const& one) { return one.expired(); });
             next_sweep_ = 2 * connections_.size();
         }
-        bool const is_full = stream == nullptr || connections_.size() >= max_connections_;
-        if (is_full && !std::exchange(has_warned_, true)) {
-            network_.warning()(fmt::format("the connection limit is reached; raise it with `{}`",
-                                           stream ? "max_connections" : "ulimit -n"));
-        }
-        if ((is_full && !evict_idle()) || stream == nullptr || network_.runtime.is_stopping()) {
-            return;
-        }
-        made = Connection::open(
-            net_,
-            certificates_
-                ? secure(std::move(stream), certificates_->new_session(false), certificates_)
-                : std::move(stream),
-            network_.runtime, Connection::Side::server);
         connections_.push_back(made);
     }
     enqueue(std::move(made));
 }
 
-bool Acceptor::evict_idle()
+void Acceptor::free_descriptors()
 {
-    constexpr std::int64_t grace = 50; // milliseconds for the first request to arrive
-    std::int64_t const before = network_.runtime.coarse_milliseconds() - grace;
-    std::multimap<std::int64_t, std::shared_ptr<Connection>> idle;
-    for (auto const& known : connections_) {
-        if (auto const one = known.lock(); one && one->idle_since < before) {
-            idle.emplace(one->idle_since, one);
+    network_.report_limit(SharedLimit::open_files, std::nullopt);
+    for (auto const& known : network_.acceptors()) {
+        if (auto const port = known.lock()) {
+            network_.report_losers(
+                SharedLimit::open_files,
+                port->budget_->evict_idle(network_.runtime.coarse_milliseconds()));
         }
     }
-    for (std::size_t left = 8 + idle.size() / 8; auto const& [since, one] : idle) {
-        if (left-- == 0) {
-            break;
-        }
-        one->idle_since = no_deadline;
-        one->stream().abort();
-        network_.runtime.get<NetMetrics>().connections_evicted.increment("connection_limit");
-    }
-    return !idle.empty();
 }
 
 void Acceptor::enqueue(std::shared_ptr<Connection> connection)

@@ -1,7 +1,6 @@
 #pragma once
-// Acceptor owns a listening port and queues its connections until a task serves them. When the
-// connection limit is reached or file descriptors run out, it evicts the connections that have been
-// idle for the longest time. Any thread may use it.
+// Acceptor owns a listening port and queues its connections until a task serves them. At the
+// connection limit, a SharedBudget chooses the connection to close. Any thread may use it.
 
 #include <deque>
 
@@ -31,14 +30,19 @@ public:
 
 private:
     void accepted(std::unique_ptr<Stream> stream);
-    // Aborts a batch of idle connections. Returns false if none is idle. The caller holds `lock_`.
-    bool evict_idle();
+    // Aborts a batch of idle connections on every port, because all ports share the descriptors.
+    void free_descriptors();
 
     Network& network_;
     std::shared_ptr<Net> const net_ = network_.net;
     std::shared_ptr<Certificates> certificates_;
     std::int64_t port_ = 0;
+    // Comparing all connections would make each refusal expensive. A sample of this size misses a
+    // client that has 2 % of them less than once in 100 times.
+    static constexpr std::size_t eviction_sample = 256;
+    std::shared_ptr<SharedBudget> const budget_ = std::make_shared<SharedBudget>(eviction_sample);
     std::size_t max_connections_ = 0;
+    SharedLimit limit_ = SharedLimit::connections; // the source of `max_connections_`
     std::atomic<bool> is_stopped_{false};
 
     Lock lock_;
@@ -47,7 +51,6 @@ private:
     std::size_t next_sweep_ = 0;
     std::deque<std::shared_ptr<Connection>> waiting_;
     std::vector<Cell*> waiters_;
-    bool has_warned_ = false;
 };
 
 } // namespace janus::detail

@@ -1,8 +1,20 @@
 #include "net/connection.hpp"
 
 #include "net/net_metrics.hpp"
+#include "transport/ip_address.hpp"
+#include "transport/tcp_net.hpp"
 
 namespace janus::detail {
+
+ClientId client_at(std::string_view address)
+{
+    std::string const host = split_address(std::string(address)).first;
+    std::optional<IpAddress> const ip = IpAddress::parse(host.substr(0, host.find('%'))); // no zone
+    if (!ip) {
+        return {};
+    }
+    return ip->ipv4() ? ClientId::of_ipv4(*ip->ipv4()) : ClientId::of_ipv6(ip->upper_half());
+}
 
 std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
                                              std::unique_ptr<Stream> stream, Runtime& runtime,
@@ -17,6 +29,7 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
     made->sent_bytes_ = runtime.get<NetMetrics>().connection_bytes.handle("sent");
     made->net_ = std::move(net);
     made->address_ = stream->other_address();
+    made->client_ = client_at(made->address_.view());
     made->stream_ = std::move(stream);
     made->stream_->on_sent([known = std::weak_ptr(made)] {
         if (auto const still = known.lock()) {
@@ -43,6 +56,19 @@ void Connection::wake_reader() const
 {
     if (Cell* const reader = reader_) {
         wake(*reader);
+    }
+}
+
+void Connection::interrupt()
+{
+    has_input_ = true;
+    wake_reader();
+}
+
+void Connection::set_client(ClientId client)
+{
+    if (std::exchange(client_, client) != client && share != nullptr) {
+        share->move_to(client);
     }
 }
 

@@ -5,14 +5,20 @@
 #include <janus/detail/seams/net.hpp>
 
 #include "net/waiting.hpp"
+#include "task/shared_budget.hpp"
 
 namespace janus::detail {
+
+/// Returns the client at `host:port`, or the default value if the host is not an IP address.
+ClientId client_at(std::string_view address);
 
 class Connection {
 public:
     static constexpr std::size_t chunk_size = std::size_t{64} << 10;
     // A connection that makes no progress for this long counts as idle and may be evicted.
     static constexpr std::int64_t stall_timeout_ms = 2'000;
+    // Only this many bytes count as progress, so that a trickle cannot prevent an eviction.
+    static constexpr std::size_t min_progress_bytes = 4'096;
 
     enum class Side : std::uint8_t { server, client };
 
@@ -33,7 +39,15 @@ public:
     void wake_reader() const;
     void set_reader(Cell* cell) { reader_ = cell; }
 
+    // Makes `receive` return even if nothing has arrived.
+    void interrupt();
+
     // Only the reader may call the following methods.
+
+    // Returns the client that this connection's resources are charged to. Behind a trusted proxy,
+    // that is the client of the latest request.
+    ClientId client() const { return client_; }
+    void set_client(ClientId client);
 
     // Returns whether `fetch` would find new bytes or the end of the stream.
     bool has_input() const { return has_input_; }
@@ -55,7 +69,10 @@ public:
     // The time since which closing this connection would lose nothing, or `no_deadline` while it is
     // in use. An HTTP connection is idle between requests and while a request is stalled. A socket
     // is idle only if its client has never sent a message and nothing is being sent to it.
-    std::atomic<std::int64_t> idle_since{no_deadline};
+    SharedBudget::IdleSince idle_since{no_deadline};
+    // This connection's part of its port's connection limit, or null on the client's side. It must
+    // be destroyed before `idle_since`.
+    std::unique_ptr<SharedBudget::Share> share;
 
 private:
     void on_received(std::string_view piece);
@@ -63,6 +80,7 @@ private:
     std::shared_ptr<Net> net_; // outlives the stream
     std::unique_ptr<Stream> stream_;
     String address_;
+    ClientId client_;
     std::atomic<Cell*> reader_{nullptr};
     std::atomic<bool> has_input_{false};
     std::atomic<bool> has_ended_{false};

@@ -7,6 +7,7 @@
 #include "actor/failure.hpp"
 #include "net/certificate_monitor.hpp"
 #include "net/flusher.hpp"
+#include "net/net_metrics.hpp"
 #include "net/node_network.hpp"
 #include "task/completion.hpp"
 #include "transport/open_file_limit.hpp"
@@ -48,6 +49,35 @@ Network::Network(Runtime& node_runtime) : runtime(node_runtime), net(net_of(runt
 Warn Network::warning() const
 {
     return [&log = runtime](std::string const& line) { log.warn("net: " + line); };
+}
+
+void Network::report_losers(SharedLimit limit, std::vector<ClientId> const& losers)
+{
+    if (!losers.empty()) {
+        bool const is_memory =
+            limit == SharedLimit::unfinished_messages || limit == SharedLimit::request_bodies;
+        runtime.get<NetMetrics>().connections_evicted.add(
+            static_cast<double>(losers.size()), is_memory ? "memory" : "connection_limit");
+        report_limit(limit, losers.front());
+    }
+}
+
+void Network::report_limit(SharedLimit limit, std::optional<ClientId> loser)
+{
+    // A flood of refusals must not use up the rate that the node allows for all of its warnings.
+    constexpr std::int64_t interval_ms = 10'000;
+    constexpr std::array<std::string_view, 4> texts{
+        "the connection limit is reached; raise it with `max_connections`",
+        "the connection limit is reached; raise it with `ulimit -n`",
+        "the partly received messages of all sockets take too much memory",
+        "the request bodies take too much memory; the limit is a multiple of `max_body`"};
+    auto const index = static_cast<std::size_t>(limit);
+    std::int64_t const now = runtime.coarse_milliseconds();
+    if (Deadline due = next_report_[index];
+        now >= due && next_report_[index].compare_exchange_strong(due, now + interval_ms)) {
+        warning()(loser ? fmt::format("{} (closed a connection of {})", texts[index], loser->text())
+                        : std::string(texts[index]));
+    }
 }
 
 std::shared_ptr<Certificates> Network::certificates_in(std::string const& folder)

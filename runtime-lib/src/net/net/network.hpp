@@ -2,11 +2,11 @@
 // Network holds what the sockets of one node share: the Net, the client certificates and the pool
 // of idle HTTP connections. Any thread may use it, but only an actor or a task may call `dial`.
 
+#include <array>
 #include <map>
 
 #include "net/connection.hpp"
 #include "net/socket_certificates.hpp"
-#include "net/unfinished_messages.hpp"
 
 namespace janus::detail {
 
@@ -19,6 +19,14 @@ struct Destination {
     std::string tls; // the certificate folder, or empty for plain TCP
 
     friend auto operator<=>(Destination const&, Destination const&) = default;
+};
+
+/// The limits that all clients of a port or of a node share.
+enum class SharedLimit : std::uint8_t {
+    connections,
+    open_files,
+    unfinished_messages,
+    request_bodies
 };
 
 class Network {
@@ -49,10 +57,15 @@ public:
     // Returns false in a simulation, which skips TLS because its bytes would differ between runs.
     bool is_real() const { return runtime.sockets == nullptr; }
     Warn warning() const;
+    /// Counts the connections that were refused or evicted at a limit, and calls `report_limit`.
+    void report_losers(SharedLimit limit, std::vector<ClientId> const& losers);
+    /// Logs that a limit is reached, unless that was logged recently.
+    void report_limit(SharedLimit limit, std::optional<ClientId> loser);
 
     Runtime& runtime;
     std::shared_ptr<Net> const net;
-    UnfinishedMessages unfinished;
+    /// The memory of the partly received messages of all sockets.
+    std::shared_ptr<SharedBudget> const unfinished = std::make_shared<SharedBudget>();
 
 private:
     std::shared_ptr<Certificates> certificates_in(std::string const& folder);
@@ -65,6 +78,7 @@ private:
     std::vector<std::weak_ptr<Acceptor>> acceptors_;
     std::vector<Flusher*> flushers_;
     std::map<std::uint32_t, Address> sockets_;
+    std::array<std::atomic<Deadline>, 4> next_report_{}; // for each SharedLimit
 };
 
 // Waits until the running grain's earlier turns are committed, so that other machines cannot

@@ -6,8 +6,10 @@
 #include "actor/signal_body.hpp"
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
+#include "net/message_memory.hpp"
 #include "net/net_metrics.hpp"
 #include "net/network.hpp"
+#include "task/served_clients.hpp"
 
 janus::WireMessage const janus::type_info<janus::NetEvent>::wire = wire_message<NetEvent>();
 
@@ -87,7 +89,6 @@ public:
     }
     ~SocketBody() override
     {
-        network_.unfinished.release(unfinished_);
         window_->is_watched = false;
         window_->reports_loss = false;
         connection_->set_reader(nullptr);
@@ -101,6 +102,9 @@ public:
     {
         owner_ = owner;
         stops_owner_ = ends_with_socket;
+        if (ends_with_socket) {
+            served_.emplace(network_.runtime.get<ServedClients>(), owner_, connection_->client());
+        }
         stage_ = Stage::open;
         last_activity_ = now();
         check_idle_and_ping();
@@ -238,28 +242,34 @@ private:
         window_->is_watched = stage_ != Stage::open || window_->is_full();
     }
 
-    // Charges an incomplete message to the node's memory limit, and closes the sockets that this
-    // evicts. Complete messages that wait for the owner and small messages are not charged.
+    // Charges an incomplete message to the node's memory limit. Complete messages that wait for the
+    // owner and small messages are not charged.
     void hold_unfinished()
     {
+        constexpr std::size_t max_total_bytes = std::size_t{128} << 20;
         std::size_t const bytes =
             outbox_->framing->unfinished() + (has_unread_ ? 0 : connection_->unread().size());
         if (stage_ != Stage::open || bytes <= 1'024) {
             return;
         }
-        for (Address const oldest :
-             network_.unfinished.hold(unfinished_, address_of(cell()), bytes)) {
-            cell().runtime->get<NetMetrics>().connections_evicted.increment("memory");
-            post_call(oldest, make_call([](Cell& socket) {
-                          static_cast<SocketBody&>(*socket.body)
-                              .deliver_closed({"too many unfinished messages", try_again_later});
-                      }));
+        if (!unfinished_) {
+            unfinished_.emplace(network_, network_.unfinished, connection_->client(),
+                                [own = address_of(cell())] {
+                                    post_call(own, make_call([](Cell& socket) {
+                                                  static_cast<SocketBody&>(*socket.body).evict();
+                                              }));
+                                });
+        }
+        if (!unfinished_->try_resize(bytes, SharedLimit::unfinished_messages, max_total_bytes)) {
+            evict();
         }
     }
 
+    void evict() { deliver_closed({"too many unfinished messages", try_again_later}); }
+
     void drop_unfinished()
     {
-        network_.unfinished.release(unfinished_);
+        unfinished_.reset();
         outbox_->framing->drop_unfinished();
         connection_->consume(connection_->unread().size());
         has_unread_ = false;
@@ -268,7 +278,7 @@ private:
     void on_event(NetEvent event)
     {
         outbox_->on_message_received();
-        network_.unfinished.release(unfinished_);
+        unfinished_.reset();
         is_at_end_ = which(event) == NetEvent::Case::Eof;
         if (which(event) == NetEvent::Case::Closed) {
             deliver_closed(as<NetEvent::Closed>(event));
@@ -364,6 +374,7 @@ private:
     void linger()
     {
         stage_ = Stage::lingering;
+        drop_unfinished();
         outbox_->close(reason_);
         if (!owner_.is_grain()) {
             post_signal_about(owner_, Signal::Kind::demonitor, address_of(cell()), monitor_);
@@ -404,7 +415,8 @@ private:
     bool is_at_end_ = false; // whether the input has ended
     std::int64_t last_activity_ = 0;
     std::size_t backlog_ = 0; // at the last check while lingering
-    UnfinishedMessages::MessageId unfinished_ = 0;
+    std::optional<MessageMemory> unfinished_;
+    std::optional<ServedClients::Entry> served_; // for an owner that serves only this client
     NetEvent::Closed reason_;
     Timer timer_;
 };

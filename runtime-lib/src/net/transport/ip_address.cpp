@@ -18,6 +18,15 @@ bool is_ipv4_text(std::string_view text)
     return text.find(':') == text.npos;
 }
 
+std::uint64_t big_endian_word(std::uint8_t const* bytes)
+{
+    std::uint64_t word = 0;
+    for (std::size_t i = 0; i < sizeof word; ++i) {
+        word = word << 8 | bytes[i];
+    }
+    return word;
+}
+
 } // namespace
 
 std::optional<IpAddress> IpAddress::parse(std::string_view text)
@@ -48,6 +57,20 @@ IpAddress IpAddress::prefix(unsigned bits) const
         bits -= kept;
     }
     return masked;
+}
+
+std::uint64_t IpAddress::upper_half() const
+{
+    return big_endian_word(bytes_.data());
+}
+
+std::optional<std::uint32_t> IpAddress::ipv4() const
+{
+    std::uint64_t const lower_half = big_endian_word(bytes_.data() + 8);
+    if (upper_half() != 0 || lower_half >> ipv4_bits != 0xFFFF) {
+        return std::nullopt;
+    }
+    return static_cast<std::uint32_t>(lower_half);
 }
 
 std::optional<IpRange> IpRange::parse(std::string_view text)

@@ -19,6 +19,10 @@ public:
     std::string text() const;
     /// Returns the address with all bits cleared but the first `bits` of its 128.
     IpAddress prefix(unsigned bits) const;
+    /// Returns the first 64 bits of the IPv6 address.
+    std::uint64_t upper_half() const;
+    /// Returns the number of an IPv4 address, or nothing for any other address.
+    std::optional<std::uint32_t> ipv4() const;
 
     friend bool operator==(IpAddress const&, IpAddress const&) = default;
 
