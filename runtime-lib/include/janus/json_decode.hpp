@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
 
 #include <janus/json.hpp>
 #include <janus/values/decode_error.hpp>
@@ -43,6 +44,10 @@ struct JsonPlace {
     double number() const;
     /// Reads a number and rounds it. One that would become infinite is an error.
     float single_precision() const;
+    /// Returns the position in `names` of `name`, which is this string or a part of it.
+    std::size_t named_case(std::span<std::string_view const> names, std::string_view name) const;
+    /// Returns the position in `names` of the case that is written as "Name" or as {"Name": …}.
+    std::size_t wrapped_case(std::span<std::string_view const> names) const;
     /// Returns whether the root `is_for_api`.
     bool has_api_numbers() const;
 };
@@ -74,9 +79,11 @@ template <class Owner>
 bool has_default([[maybe_unused]] std::string_view prefix, [[maybe_unused]] std::string_view field)
 {
     if constexpr (requires { type_info<Owner>::defaults; }) {
-        std::string const name =
-            std::string(prefix) + (prefix.empty() ? "" : ".") + std::string(field);
-        return std::ranges::count(type_info<Owner>::defaults, name) != 0;
+        std::size_t const start = prefix.empty() ? 0 : prefix.size() + 1;
+        return std::ranges::any_of(type_info<Owner>::defaults, [&](std::string_view name) {
+            return name.size() == start + field.size() && name.ends_with(field) &&
+                   name.starts_with(prefix) && (start == 0 || name[start - 1] == '.');
+        });
     }
     return false;
 }
@@ -102,36 +109,42 @@ void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
     });
 }
 
+/// Returns the names in JSON of the cases of an enum or a sum type, in their order.
+template <class T> std::span<std::string_view const> json_case_names()
+{
+    static auto const names = [] {
+        std::array<std::string_view, std::size(type_info<T>::cases)> made;
+        for (std::size_t i = 0; auto const& known : type_info<T>::cases) {
+            if constexpr (std::is_enum_v<T>) {
+                made[i++] = json_name<T>({}, known.name);
+            } else {
+                made[i++] = json_name<T>({}, known);
+            }
+        }
+        return made;
+    }();
+    return names;
+}
+
+/// Reads the case at `position`, whose fields are in `from`.
 template <class T, std::size_t index = 0>
-void read_json_case(T& sum, JsonPlace const& from, String names = {})
+void read_json_case(T& sum, std::size_t position, JsonPlace const& from)
 {
     using Cases = CasesOf<decltype(T::value)>;
-    if constexpr (index == Cases::count) {
-        from.is_not(String("one of") + names);
-    } else if (String const name = json_name<T>({}, type_info<T>::cases[index]);
-               from.value.as_string() == Option<String>(name) ||
-               (from.value.len() == 1 && from.value.get(name))) {
+    if constexpr (index < Cases::count) {
+        if (position != index) {
+            return read_json_case<T, index + 1>(sum, position, from);
+        }
         typename Cases::template At<index> payload{};
-        read_json_fields<T>(payload, {from.value.get(name).unwrap_or(JsonValue()), &from, name},
-                            type_info<T>::cases[index]);
+        read_json_fields<T>(payload, from, type_info<T>::cases[index]);
         sum = T{std::move(payload)};
-    } else {
-        read_json_case<T, index + 1>(sum, from, names + (index == 0 ? " " : ", ") + name);
     }
 }
 
 /// Returns the case that is called `name` in JSON.
 template <class T> T read_json_enum_case(String const& name, JsonPlace const& from)
 {
-    String names;
-    for (auto const& known : type_info<T>::cases) {
-        String const known_name = json_name<T>({}, known.name);
-        if (name == known_name) {
-            return known.value;
-        }
-        names += String(names.is_empty() ? "one of " : ", ") + known_name;
-    }
-    from.is_not(names);
+    return type_info<T>::cases[from.named_case(detail::json_case_names<T>(), name.view())].value;
 }
 
 template <class T> void read_json_enum(T& into, JsonPlace const& from)
@@ -144,25 +157,6 @@ template <class T> void read_json_enum(T& into, JsonPlace const& from)
         }
     } else {
         into = read_json_enum_case<T>(text, from);
-    }
-}
-
-template <class T, std::size_t index = 0>
-void read_json_tagged_case(T& sum, JsonPlace const& from, JsonPlace const& tag, String const& name)
-{
-    using Cases = CasesOf<decltype(T::value)>;
-    if constexpr (index == Cases::count) {
-        String names;
-        for (std::string_view const known : type_info<T>::cases) {
-            names += String(names.is_empty() ? "one of " : ", ") + String(json_name<T>({}, known));
-        }
-        tag.is_not(names);
-    } else if (name.view() == json_name<T>({}, type_info<T>::cases[index])) {
-        typename Cases::template At<index> payload{};
-        read_json_fields<T>(payload, from, type_info<T>::cases[index]);
-        sum = T{std::move(payload)};
-    } else {
-        detail::read_json_tagged_case<T, index + 1>(sum, from, tag, name);
     }
 }
 
@@ -179,7 +173,8 @@ template <class T> void read_json_tagged(T& into, JsonPlace const& from)
     if constexpr (std::is_enum_v<T>) {
         read_json_enum(into, tag);
     } else {
-        detail::read_json_tagged_case(into, from, tag, tag.value.as_string().unwrap_or(""));
+        String const name = tag.value.as_string().unwrap_or("");
+        read_json_case(into, tag.named_case(detail::json_case_names<T>(), name.view()), from);
     }
 }
 
@@ -268,7 +263,9 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
     } else if constexpr (std::is_enum_v<T>) {
         read_json_enum(into, from);
     } else if constexpr (Sum<T> && HasTypeInfo<T>) {
-        read_json_case(into, from);
+        std::size_t const position = from.wrapped_case(detail::json_case_names<T>());
+        std::string_view const name = detail::json_case_names<T>()[position];
+        read_json_case(into, position, {from.value.get(name).unwrap_or(JsonValue()), &from, name});
         if constexpr (std::is_same_v<T, AskError>) {
             into.set_maybe_executed(); // JSON does not carry that field.
         }

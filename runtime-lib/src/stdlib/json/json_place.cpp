@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace janus::detail {
 
@@ -54,6 +55,24 @@ std::int64_t JsonPlace::length(std::int64_t exactly) const
         is_not(exactly < 0 ? "an array" : fmt::format("an array of {}", exactly));
     }
     return value.len();
+}
+
+std::size_t JsonPlace::named_case(std::span<std::string_view const> names,
+                                  std::string_view name) const
+{
+    auto const found = std::ranges::find(names, name);
+    if (found == names.end()) {
+        is_not(fmt::format("one of {}", fmt::join(names, ", ")));
+    }
+    return static_cast<std::size_t>(found - names.begin());
+}
+
+std::size_t JsonPlace::wrapped_case(std::span<std::string_view const> names) const
+{
+    if (auto const members = value.len() == 1 ? value.as_object() : none) {
+        return named_case(names, std::get<0>(*members->begin()).view());
+    }
+    return named_case(names, value.as_string().unwrap_or("").view());
 }
 
 bool JsonPlace::has_api_numbers() const
