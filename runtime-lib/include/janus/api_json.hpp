@@ -39,21 +39,31 @@ template <class T>
 concept ScalarInApi = std::is_arithmetic_v<T> || Integer<T> || std::is_enum_v<T> ||
                       Among<T, String, Bytes, Duration, Timestamp, JsonValue, Unit, None>;
 
-template <class T> void write_api(std::string& out, T const& value);
+/// Appends the JSON of a value. Throws UnsafeNumber, and throws ValueTooLarge if a collection has a
+/// further element when `out` already exceeds `max_bytes`.
+template <class T>
+void write_api(std::string& out, T const& value, std::size_t max_bytes = SIZE_MAX);
 /// Appends a delta and returns true, or appends nothing if both values have the same JSON.
 template <class T> bool write_api_delta(std::string& out, T const& before, T const& after);
 
+inline void check_text_size(std::string const& text, std::size_t max_bytes)
+{
+    if (text.size() > max_bytes) {
+        throw ValueTooLarge{};
+    }
+}
+
 /// Returns the key of a map as a JSON string.
-template <class K> std::string api_key(K const& key)
+template <class K> std::string api_key(K const& key, std::size_t max_bytes = SIZE_MAX)
 {
     if constexpr (UniqueShape<K>) {
-        return detail::api_key(key.value());
+        return detail::api_key(key.value(), max_bytes);
     } else {
         std::string text;
         if constexpr (Integer<K>) {
             write_number(text, key);
         } else {
-            detail::write_api(text, key);
+            detail::write_api(text, key, max_bytes);
         }
         if (is_json_text<K> || (Sum<K> && text.starts_with('"'))) {
             return text;
@@ -81,31 +91,32 @@ template <class T> FieldShape shape_of_fields(T const& record)
 /// `record` is an `Owner`, or the payload of its case `case_name`.
 template <class Owner, class T>
 void write_api_members(std::string& out, JsonParts& parts, T const& record,
-                       std::string_view case_name)
+                       std::string_view case_name, std::size_t max_bytes)
 {
     for_each_field(record, [&](std::string_view name, auto const& field) {
         parts.key(json_name<Owner>(case_name, name));
-        detail::write_api(out, field);
+        detail::write_api(out, field, max_bytes);
     });
 }
 
 template <class Owner, class T>
-void write_api_fields(std::string& out, T const& record, std::string_view case_name)
+void write_api_fields(std::string& out, T const& record, std::string_view case_name,
+                      std::size_t max_bytes)
 {
     FieldShape const shape = detail::shape_of_fields(record);
     if (!shape.is_positional) {
         JsonParts parts(out, '{', '}');
-        return detail::write_api_members<Owner>(out, parts, record, case_name);
+        return detail::write_api_members<Owner>(out, parts, record, case_name, max_bytes);
     }
     char const* separator = shape.count == 1 ? "" : "[";
     for_each_field(record, [&](std::string_view, auto const& field) {
         out += std::exchange(separator, ",");
-        detail::write_api(out, field);
+        detail::write_api(out, field, max_bytes);
     });
     out += shape.count == 1 ? "" : "]";
 }
 
-template <class T> void write_api_sum(std::string& out, T const& sum)
+template <class T> void write_api_sum(std::string& out, T const& sum, std::size_t max_bytes)
 {
     std::string_view const name = json_name<T>({}, case_name(sum));
     visit_case(sum, [&](auto const& payload) {
@@ -115,7 +126,7 @@ template <class T> void write_api_sum(std::string& out, T const& sum)
             write_json_text(out, name);
             // The fields, or the case's only struct, form an object that then loses its braces.
             std::size_t const start = out.size();
-            detail::write_api_fields<T>(out, payload, case_name(sum));
+            detail::write_api_fields<T>(out, payload, case_name(sum), max_bytes);
             out[start] = ',';
             out.resize(out.size() == start + 2 ? start : out.size() - 1);
         } else if (detail::shape_of_fields(payload).count == 0) {
@@ -123,12 +134,12 @@ template <class T> void write_api_sum(std::string& out, T const& sum)
         } else {
             JsonParts parts(out, '{', '}');
             parts.key(name);
-            detail::write_api_fields<T>(out, payload, case_name(sum));
+            detail::write_api_fields<T>(out, payload, case_name(sum), max_bytes);
         }
     });
 }
 
-template <class T> void write_api(std::string& out, T const& value)
+template <class T> void write_api(std::string& out, T const& value, std::size_t max_bytes)
 {
     if constexpr (std::is_floating_point_v<T> || Among<T, Duration, Timestamp, JsonValue>) {
         write_api_scalar(out, value);
@@ -143,33 +154,37 @@ template <class T> void write_api(std::string& out, T const& value)
     } else if constexpr (ScalarInApi<T>) {
         detail::write_json(out, value);
     } else if constexpr (OptionShape<T>) {
-        value.is_some() ? detail::write_api(out, *value) : void(out += "null");
+        value.is_some() ? detail::write_api(out, *value, max_bytes) : void(out += "null");
     } else if constexpr (UniqueShape<T>) {
-        detail::write_api(out, value.value());
+        detail::write_api(out, value.value(), max_bytes);
     } else if constexpr (BoxShape<T>) {
-        detail::write_api(out, *value);
+        detail::write_api(out, *value, max_bytes);
     } else if constexpr (ArrayInApi<T>) {
         JsonParts parts(out, '[', ']');
         for (auto const& element : value) {
+            check_text_size(out, max_bytes);
             parts.next();
-            detail::write_api(out, element);
+            detail::write_api(out, element, max_bytes);
         }
     } else if constexpr (MapShape<T>) {
         JsonParts parts(out, '{', '}');
         for (auto const& [key, element] : value) {
-            parts.quoted_key(detail::api_key(key));
-            detail::write_api(out, element);
+            check_text_size(out, max_bytes);
+            parts.quoted_key(detail::api_key(key, max_bytes));
+            detail::write_api(out, element, max_bytes);
         }
     } else if constexpr (TupleShape<T>) {
         JsonParts parts(out, '[', ']');
         std::apply(
-            [&](auto const&... each) { ((parts.next(), detail::write_api(out, each)), ...); },
+            [&](auto const&... each) {
+                ((parts.next(), detail::write_api(out, each, max_bytes)), ...);
+            },
             value);
     } else if constexpr (Sum<T>) {
-        detail::write_api_sum(out, value);
+        detail::write_api_sum(out, value, max_bytes);
     } else {
         static_assert(Record<T>, "this type cannot be a part of an exposed case");
-        detail::write_api_fields<T>(out, value, {});
+        detail::write_api_fields<T>(out, value, {}, max_bytes);
     }
 }
 
@@ -237,7 +252,7 @@ bool write_fields_delta(std::string& out, T const& before, T const& after,
     FieldShape const shape = detail::shape_of_fields(after);
     if (shape.is_positional && shape.count > 1) {
         out += '[';
-        detail::write_api_fields<Owner>(out, after, case_name);
+        detail::write_api_fields<Owner>(out, after, case_name, SIZE_MAX);
         out += ']';
         return true;
     }

@@ -7,11 +7,30 @@
 
 #include <janus/json.hpp>
 #include <janus/values/decode_error.hpp>
+#include <janus/values/footprint.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {
 
 namespace detail {
+
+/// Is thrown for a value that exceeds a limit of `http_api` on its size.
+struct ValueTooLarge {};
+
+/// The additional rules for one part of a request to `http_api`; see docs/internals/api.md.
+class ApiRules {
+public:
+    /// These return whether the value could be sent back to a client.
+    virtual bool can_write(std::int64_t value) const = 0;
+    virtual bool can_write(Duration value) const = 0;
+    virtual bool can_write(Timestamp value) const = 0;
+    virtual bool can_write(JsonValue const& value) const = 0;
+    /// Counts memory that the decoded value uses. Throws ValueTooLarge.
+    virtual void charge(std::size_t bytes) = 0;
+
+protected:
+    ~ApiRules() = default;
+};
 
 // A JSON value with its path from the root, for error messages. The methods throw DecodeError.
 struct JsonPlace {
@@ -20,7 +39,7 @@ struct JsonPlace {
     std::string_view key = {};
     std::int64_t index = -1; // -1 if the value is reached by `key`
     bool is_secret = false;  // errors must not show this value or any part of it
-    bool is_for_api = false; // in the root, it selects the numbers of docs/internals/api.md
+    ApiRules* api = parent != nullptr ? parent->api : nullptr; // null except for `http_api`
 
     static JsonPlace root(String const& text);
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
@@ -48,8 +67,29 @@ struct JsonPlace {
     std::size_t named_case(std::span<std::string_view const> names, std::string_view name) const;
     /// Returns the position in `names` of the case that is written as "Name" or as {"Name": …}.
     std::size_t wrapped_case(std::span<std::string_view const> names) const;
-    /// Returns whether the root `is_for_api`.
-    bool has_api_numbers() const;
+    /// Returns `read`, unless it has come from a client and could not be sent back.
+    template <class T> T writable(T read) const
+    {
+        if (api != nullptr && !api->can_write(read)) {
+            fail("has more digits than a number of JavaScript can hold");
+        }
+        return read;
+    }
+    /// Counts the memory of a value that has just been constructed with its defaults.
+    template <class T> void charge_for(T const& made) const
+    {
+        if (api != nullptr) {
+            api->charge(sizeof(T) + janus::footprint(made));
+        }
+    }
+    /// Refuses a key from a client that its collection cannot find, such as a NaN in a hash table.
+    /// All such keys have one hash, and they would have one name in JSON.
+    template <class T, class K> void check_key(T const& collection, K const& added) const
+    {
+        if (api != nullptr && !collection.contains(added)) {
+            fail("cannot be a key, because it is not equal to itself");
+        }
+    }
 };
 
 template <class T> void read_json_into(T& into, JsonPlace const& from);
@@ -57,6 +97,7 @@ template <class T> void read_json_into(T& into, JsonPlace const& from);
 template <class T> T read_json_as(JsonPlace const& from)
 {
     T made{};
+    from.charge_for(made);
     read_json_into(made, from);
     return made;
 }
@@ -93,6 +134,11 @@ void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
 {
     std::int64_t count = 0, position = 0;
     for_each_field(record, [&](std::string_view, auto const&) { ++count; });
+    if (from.api != nullptr) {
+        // A field takes time even if it is small and has been left out.
+        constexpr std::size_t bytes_per_field = 32;
+        from.api->charge(static_cast<std::size_t>(count) * bytes_per_field);
+    }
     for_each_field(record, [&](std::string_view name, auto& field, bool is_secret = false) {
         std::string_view const key = json_name<Owner>(prefix, name);
         if (name[0] >= '0' && name[0] <= '9') {
@@ -136,6 +182,7 @@ void read_json_case(T& sum, std::size_t position, JsonPlace const& from)
             return read_json_case<T, index + 1>(sum, position, from);
         }
         typename Cases::template At<index> payload{};
+        from.charge_for(payload);
         read_json_fields<T>(payload, from, type_info<T>::cases[index]);
         sum = T{std::move(payload)};
     }
@@ -187,7 +234,7 @@ template <class K> JsonValue read_json_key(String const& key, JsonPlace const& m
 {
     bool const is_text = is_json_text<K> || (Sum<K> && !key.starts_with("{")) ||
                          (Integer<K> && sizeof(K) > 8) ||
-                         (is_json_integer<K> && map.has_api_numbers());
+                         (is_json_integer<K> && map.api != nullptr);
     return is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
 }
 
@@ -196,8 +243,10 @@ void read_json_entries(Map<K, V>& into, JsonPlace const& from)
 {
     into.clear();
     for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
-        K const known = read_json_as<K>({read_json_key<K>(key, from), &from, key});
+        JsonPlace const place{read_json_key<K>(key, from), &from, key};
+        K const known = read_json_as<K>(place);
         into.set(known, read_json_as<V>({value, &from, key}));
+        place.check_key(into, known);
     }
 }
 
@@ -210,7 +259,14 @@ void read_json_content(Holder<E>& into, JsonPlace const& from)
     } else {
         into.clear();
         for (std::int64_t count = from.length(), i = 0; i < count; ++i) {
-            add_element(into, read_json_as<E>(from.at(i)));
+            JsonPlace const place = from.at(i);
+            if constexpr (SetShape<T>) {
+                E const element = read_json_as<E>(place);
+                into.insert(element);
+                place.check_key(into, element);
+            } else {
+                add_element(into, read_json_as<E>(place));
+            }
         }
     }
 }
@@ -218,7 +274,7 @@ void read_json_content(Holder<E>& into, JsonPlace const& from)
 template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const& from)
 {
     if constexpr (std::is_same_v<T, JsonValue>) {
-        into = from.value;
+        into = from.writable(from.value);
     } else if constexpr (std::is_same_v<T, bool>) {
         into = from.expect(from.value.as_bool(), "true or false");
     } else if constexpr (std::is_same_v<T, String>) {
@@ -235,14 +291,14 @@ template <class T> void read_json_into([[maybe_unused]] T& into, JsonPlace const
     } else if constexpr (Number<T>) {
         into = static_cast<T>(from.integer(sizeof(T), static_cast<T>(-1) < T{1}));
     } else if constexpr (std::is_same_v<T, Duration>) {
-        into = from.duration();
+        into = from.writable(from.duration());
     } else if constexpr (std::is_same_v<T, Bytes>) {
         auto const bytes = base64_decode(from.expect(from.value.as_string(), "a string"));
         into = from.expect(bytes.is_ok() ? some(*bytes) : none, "a string in base64");
     } else if constexpr (std::is_same_v<T, Unit>) {
         into = from.expect(from.value.is_null() ? some(Unit{}) : none, "null");
     } else if constexpr (std::is_same_v<T, Timestamp>) {
-        into = from.timestamp();
+        into = from.writable(from.timestamp());
     } else if constexpr (OptionShape<T> || BoxShape<T> || ListLike<T> || SetShape<T>) {
         read_json_content(into, from);
     } else if constexpr (UniqueShape<T>) {

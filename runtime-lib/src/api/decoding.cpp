@@ -83,16 +83,58 @@ ApiFailure inexact_number()
     return ApiFailure::bad_request("a number has more digits than a double can hold");
 }
 
-ApiFailure arguments_too_large()
+ApiFailure too_large(std::string_view subject)
 {
-    return {413, "TooLarge", "the arguments have more than 1 MiB"};
+    return {413, "TooLarge", fmt::format("in {}: there is more than 1 MiB of JSON", subject)};
 }
+
+// Accepts a number only if the writer of replies accepts it, and limits the memory of the decoded
+// value in proportion to the text, because a few bytes can stand for a large default.
+class RequestRules final : public ApiRules {
+public:
+    explicit RequestRules(std::size_t text_bytes)
+        : memory_left_(free_memory + memory_per_byte * text_bytes)
+    {}
+
+    bool can_write(std::int64_t value) const override { return is_written(value); }
+    bool can_write(Duration value) const override { return is_written(value); }
+    bool can_write(Timestamp value) const override { return is_written(value); }
+    bool can_write(JsonValue const& value) const override { return is_written(value); }
+    void charge(std::size_t bytes) override
+    {
+        if (bytes > memory_left_) {
+            throw ValueTooLarge{};
+        }
+        memory_left_ -= bytes;
+    }
+
+private:
+    // These let a request leave out most fields of a thousand large structs.
+    static constexpr std::size_t free_memory = 4 * max_api_bytes;
+    static constexpr std::size_t memory_per_byte = 64;
+
+    template <class T> static bool is_written(T const& value)
+    try {
+        std::string text;
+        write_api_scalar(text, value);
+        return true;
+    } catch (UnsafeNumber const&) {
+        return false;
+    }
+
+    std::size_t memory_left_;
+};
 
 template <class Decode> auto decode_part(std::string_view subject, Decode decode)
 try {
     return decode();
 } catch (DecodeError const& error) {
     throw ApiFailure::bad_request(fmt::format("in {}: {}", subject, error.message().view()));
+} catch (ValueTooLarge const&) {
+    throw ApiFailure{413, "TooLarge",
+                     fmt::format("in {}: the value is too large once it is written in full, with "
+                                 "its defaults; the limit is 1 MiB of JSON",
+                                 subject)};
 } catch (Panic const&) { // the encoding of messages has a limit of its own
     throw ApiFailure::bad_request(fmt::format("in {}: the value is nested too deeply", subject));
 }
@@ -100,7 +142,7 @@ try {
 JsonValue parse_part(std::string_view subject, String const& text)
 {
     if (text.view().size() > max_api_bytes) {
-        throw arguments_too_large();
+        throw too_large(subject);
     }
     if (count_levels(text.view()) > max_levels) {
         throw ApiFailure::bad_request(fmt::format("in {}: there are more than 64 levels", subject));
@@ -133,28 +175,29 @@ void decode_key(ApiTarget& target, JsonValue const& parts, bool is_text)
         throw ApiFailure::bad_request("the grain's key has more than 256 bytes");
     }
     target.key = decode_part("the grain's key", [&] {
-        return target.type->encode_key({.value = parts, .is_for_api = true}, is_text);
+        RequestRules rules(bytes);
+        return target.type->encode_key({.value = parts, .api = &rules}, is_text);
     });
     if (target.type->grain().key_text(target.key).empty()) {
         throw ApiFailure::bad_request("the grain's key is invalid");
     }
 }
 
-void decode_arguments(ApiTarget& target, JsonValue const& arguments)
+void decode_arguments(ApiTarget& target, JsonValue const& arguments, std::size_t text_bytes)
 {
     decode_part("the arguments", [&] {
-        JsonPlace const place{.value = arguments, .is_for_api = true};
+        RequestRules rules(text_bytes);
+        JsonPlace const place{.value = arguments, .api = &rules};
         if (arguments.kind() != "object") {
             place.is_not("an object");
         }
         OwnedEnvelope const envelope(target.api_case->decode(place));
         target.has_caller = target.api_case->set_caller(envelope->payload(), {});
         target.message = store_message(*envelope, SIZE_MAX);
+        if (target.message.bytes.view().size() > max_stored_message_bytes) {
+            throw ValueTooLarge{};
+        }
     });
-    // Defaults can make a message much larger than its JSON.
-    if (target.message.bytes.view().size() > max_stored_message_bytes) {
-        throw arguments_too_large();
-    }
 }
 
 // A page of another site can send the other types without a preflight request.
@@ -230,7 +273,8 @@ ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
         throw ApiFailure::bad_request("the grain's key is not UTF-8");
     }
     String const text = has_body ? request.body : request.param("args").unwrap_or("");
-    decode_arguments(target, parse_part("the arguments", text.is_empty() ? String("{}") : text));
+    decode_arguments(target, parse_part("the arguments", text.is_empty() ? String("{}") : text),
+                     text.view().size());
     return target;
 }
 
@@ -310,7 +354,8 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
         throw inexact_number();
     }
     decode_key(target, parse_part("the grain's key", frame.at(3)->to_text()), false);
-    decode_arguments(target, parse_part("the arguments", frame.at(5)->to_text()));
+    String const text = frame.at(5)->to_text();
+    decode_arguments(target, parse_part("the arguments", text), text.view().size());
     return target;
 }
 

@@ -7,9 +7,6 @@
 
 namespace janus::detail {
 
-/// The limit of the arguments of a request, and of the JSON of a view.
-inline constexpr std::size_t max_api_bytes = 1024 * 1024;
-
 struct ApiFailure {
     std::int64_t status;
     String name;

@@ -1,5 +1,6 @@
 // Feeds arbitrary bytes to the decoders of `http_api`, as a frame and as each part of a request.
-// They may throw only ApiFailure, and a grain must be able to read every message that they accept.
+// They may throw only ApiFailure, and a grain must be able to read and to show every message that
+// they accept.
 
 #include <cstdlib>
 
@@ -88,8 +89,11 @@ void check_readable(ApiTarget const& target)
     NoReferences references;
     OwnedEnvelope const message(
         decode_message(target.message.bytes.view(), type_info<AnyMsg>::wire, references).envelope);
-    if (message == nullptr ||
-        as<AnyMsg::Call>(*static_cast<AnyMsg*>(message->payload())).by != Caller()) {
+    if (message == nullptr) {
+        std::abort();
+    }
+    AnyMsg const& decoded = *static_cast<AnyMsg*>(message->payload());
+    if (as<AnyMsg::Call>(decoded).by != Caller() || api_json(decoded).is_none()) {
         std::abort();
     }
     target.type->make_initial(target.key);

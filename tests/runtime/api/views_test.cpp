@@ -288,7 +288,8 @@ TEST_CASE("a view that panics or cannot be sent fails, and its grain continues",
     ann.renew(all);
     site.pass(seconds(1));
     CHECK(all.status == "live");
-    site.act("ann", "", std::int64_t{1} << 53);
+    site.act("ann", "", std::int64_t{1} << 52);
+    site.act("ann", "", std::int64_t{1} << 52);
     site.settle();
     CHECK(all.status == "UnsafeNumber");
     CHECK(room_counts.activations == activations);

@@ -60,6 +60,7 @@ tests({
       assert.deepEqual(plain(await table.echo({ numbers: { ...numbers, ratio } })), { ...numbers, ratio });
     }
     assert.deepEqual(await failure(table.double(2 ** 53 + 2)), ["BadRequest", 400, false]);
+    assert.deepEqual(await failure(table.double(2n ** 53n + 1n)), ["BadRequest", 400, false]);
     assert.deepEqual(await failure(table.double(NaN)), ["BadRequest", 400, false]);
     assert.deepEqual((await failure(table.double(2 ** 52 + 1))).slice(0, 2), ["UnsafeNumber", 500]);
     const counter = as("ann").Counter("large", 1), total = follow(counter.total());

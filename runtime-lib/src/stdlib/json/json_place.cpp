@@ -75,14 +75,9 @@ std::size_t JsonPlace::wrapped_case(std::span<std::string_view const> names) con
     return named_case(names, value.as_string().unwrap_or("").view());
 }
 
-bool JsonPlace::has_api_numbers() const
-{
-    return parent != nullptr ? parent->has_api_numbers() : is_for_api;
-}
-
 double JsonPlace::number() const
 {
-    if (Option<String> const name = value.as_string(); name && has_api_numbers()) {
+    if (Option<String> const name = value.as_string(); name && api != nullptr) {
         using Limits = std::numeric_limits<double>;
         if (*name == "NaN") {
             return Limits::quiet_NaN();
@@ -107,7 +102,7 @@ float JsonPlace::single_precision() const
 i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
 {
     i128 number = value.as_int().unwrap_or(0);
-    if (has_api_numbers()) {
+    if (api != nullptr) {
         number = static_cast<i128>(wide_integer(true));
     } else if (value.as_int().is_none()) {
         std::string const text = value.to_text().to_std();
@@ -123,7 +118,8 @@ i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
         is_not(fmt::format("an integer from {} to {}", to_text(lowest).view(),
                            to_text(limit - 1).view()));
     }
-    return number;
+    // Only an `i64` is written as a number and can be too large for that.
+    return bytes == 8 && is_signed ? writable(static_cast<std::int64_t>(number)) : number;
 }
 
 } // namespace janus::detail

@@ -121,18 +121,15 @@ Option<Timestamp> read_json_timestamp(JsonValue const& value)
 
 Timestamp JsonPlace::timestamp() const
 {
-    // An API does not accept a time that it could not send back.
-    bool const is_unsafe =
-        has_api_numbers() && std::abs(value.as_number().unwrap_or(0x1p53)) >= 0x1p53;
-    return expect(is_unsafe ? Option<Timestamp>() : read_json_timestamp(value),
-                  "a number of milliseconds since 1970");
+    return expect(read_json_timestamp(value), "a number of milliseconds since 1970");
 }
 
 u128 JsonPlace::wide_integer(bool is_signed) const
 {
     // JavaScript may already have rounded such a number.
-    if (std::abs(value.as_number().unwrap_or(0)) >= 0x1p53 && has_api_numbers()) {
-        is_not("a string of digits for an integer of this size");
+    if (std::abs(value.as_number().unwrap_or(0)) >= 0x1p53 && api != nullptr) {
+        fail("has more digits than a number of JavaScript can hold; write a u64, i128 or u128 as "
+             "a string");
     }
     // `as_int` also takes a whole number that is written like `1.0`.
     String const digits = value.as_int().is_some() ? to_text(*value.as_int())
@@ -141,7 +138,7 @@ u128 JsonPlace::wide_integer(bool is_signed) const
         is_signed ? "an integer of 128 bits" : "an unsigned integer of 128 bits";
     // Smaller types are read in this way for an API.
     return expect(parse_wide_integer(digits.view(), is_signed),
-                  is_signed && has_api_numbers() ? "an integer" : wanted);
+                  is_signed && api != nullptr ? "an integer" : wanted);
 }
 
 Duration JsonPlace::duration() const

@@ -14,6 +14,9 @@
 
 namespace janus::detail {
 
+/// The limit of the arguments of a request, and of the JSON of a view.
+inline constexpr std::size_t max_api_bytes = 1024 * 1024;
+
 /// The operations on the reply of an exposed case.
 struct ApiValueType {
     WireType const& wire;
@@ -25,12 +28,39 @@ struct ApiValueType {
 
 using ApiValue = std::shared_ptr<void const>;
 
+/// Checks that the arguments of one request, or the parts of its key, can be stored and shown.
+class ArgumentCheck {
+public:
+    /// Throws DecodeError if the value nests too deeply, and ValueTooLarge if the values so far
+    /// have too much JSON, in which defaults are written out.
+    template <class T> void add(T const& value, JsonPlace const& place)
+    {
+        try {
+            detail::write_api(json_, value, max_api_bytes);
+        } catch (UnsafeNumber const&) {
+            // The reader has checked the client's numbers, so the program has chosen this default.
+        }
+        check_text_size(json_, max_api_bytes);
+        StateWriter stored(reserved_levels);
+        stored.write_field(1, value);
+        if (stored.failed()) {
+            place.fail("is nested too deeply to be stored");
+        }
+    }
+
+private:
+    // A state may have `max_nesting` levels. These are left for the place where it keeps the value.
+    static constexpr int reserved_levels = 16;
+
+    std::string json_;
+};
+
 /// In these functions, `object` is the grain's object, and `message` is the payload of an envelope.
 struct ApiCase {
     std::string_view name;
     PayloadOperations const* protocol = nullptr;
     ApiValueType const* reply = nullptr;
-    /// Makes a message without its callers and its reply. Throws DecodeError.
+    /// Makes a message without its callers and its reply. Throws DecodeError or ValueTooLarge.
     Envelope* (*decode)(JsonPlace const& arguments) = nullptr;
     /// Sets the fields of the type `Caller`, and returns whether there are any.
     bool (*set_caller)(void* message, Caller const& caller) = nullptr;
@@ -46,7 +76,7 @@ struct ApiType {
     std::span<ApiCase const> cases;
     std::size_t key_parts;
     /// Encodes a key, given an array of its parts. With `is_text`, each part is a string as in the
-    /// key of a map. Throws DecodeError.
+    /// key of a map. Throws DecodeError or ValueTooLarge.
     std::string (*encode_key)(JsonPlace const& parts, bool is_text);
     void* (*object_of)(Grain& body);
     /// Constructs an object in its initial state. It is null if the hook needs the activation.
@@ -87,6 +117,7 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
     static Envelope* decode(JsonPlace const& from)
     {
         Case made{};
+        ArgumentCheck check;
         for_each_field(made, [&]<class Field>(std::string_view field_name, Field& field,
                                               bool is_secret = false) {
             std::string_view const key = json_name<Protocol>(name, field_name);
@@ -99,6 +130,7 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
             } else if constexpr (!is_instance<Reply, Field>) {
                 if (found) {
                     read_json_into(field, place);
+                    check.add(field, place);
                 } else if (!std::is_same_v<Field, Unit> &&
                            !has_default<Protocol>(name, field_name)) {
                     read_missing_json_field(field, place);
@@ -244,6 +276,7 @@ template <class T> struct ApiTypeOf {
         check_api_types<ApiDirection::from_client, Key>();
         from.length(std::tuple_size_v<Key>);
         Key key{};
+        ArgumentCheck check;
         std::int64_t position = 0;
         [[maybe_unused]] auto const read = [&]<class Part>(Part& part) {
             JsonPlace place = from.at(position++);
@@ -252,6 +285,7 @@ template <class T> struct ApiTypeOf {
                 place.value = read_json_key<Part>(place.value.as_string().unwrap_or(""), from);
             }
             read_json_into(part, place);
+            check.add(part, place);
         };
         std::apply([&](auto&... parts) { (read(parts), ...); }, key);
         return encode_key(key).unwrap_or(std::string());
