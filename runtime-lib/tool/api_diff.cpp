@@ -97,6 +97,29 @@ std::map<std::string, json::value> cases_of(json::value const& schema)
     return cases;
 }
 
+// Returns whether the server accepts the members of a value that it has sent as the object `input`.
+bool has_members_for(json::value const& sent, json::value const& input)
+{
+    json::object const& members = sent.at("properties").as_object();
+    json::object const& known = input.at("properties").as_object();
+    auto const is_known = [&](json::key_value_pair const& member) {
+        json::value const* const same = known.if_contains(member.key());
+        return same != nullptr && member_of(*same, "const") == member_of(member.value(), "const");
+    };
+    auto const is_supplied = [&](json::key_value_pair const& member) {
+        return members.contains(member.key()) || !is_required(input, member.key());
+    };
+    return !members.empty() && std::ranges::all_of(members, is_known) &&
+           std::ranges::all_of(known, is_supplied);
+}
+
+// The two versions of an object's schema.
+struct ObjectVersions {
+    std::string place;
+    json::value before;
+    json::value now;
+};
+
 class ApiComparison {
 public:
     ApiComparison(json::value const& before, json::value const& now, std::vector<Difference>& found)
@@ -122,9 +145,30 @@ public:
                 note(name_ + "." + std::string(one.key()), "is newly exposed to clients");
             }
         }
+        for (ObjectVersions const& sent : sent_objects_) {
+            for (ObjectVersions const& input : input_objects_) {
+                if (has_members_for(sent.before, input.before)) {
+                    note_returned_members(sent, input);
+                }
+            }
+        }
     }
 
 private:
+    // A page that sends back what it has received includes members that it does not know. These are
+    // only notes, because the schemas do not show whether any page does that.
+    void note_returned_members(ObjectVersions const& sent, ObjectVersions const& input)
+    {
+        for (auto const& member : sent.now.at("properties").as_object()) {
+            if (!has_member(input.before.at("properties"), member.key())) {
+                bool const is_read = has_member(input.now.at("properties"), member.key());
+                note(sent.place + "." + std::string(member.key()),
+                     fmt::format("is refused {}if deployed pages send this value back as {}",
+                                 is_read ? "by the old version " : "", input.place));
+            }
+        }
+    }
+
     void error(std::string const& place, std::string const& change)
     {
         found_.push_back({true, place, change + "; this breaks deployed pages"});
@@ -250,12 +294,13 @@ private:
     void compare_members(std::string const& outer, json::value const& before,
                          json::value const& now, Sender sender)
     {
+        (sender == Sender::page ? input_objects_ : sent_objects_).push_back({outer, before, now});
         for (auto const& old : before.at("properties").as_object()) {
             std::string const place = outer + "." + std::string(old.key());
             json::value const& present = member_of(now.at("properties"), old.key());
             if (present.is_null()) {
                 error(place, fmt::format("is no longer {} (a renamed field needs @json(\"{}\"))",
-                                         sender == Sender::page ? "read" : "sent",
+                                         sender == Sender::page ? "accepted" : "sent",
                                          std::string(old.key())));
             } else if (sender == Sender::page && is_required(now, old.key()) &&
                        !is_required(before, old.key())) {
@@ -310,6 +355,8 @@ private:
     std::vector<Difference>& found_;
     std::string const name_;
     std::set<std::tuple<json::value const*, json::value const*, Sender>> seen_;
+    std::vector<ObjectVersions> input_objects_;
+    std::vector<ObjectVersions> sent_objects_;
 };
 
 // Returns the member `api` of each exposed grain, by the name that clients use.

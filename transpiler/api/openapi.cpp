@@ -290,22 +290,24 @@ private:
                        json::array& parameters)
     {
         auto const& members = operation.arguments.members;
+        json::object schema = schemas_.of(operation.arguments);
+        schema["additionalProperties"] = false;
         if (!operation.is_view) {
             // Generators send the content type only with a body, so even an empty one is required.
-            made["requestBody"] = json::object{
-                {"required", true}, {"content", json_content(schemas_.of(operation.arguments))}};
+            made["requestBody"] =
+                json::object{{"required", true}, {"content", json_content(std::move(schema))}};
             if (grain.accepts_retries) {
                 uses_key_ = true;
                 parameters.push_back(reference("parameters", "IdempotencyKey"));
             }
         } else if (!members.empty()) {
-            parameters.push_back(json::object{
-                {"name", "args"},
-                {"in", "query"},
-                {"description", "The arguments, as the text of a JSON object."},
-                {"required", !std::ranges::all_of(members, &Member::is_optional)},
-                {"schema", json::object{{"type", "string"},
-                                        {"contentSchema", schemas_.of(operation.arguments)}}}});
+            parameters.push_back(
+                json::object{{"name", "args"},
+                             {"in", "query"},
+                             {"description", "The arguments, as the text of a JSON object."},
+                             {"required", !std::ranges::all_of(members, &Member::is_optional)},
+                             {"schema", json::object{{"type", "string"},
+                                                     {"contentSchema", std::move(schema)}}}});
         }
     }
 

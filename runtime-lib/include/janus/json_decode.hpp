@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 #include <span>
+#include <vector>
 
 #include <janus/json.hpp>
 #include <janus/values/decode_error.hpp>
@@ -40,6 +41,7 @@ struct JsonPlace {
     std::int64_t index = -1; // -1 if the value is reached by `key`
     bool is_secret = false;  // errors must not show this value or any part of it
     ApiRules* api = parent != nullptr ? parent->api : nullptr; // null except for `http_api`
+    Option<std::string_view> tag = none; // the member of this object that has named its case
 
     static JsonPlace root(String const& text);
     JsonPlace at(std::int64_t position) const { return {*value.at(position), this, {}, position}; }
@@ -67,6 +69,8 @@ struct JsonPlace {
     std::size_t named_case(std::span<std::string_view const> names, std::string_view name) const;
     /// Returns the position in `names` of the case that is written as "Name" or as {"Name": …}.
     std::size_t wrapped_case(std::span<std::string_view const> names) const;
+    /// Fails if a client has sent a member other than `known` and the tag, or no object.
+    void refuse_unknown_members(std::span<std::string_view const> known) const;
     /// Returns `read`, unless it has come from a client and could not be sent back.
     template <class T> T writable(T read) const
     {
@@ -129,19 +133,42 @@ bool has_default([[maybe_unused]] std::string_view prefix, [[maybe_unused]] std:
     return false;
 }
 
+inline bool is_positional_field(std::string_view name)
+{
+    return name[0] >= '0' && name[0] <= '9';
+}
+
+/// Applies the rules of `http_api` to the object for a record. This comes before its fields are
+/// read, so that a misspelt member is reported instead of the one that is missing.
+template <class Owner, class T>
+void check_api_members(T const& record, JsonPlace const& from, std::string_view prefix)
+{
+    std::vector<std::string_view> names;
+    bool is_object = true;
+    for_each_field(record, [&](std::string_view name, auto const&) {
+        is_object = !is_positional_field(name);
+        names.push_back(json_name<Owner>(prefix, name));
+    });
+    // A field takes time even if it is small and has been left out.
+    constexpr std::size_t bytes_per_field = 32;
+    from.api->charge(names.size() * bytes_per_field);
+    // A case that is written as its name has no content.
+    if (is_object && !from.value.is_null()) {
+        from.refuse_unknown_members(names);
+    }
+}
+
 template <class Owner, class T>
 void read_json_fields(T& record, JsonPlace const& from, std::string_view prefix)
 {
+    if (from.api != nullptr) {
+        detail::check_api_members<Owner>(record, from, prefix);
+    }
     std::int64_t count = 0, position = 0;
     for_each_field(record, [&](std::string_view, auto const&) { ++count; });
-    if (from.api != nullptr) {
-        // A field takes time even if it is small and has been left out.
-        constexpr std::size_t bytes_per_field = 32;
-        from.api->charge(static_cast<std::size_t>(count) * bytes_per_field);
-    }
     for_each_field(record, [&](std::string_view name, auto& field, bool is_secret = false) {
         std::string_view const key = json_name<Owner>(prefix, name);
-        if (name[0] >= '0' && name[0] <= '9') {
+        if (is_positional_field(name)) {
             JsonPlace place = count == 1 ? from : (from.length(count), from.at(position++));
             place.is_secret = place.is_secret || is_secret;
             read_json_into(field, place);
@@ -217,11 +244,14 @@ template <class T> void read_json_tagged(T& into, JsonPlace const& from)
     if (found.is_none()) {
         tag.fail("is missing");
     }
+    JsonPlace object = from;
+    object.tag = type_info<T>::json_tag;
     if constexpr (std::is_enum_v<T>) {
         read_json_enum(into, tag);
+        object.refuse_unknown_members({});
     } else {
         String const name = tag.value.as_string().unwrap_or("");
-        read_json_case(into, tag.named_case(detail::json_case_names<T>(), name.view()), from);
+        read_json_case(into, tag.named_case(detail::json_case_names<T>(), name.view()), object);
     }
 }
 

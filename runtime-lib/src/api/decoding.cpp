@@ -8,6 +8,7 @@
 #include <janus/encoding.hpp>
 
 #include "delivery/stored_message.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
@@ -125,11 +126,24 @@ private:
     std::size_t memory_left_;
 };
 
+// The client chooses the keys of maps and the names of unknown members, which may have any length.
+std::string shortened_message(DecodeError const& error)
+{
+    constexpr std::size_t kept_bytes = 100; // at each end of the place
+    auto const& [place, problem] = as<DecodeError::Invalid>(error);
+    std::string_view const path = place.view();
+    if (path.size() <= 2 * kept_bytes) {
+        return error.message().to_std();
+    }
+    return as_utf8(fmt::format("{}...{}: {}", path.substr(0, kept_bytes),
+                               path.substr(path.size() - kept_bytes), problem.view()));
+}
+
 template <class Decode> auto decode_part(std::string_view subject, Decode decode)
 try {
     return decode();
 } catch (DecodeError const& error) {
-    throw ApiFailure::bad_request(fmt::format("in {}: {}", subject, error.message().view()));
+    throw ApiFailure::bad_request(fmt::format("in {}: {}", subject, shortened_message(error)));
 } catch (ValueTooLarge const&) {
     throw ApiFailure{413, "TooLarge",
                      fmt::format("in {}: the value is too large once it is written in full, with "
@@ -187,11 +201,7 @@ void decode_arguments(ApiTarget& target, JsonValue const& arguments, std::size_t
 {
     decode_part("the arguments", [&] {
         RequestRules rules(text_bytes);
-        JsonPlace const place{.value = arguments, .api = &rules};
-        if (arguments.kind() != "object") {
-            place.is_not("an object");
-        }
-        OwnedEnvelope const envelope(target.api_case->decode(place));
+        OwnedEnvelope const envelope(target.api_case->decode({.value = arguments, .api = &rules}));
         target.has_caller = target.api_case->set_caller(envelope->payload(), {});
         target.message = store_message(*envelope, SIZE_MAX);
         if (target.message.bytes.view().size() > max_stored_message_bytes) {

@@ -141,9 +141,49 @@ TEST_CASE("a value that could not be shown is refused with its place", "[api]")
     CHECK(verdict_on_item(R"({"floats":[1,"NaN"]})") ==
           "400 in the arguments: item.floats[1]: cannot be a key, because it is not equal to "
           "itself");
+    CHECK(verdict_on_item(R"({"json":1000000000000000000001})") ==
+          "400 a number has more digits than a double can hold");
+    auto const with_levels = [](std::size_t levels) {
+        return R"({"json":)" + std::string(levels - 2, '[') + std::string(levels - 2, ']') + "}";
+    };
+    CHECK(verdict_on_item(with_levels(64)) == "accepted");
+    CHECK(verdict_on_item(with_levels(65)) ==
+          "400 in the arguments: there are more than 64 levels");
     CHECK(verdict_on_item(SampleTexts::nested(R"({"text":""})", 23)) == "accepted");
     CHECK(verdict_on_item(SampleTexts::nested("{}", 24)) ==
           "400 in the arguments: item: is nested too deeply to be stored");
+}
+
+TEST_CASE("an unknown argument is refused with its name and its place", "[api]")
+{
+    auto const problem_of = [](std::string const& item) {
+        std::string const verdict = verdict_on_item(item);
+        return verdict.starts_with("400 in the arguments: ") ? verdict.substr(22) : verdict;
+    };
+    CHECK(verdict_on(R"({"itme":{}})") ==
+          "400 in the arguments: itme: is unknown; expected only item");
+    CHECK(problem_of(R"({"sheets":[{},{"cell":null}]})") ==
+          "item.sheets[1].cell: is unknown; expected only cells");
+    CHECK(problem_of(R"({"notice":{"kind":"Signed","user":"ann"}})") == "accepted");
+    CHECK(problem_of(R"({"notice":{"kind":"Signed","name":"ann"}})") ==
+          "item.notice.name: is unknown; expected only user, pins");
+    CHECK(problem_of(R"({"notice":{"kind":"Opened","user":"ann"}})") ==
+          "item.notice.user: is unknown; expected no member");
+    CHECK(problem_of(R"({"framings":[{"raw":{"size":1}}]})") ==
+          "item.framings[0].raw.size: is unknown; expected no member");
+    CHECK(problem_of(R"({"framings":[{"length":1,"size":1}]})") ==
+          "item.framings[0].size: is unknown; expected only lines, length, raw");
+    CHECK(problem_of(R"({"json":{"anything":1}})") == "accepted");
+
+    CHECK(problem_of(R"({"notice":{"kind":"Signed","user":"ann","pins":{"bank":"x1234"}}})") ==
+          "item.notice.pins: expected an integer");
+    CHECK(problem_of(R"({"notice":[{"pins":{"bank":1234}}]})") ==
+          "item.notice: expected an object");
+    std::string const name = "first" + std::string(100'000, 'x') + "last";
+    std::string const problem = problem_of(fmt::format(R"({{"sheets":[{{"{}":1}}]}})", name));
+    CHECK(problem.starts_with("item.sheets[0].firstx"));
+    CHECK(problem.ends_with("xlast: is unknown; expected only cells"));
+    CHECK(problem.size() < 300);
 }
 
 TEST_CASE("defaults cannot make a small request large", "[api]")

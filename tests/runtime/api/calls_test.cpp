@@ -15,7 +15,7 @@ TEST_CASE("a call reaches its grain with the caller filled in", "[api]")
     CHECK(site.get("Room/All?key=%5B%22ann%22%5D", "", {{"cookie", "user=ann"}}) ==
           R"(200 {"total":2,"notes":{"ann":"hello"}})");
     CHECK(site.post("Room/Do?key=%5B%22%22%5D", "root", "") == "200 0");
-    CHECK(site.post("Room/a%2Fb+c/Do", "a/b+c", R"({"number":3,"unknown":1})") == "200 3");
+    CHECK(site.post("Room/a%2Fb+c/Do", "a/b+c", R"({"number":3})") == "200 3");
 }
 
 TEST_CASE("an unknown and an unexposed case look the same", "[api]")
@@ -74,13 +74,10 @@ TEST_CASE("an arm that passes on an overload does not run again", "[api]")
 TEST_CASE("bad requests are refused before a grain is activated", "[api]")
 {
     Site site;
-    auto const nested = [](std::size_t levels) {
-        return "{\"x\":" + std::string(levels - 1, '[') + std::string(levels - 1, ']') + "}";
-    };
     for (std::string const& body : std::vector<std::string>{
              "{", "[]", R"({"by":{"id":"root"}})", R"({"number":"x"})", R"({"number":1.5})",
              R"({"number":9007199254740992})", R"({"number":1e300})",
-             R"({"number":9007199254740990.5})", R"({"x":1000000000000000000001})", nested(65)}) {
+             R"({"number":9007199254740990.5})", R"({"nubmer":1})", R"({"reply":null})"}) {
         CHECK(site.post("Room/ann/Do", "ann", body) == "400 BadRequest");
     }
     CHECK(site.act("ann", std::string(1024 * 1024, 'x')) == "413 TooLarge");
@@ -95,7 +92,7 @@ TEST_CASE("bad requests are refused before a grain is activated", "[api]")
     }
     CHECK(site.act("ann", "", 1, {{"content-type", "text/plain"}}) == "415 UnsupportedMediaType");
     CHECK(room_counts.activations == 0);
-    CHECK(site.post("Room/" + std::string(256, 'k') + "/Do", "root", nested(64)) == "200 0");
+    CHECK(site.post("Room/" + std::string(256, 'k') + "/Do", "root", "{}") == "200 0");
 }
 
 TEST_CASE("a sequence number takes effect once, also on another node", "[api]")

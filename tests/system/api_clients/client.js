@@ -126,7 +126,8 @@ tests({
     for (const view of refused) assert.deepEqual(await failure(view.refresh()), ["BadRequest", 400, false]);
     assert.deepEqual(await failure(table.log({ other: "é".repeat(600_000) }).refresh()), ["TooLarge", 413, false]);
     assert.deepEqual(await failure(api.Cursor().add("\ud800")), ["BadRequest", 400, false]);
-    await table.log({ other: nested(63), text: "\\ud800 😀" }).refresh();
+    // The client lets these arguments pass, and the server names the one that it does not know.
+    await assert.rejects(table.log({ other: nested(63), from: "\\ud800 😀" }).refresh(), { status: 400, message: /other: is unknown/ });
     assert.equal(await api.Counter("token", 1).total().refresh(), 2);
     assert.deepEqual([good.states.map(({ status }) => status), record.sockets.length], [["loading", "live"], 1]);
   },

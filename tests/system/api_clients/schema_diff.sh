@@ -11,16 +11,20 @@ enum Size { Small, Large }
 union Price { Free, Fixed { cents: i64 } }
 struct Item { title: String, count: i32, price: Price, parts: [Item] }
 struct Wish { size: Size, amount: u16, remark: ?String }
-message ShopMsg { Order { wish: Wish }, Close, Hidden, Items(Reply[[Item]]), Best(Reply[Item]) }
+struct Sign { text: String }
+message ShopMsg {
+    Order { wish: Wish }, Close, Hidden, Items(Reply[[Item]]), Best(Reply[Item]),
+    Hang { sign: Sign }, Paint { text: String, is_bold: bool = false }, Window(Reply[Sign]),
+}
 
-@expose(calls: [.Order, .Close], views: [.Items, .Best])
+@expose(calls: [.Order, .Hang, .Paint, .Close], views: [.Items, .Best, .Window])
 @name("shop.Shop")
 grain Shop(name: String) implements ShopMsg do
     var orders := 0
     on_authorize do true end
     receive do
         | Items(reply) => reply.send([])
-        | Best(_) => panic("there is none")
+        | Best(_) | Window(_) => panic("there is none")
         | _ => orders += 1
     end
 end
@@ -53,11 +57,19 @@ expect 's/title:/@was("title") label:/' \
     'error: Shop.Items.reply[].title: is no longer sent (a renamed field needs @json("title"))' \
     'note: Shop.Items.reply[].label: is newly exposed to clients'
 expect 's/remark:/@was("remark") comment:/' \
-    'error: Shop.Order.wish.remark: is no longer read (a renamed field needs @json("remark"))' \
+    'error: Shop.Order.wish.remark: is no longer accepted (a renamed field needs @json("remark"))' \
     'note: Shop.Order.wish.comment: is newly exposed to clients'
 expect 's/amount: u16/&, colour: String, gift: bool = false/' \
     'error: Shop.Order.wish.colour: is new, and has no default' \
     'note: Shop.Order.wish.gift: is newly exposed to clients'
+expect 's/, is_bold: bool = false//' \
+    'error: Shop.Paint.is_bold: is no longer accepted (a renamed field needs @json("is_bold"))'
+sent_back='if deployed pages send this value back as'
+expect 's/Sign \{ text: String/&, width: u8 = 1/' \
+    'note: Shop.Hang.sign.width: is newly exposed to clients' \
+    'note: Shop.Window.reply.width: is newly exposed to clients' \
+    "note: Shop.Window.reply.width: is refused by the old version $sent_back Shop.Hang.sign" \
+    "note: Shop.Window.reply.width: is refused $sent_back Shop.Paint"
 expect 's/amount: u16/amount: i16/' 'error: Shop.Order.wish.amount: accepts fewer integers'
 expect 's/remark: \?/remark: /' 'error: Shop.Order.wish.remark: may no longer be missing'
 expect 's/count: i32/count: u64/' \
@@ -79,7 +91,7 @@ expect 's/name: String\)/name: String, floor: i64)/' 'error: Shop.key: had 1 par
 expect 's,/v1,/v2,' 'error: Shop: has moved from /v1 to /v2'
 expect 's/^@name/@persist(.interval(100)) @name/' \
     'error: Shop: is no longer stored after every turn, so it refuses repeatable calls'
-expect 's/grain Shop/grain Store/; s/\[Shop\]/[Store]/; s/, \.Close\], views: .*/])/' \
+expect 's/grain Shop/grain Store/; s/\[Shop\]/[Store]/; s/, \.Hang.*\.Close\], views: .*/])/' \
     'error: Shop: is no longer exposed under this name' \
     'note: Store.Order: is newly exposed to clients'
 expect 's/http\.api\(.*"\/v1"\)/http.response(200)/' \

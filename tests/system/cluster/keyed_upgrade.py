@@ -16,7 +16,7 @@ def start(name, text):
 
 def sell(node):
     headers = {"Content-Type": "application/json", "Idempotency-Key": "b"}
-    return request(f"{node.url}/api/Till/rome/Sell", '{"price": 7, "note": "gift"}', headers)
+    return request(f"{node.url}/api/Till/rome/Sell", '{"price": 7}', headers)
 
 
 configure(cluster="shop", store="shop.db")

@@ -8,6 +8,15 @@
 
 namespace janus::detail {
 
+namespace {
+
+bool is_in_secret(JsonPlace const& place)
+{
+    return place.is_secret || (place.parent != nullptr && is_in_secret(*place.parent));
+}
+
+} // namespace
+
 JsonPlace JsonPlace::root(String const& text)
 {
     auto const parsed = json_parse(text);
@@ -38,10 +47,12 @@ void JsonPlace::fail(String problem) const
 
 void JsonPlace::is_not(std::string_view expected) const
 {
-    for (JsonPlace const* step = this; step != nullptr; step = step->parent) {
-        if (step->is_secret) {
-            fail(fmt::format("expected {}, found {}", expected, secret_mask));
-        }
+    // A refusal is logged, and a value of the wrong form may be a secret in the wrong place.
+    if (api != nullptr) {
+        fail(fmt::format("expected {}", expected));
+    }
+    if (is_in_secret(*this)) {
+        fail(fmt::format("expected {}, found {}", expected, secret_mask));
     }
     String const text = value.to_text();
     fail(text.len() <= 40
@@ -72,7 +83,36 @@ std::size_t JsonPlace::wrapped_case(std::span<std::string_view const> names) con
     if (auto const members = value.len() == 1 ? value.as_object() : none) {
         return named_case(names, std::get<0>(*members->begin()).view());
     }
+    if (value.kind() == "object") {
+        refuse_unknown_members(names);
+    }
     return named_case(names, value.as_string().unwrap_or("").view());
+}
+
+void JsonPlace::refuse_unknown_members(std::span<std::string_view const> known) const
+{
+    if (api == nullptr) {
+        return;
+    }
+    if (value.kind() != "object") {
+        is_not("an object");
+    }
+    auto const is_given = [this](std::string_view name) { return value.get(name).is_some(); };
+    if (std::ranges::count_if(known, is_given) + (tag ? 1 : 0) == value.len()) {
+        return;
+    }
+    HashMap<String, JsonValue> const members = *value.as_object();
+    for (auto const& [name, member] : members) {
+        if (std::ranges::count(known, name.view()) != 0 || (tag && *tag == name.view())) {
+            continue;
+        }
+        std::string const expected =
+            known.empty() ? "no member" : fmt::format("only {}", fmt::join(known, ", "));
+        if (is_in_secret(*this)) {
+            fail(fmt::format("has an unknown member; expected {}", expected));
+        }
+        JsonPlace{member, this, name.view()}.fail(fmt::format("is unknown; expected {}", expected));
+    }
 }
 
 double JsonPlace::number() const

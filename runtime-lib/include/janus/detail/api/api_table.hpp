@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 #include <span>
+#include <vector>
 
 #include <janus/api_json.hpp>
 #include <janus/caller.hpp>
@@ -117,17 +118,26 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
     static Envelope* decode(JsonPlace const& from)
     {
         Case made{};
+        std::vector<std::string_view> known;
+        for_each_field(made, [&]<class Field>(std::string_view field_name, Field const&) {
+            std::string_view const key = json_name<Protocol>(name, field_name);
+            if constexpr (std::is_same_v<Field, Caller>) {
+                if (from.value.get(key)) {
+                    JsonPlace{{}, &from, key}.fail(
+                        "must be left out, because the server fills in the caller");
+                }
+            } else if constexpr (!is_instance<Reply, Field>) {
+                known.push_back(key);
+            }
+        });
+        from.refuse_unknown_members(known);
         ArgumentCheck check;
         for_each_field(made, [&]<class Field>(std::string_view field_name, Field& field,
                                               bool is_secret = false) {
             std::string_view const key = json_name<Protocol>(name, field_name);
             Option<JsonValue> const found = from.value.get(key);
             JsonPlace const place{found.unwrap_or(JsonValue()), &from, key, -1, is_secret};
-            if constexpr (std::is_same_v<Field, Caller>) {
-                if (found) {
-                    place.fail("must be left out, because the server fills in the caller");
-                }
-            } else if constexpr (!is_instance<Reply, Field>) {
+            if constexpr (!std::is_same_v<Field, Caller> && !is_instance<Reply, Field>) {
                 if (found) {
                     read_json_into(field, place);
                     check.add(field, place);
