@@ -79,14 +79,18 @@ bool has_rounded_integer(std::string_view text)
     return false;
 }
 
-ApiFailure inexact_number()
+// Applies the rules that need the text. It holds `subject` inside `outer_levels` arrays.
+Option<ApiFailure> find_refusal_of_text(std::string_view subject, std::string_view text,
+                                        int outer_levels)
 {
-    return ApiFailure::bad_request("a number has more digits than a double can hold");
-}
-
-ApiFailure too_large(std::string_view subject)
-{
-    return {413, "TooLarge", fmt::format("in {}: there is more than 1 MiB of JSON", subject)};
+    if (count_levels(text) > max_levels + outer_levels) {
+        return ApiFailure::bad_request(
+            fmt::format("in {}: there are more than 64 levels", subject));
+    }
+    if (has_rounded_integer(text)) {
+        return ApiFailure::bad_request("a number has more digits than a double can hold");
+    }
+    return none;
 }
 
 // Accepts a number only if the writer of replies accepts it, and limits the memory of the decoded
@@ -156,13 +160,11 @@ try {
 JsonValue parse_part(std::string_view subject, String const& text)
 {
     if (text.view().size() > max_api_bytes) {
-        throw too_large(subject);
+        throw ApiFailure{413, "TooLarge",
+                         fmt::format("in {}: there is more than 1 MiB of JSON", subject)};
     }
-    if (count_levels(text.view()) > max_levels) {
-        throw ApiFailure::bad_request(fmt::format("in {}: there are more than 64 levels", subject));
-    }
-    if (has_rounded_integer(text.view())) {
-        throw inexact_number();
+    if (Option<ApiFailure> const refusal = find_refusal_of_text(subject, text.view(), 0)) {
+        throw *refusal;
     }
     return decode_part(subject, [&] { return JsonPlace::root(text).value; });
 }
@@ -345,8 +347,12 @@ ClientFrame decode_client_frame(String const& text)
     if ((kind != "subscribe" && kind != "call") || frame.len() < 6) {
         refuse_frame();
     }
-    frames::Request request{number_at(frame, 1), kind == "subscribe", frame, none,
-                            has_rounded_integer(text.view())};
+    frames::Request request{number_at(frame, 1),
+                            kind == "subscribe",
+                            frame,
+                            none,
+                            text.view().size(),
+                            find_refusal_of_text("the arguments", text.view(), 1)};
     if (Option<JsonValue> const position = frame.at(6); position && !position->is_null()) {
         request.resumes = ViewPosition{text_at(*position, 0), number_at(*position, 1)};
     }
@@ -360,12 +366,11 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     if (target.is_view() != request.is_view) {
         throw ApiFailure::not_found();
     }
-    if (request.has_inexact_number) {
-        throw inexact_number();
+    if (request.refusal) {
+        throw *request.refusal;
     }
-    decode_key(target, parse_part("the grain's key", frame.at(3)->to_text()), false);
-    String const text = frame.at(5)->to_text();
-    decode_arguments(target, parse_part("the arguments", text), text.view().size());
+    decode_key(target, *frame.at(3), false);
+    decode_arguments(target, *frame.at(5), request.text_bytes);
     return target;
 }
 

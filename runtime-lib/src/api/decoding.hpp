@@ -52,7 +52,8 @@ struct Request {
     bool is_view;
     JsonValue frame;
     Option<ViewPosition> resumes;
-    bool has_inexact_number;
+    std::size_t text_bytes;
+    Option<ApiFailure> refusal; ///< Fails only this request, so `decode_target` throws it.
 };
 struct Unsubscribe {
     std::int64_t id;
