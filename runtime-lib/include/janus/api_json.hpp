@@ -2,8 +2,8 @@
 // The JSON in which `http_api` sends values and their changes; see docs/internals/api.md. Any
 // thread may use these functions.
 
+#include <span>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include <janus/json_decode.hpp>
@@ -43,8 +43,6 @@ concept ScalarInApi = std::is_arithmetic_v<T> || Integer<T> || std::is_enum_v<T>
 /// further element when `out` already exceeds `max_bytes`.
 template <class T>
 void write_api(std::string& out, T const& value, std::size_t max_bytes = SIZE_MAX);
-/// Appends a delta and returns true, or appends nothing if both values have the same JSON.
-template <class T> bool write_api_delta(std::string& out, T const& before, T const& after);
 
 inline void check_text_size(std::string const& text, std::size_t max_bytes)
 {
@@ -83,7 +81,7 @@ template <class T> FieldShape shape_of_fields(T const& record)
 {
     FieldShape shape;
     for_each_field(record, [&](std::string_view name, auto const&) {
-        shape = {shape.count + 1, name[0] >= '0' && name[0] <= '9'};
+        shape = {shape.count + 1, is_positional_field(name)};
     });
     return shape;
 }
@@ -188,207 +186,320 @@ template <class T> void write_api(std::string& out, T const& value, std::size_t 
     }
 }
 
-template <class T> bool write_replacement(std::string& out, T const& value)
-{
-    std::size_t const start = out.size();
-    detail::write_api(out, value);
-    make_replacement(out, start);
-    return true;
-}
-
 /// Writes the delta of an object, which is nothing unless a member has changed.
 class MemberDeltas {
 public:
-    explicit MemberDeltas(std::string& out) : out_(out), start_(out.size()) {}
+    explicit MemberDeltas(std::string& out) : out_(out), start_(out.size()), end_(out.size()) {}
 
-    /// Calls `write_delta`, which returns whether the member has changed.
-    template <class Write> void add(std::string_view quoted_key, Write write_delta)
-    {
-        std::size_t const before = out_.size();
-        out_ += before == start_ ? '{' : ',';
-        out_ += quoted_key;
-        out_ += ':';
-        if (!write_delta()) {
-            out_.resize(before);
-        }
-    }
-    template <class Write> void add_named(std::string_view name, Write write_delta)
-    {
-        std::string quoted;
-        write_json_text(quoted, name);
-        add(quoted, write_delta);
-    }
+    /// Makes the delta that has just been appended the delta of this member.
+    JANUS_NEEDS_API void add(std::string_view quoted_key);
+    JANUS_NEEDS_API void add_named(std::string_view name);
     /// Returns whether anything has changed.
-    bool finish()
-    {
-        out_ += out_.size() == start_ ? "" : "}";
-        return out_.size() != start_;
-    }
+    JANUS_NEEDS_API bool finish();
 
 private:
     std::string& out_;
     std::size_t const start_;
+    std::size_t end_; // of the members so far
 };
 
-/// Calls `function(name, field of before, field of after)` for each field that differs.
-template <class T, class Function>
-void for_each_changed_field(T const& before, T const& after, Function function)
-{
-    for_each_field(before, [&]<class Field>(std::string_view name, Field const& field) {
-        for_each_field(after, [&]<class Other>(std::string_view other_name, Other const& other) {
-            if constexpr (std::is_same_v<Field, Other>) {
-                if (name == other_name && !detail::identical(field, other)) {
-                    function(name, field, other);
-                }
-            }
-        });
-    });
-}
+/// Writes the delta of an array. Its methods go through the old elements from the front.
+class ElementDeltas {
+public:
+    explicit ElementDeltas(std::string& out) : out_(out), start_(out.size()) {}
 
-template <class Owner, class T>
-bool write_fields_delta(std::string& out, T const& before, T const& after,
-                        std::string_view case_name)
-{
-    FieldShape const shape = detail::shape_of_fields(after);
-    if (shape.is_positional && shape.count > 1) {
-        out += '[';
-        detail::write_api_fields<Owner>(out, after, case_name, SIZE_MAX);
-        out += ']';
+    JANUS_NEEDS_API void drop(std::size_t count);
+    JANUS_NEEDS_API void keep(std::size_t count);
+    /// Keeps one element. If it `has_changed`, its delta has just been appended.
+    JANUS_NEEDS_API void update(bool has_changed);
+    /// Inserts the value that has just been appended.
+    JANUS_NEEDS_API void insert();
+    /// Returns whether anything has changed.
+    JANUS_NEEDS_API bool finish();
+
+private:
+    // One triple of the delta. It has either `kept` or `deltas`.
+    struct Step {
+        std::size_t dropped = 0;
+        std::size_t kept = 0;
+        std::string deltas = {};
+        std::string items = {};
+    };
+
+    void end_step();
+    void move_appended_text(std::string& list);
+
+    std::string& out_;
+    std::size_t const start_;
+    std::string steps_;
+    Step step_;
+    bool has_changed_ = false;
+};
+
+/// Consecutive elements that two lists have in common, and where they begin in each list.
+struct CommonRun {
+    std::size_t before = 0;
+    std::size_t after = 0;
+    std::size_t length = 0;
+};
+
+/// Compares the hashes of the elements of two lists in linear time. The runs are in order in both
+/// lists, but need not be the longest possible.
+JANUS_NEEDS_API std::vector<CommonRun> find_common_runs(std::span<std::uint64_t const> before,
+                                                        std::span<std::uint64_t const> after);
+
+/// Writes deltas. Its methods append a delta and return true, or append nothing if both values have
+/// the same JSON. A delta contains all the text that the new value has gained.
+class DeltaWriter {
+public:
+    explicit DeltaWriter(std::string& out) : out_(out) {}
+
+    template <class T> bool write(T const& before, T const& after)
+    {
+        if constexpr (std::is_same_v<T, JsonValue>) {
+            return write_json_value(before, after);
+        } else if constexpr (std::is_same_v<T, String>) {
+            return before != after && (try_write_growth(out_, before, after) || replace(after));
+        } else if constexpr (ScalarInApi<T>) {
+            return !detail::identical(before, after) && replace(after);
+        } else if constexpr (OptionShape<T> || BoxShape<T>) {
+            return before && after ? &*before != &*after && write(*before, *after)
+                                   : (before || after) && replace(after);
+        } else if constexpr (UniqueShape<T>) {
+            return write(before.value(), after.value());
+        } else if constexpr (ArrayInApi<T>) {
+            return !shares_elements(before, after) && write_list(before, after);
+        } else if constexpr (MapShape<T>) {
+            return !shares_elements(before, after) && write_map(before, after);
+        } else if constexpr (TupleShape<T>) {
+            return write_tuple(before, after, std::make_index_sequence<std::tuple_size_v<T>>());
+        } else if constexpr (Sum<T>) {
+            return write_sum(before, after);
+        } else {
+            return write_fields<T>(before, after, {});
+        }
+    }
+
+    template <class T> bool replace(T const& value)
+    {
+        std::size_t const start = out_.size();
+        detail::write_api(out_, value);
+        make_replacement(out_, start);
         return true;
     }
-    std::size_t const start = out.size();
-    MemberDeltas members(out);
-    detail::for_each_changed_field(
-        before, after, [&](std::string_view name, auto const& old_field, auto const& new_field) {
-            auto const write = [&] { return detail::write_api_delta(out, old_field, new_field); };
-            shape.is_positional ? void(write())
-                                : members.add_named(json_name<Owner>(case_name, name), write);
-        });
-    return shape.is_positional ? out.size() != start : members.finish();
-}
 
-template <class T> bool write_sum_delta(std::string& out, T const& before, T const& after)
-{
-    if (before.value.index() != after.value.index()) {
-        return detail::write_replacement(out, after);
-    }
-    bool has_changed = false;
-    visit_case(after, [&]<class Case>(Case const& payload) {
-        auto const write = [&] {
-            return detail::write_fields_delta<T>(out, janus::as<Case>(before), payload,
-                                                 case_name(after));
-        };
-        if constexpr (TaggedInJson<T>) {
-            has_changed = write();
-        } else {
-            MemberDeltas members(out);
-            members.add_named(json_name<T>({}, case_name(after)), write);
-            has_changed = members.finish();
-        }
-    });
-    return has_changed;
-}
+private:
+    // Comparing a list reads everything in it, and so does each list inside it that has changed.
+    // Below this many changed lists, elements are matched by position, which keeps the time linear.
+    static constexpr int max_compared_levels = 6;
 
-// Most maps keep their order, so entries are looked up only after the first key that differs. They
-// are then matched by their JSON, because a type may call two keys with different texts equal.
-template <class T> bool write_map_delta(std::string& out, T const& before, T const& after)
-{
-    using Value = typename T::mapped_type;
-    MemberDeltas members(out);
-    auto const add = [&](auto const& key, Value const* former, Value const& value) {
-        if (former == nullptr || !detail::identical(*former, value)) {
-            members.add(detail::api_key(key), [&] {
-                return former != nullptr ? detail::write_api_delta(out, *former, value)
-                                         : detail::write_replacement(out, value);
-            });
-        }
-    };
-    auto old_entry = before.begin();
-    auto new_entry = after.begin();
-    for (; old_entry != before.end() && new_entry != after.end() &&
-           detail::identical(std::get<0>(*old_entry), std::get<0>(*new_entry));
-         ++old_entry, ++new_entry) {
-        add(std::get<0>(*new_entry), &std::get<1>(*old_entry), std::get<1>(*new_entry));
-    }
-    std::unordered_map<std::string, Value const*> unmatched;
-    for (auto entry = old_entry; entry != before.end(); ++entry) {
-        unmatched.emplace(detail::api_key(std::get<0>(*entry)), &std::get<1>(*entry));
-    }
-    for (; new_entry != after.end(); ++new_entry) {
-        auto const& [key, value] = *new_entry;
-        auto const found = unmatched.extract(detail::api_key(key));
-        add(key, found ? found.mapped() : nullptr, value);
-    }
-    for (; !unmatched.empty() && old_entry != before.end(); ++old_entry) {
-        if (std::string const key = detail::api_key(std::get<0>(*old_entry));
-            unmatched.erase(key)) {
-            members.add(key, [&] { return out += "[]", true; });
-        }
-    }
-    return members.finish();
-}
-
-// Finds the longest run of the old elements with which the new list begins. It tries only a few
-// starts, so that a list of equal elements takes linear time.
-template <class T> bool write_list_delta(std::string& out, T const& before, T const& after)
-{
-    constexpr int max_starts = 8;
-    std::size_t dropped = 0;
-    std::size_t kept = 0;
-    std::size_t position = 0;
-    int starts = 0;
-    for (auto start = before.begin(); start != before.end() && starts < max_starts; ++start) {
-        std::size_t length = 0;
-        auto old_element = start;
-        for (auto element = after.begin(); old_element != before.end() && element != after.end() &&
-                                           detail::identical(*old_element, *element);
-             ++old_element, ++element) {
-            ++length;
-        }
-        if (length > kept) {
-            dropped = position;
-            kept = length;
-        }
-        starts = old_element == before.end() ? max_starts : starts + (length != 0 ? 1 : 0);
-        ++position;
-    }
-    out += '[' + std::to_string(dropped) + ',' + std::to_string(kept) + ',';
+    // A collection shares its elements with a copy until one of the two changes.
+    template <class T> static bool shares_elements(T const& before, T const& after)
     {
-        JsonParts parts(out, '[', ']');
-        position = 0;
-        for (auto const& element : after) {
-            if (position++ >= kept) {
-                parts.next();
-                detail::write_api(out, element);
+        if constexpr (Collection<T>) {
+            if (before.len() != after.len()) {
+                return false;
             }
         }
+        return before.begin() != before.end() && &*before.begin() == &*after.begin();
     }
-    out += ']';
-    return true;
-}
 
-template <class T> bool write_api_delta(std::string& out, T const& before, T const& after)
-{
-    if constexpr (MapShape<T>) {
-        return detail::write_map_delta(out, before, after);
-    } else if (detail::identical(before, after)) {
-        return false;
-    } else if constexpr (std::is_same_v<T, String>) {
-        return try_write_growth(out, before, after) || detail::write_replacement(out, after);
-    } else if constexpr (ScalarInApi<T> || TupleShape<T>) {
-        return detail::write_replacement(out, after);
-    } else if constexpr (OptionShape<T> || BoxShape<T>) {
-        return before && after ? detail::write_api_delta(out, *before, *after)
-                               : detail::write_replacement(out, after);
-    } else if constexpr (UniqueShape<T>) {
-        return detail::write_api_delta(out, before.value(), after.value());
-    } else if constexpr (ArrayInApi<T>) {
-        return detail::write_list_delta(out, before, after);
-    } else if constexpr (Sum<T>) {
-        return detail::write_sum_delta(out, before, after);
-    } else {
-        return detail::write_fields_delta<T>(out, before, after, {});
+    JANUS_NEEDS_API bool write_json_value(JsonValue const& before, JsonValue const& after);
+
+    template <class T, std::size_t... at>
+    bool write_tuple(T const& before, T const& after, std::index_sequence<at...>)
+    {
+        ElementDeltas elements(out_);
+        (elements.update(write(std::get<at>(before), std::get<at>(after))), ...);
+        return elements.finish();
     }
+
+    // Calls `function(name, has_changed)` after it has appended the delta of each field.
+    template <class T, class Function>
+    void write_each_field(T const& before, T const& after, Function function)
+    {
+        for_each_field(before, [&]<class Field>(std::string_view name, Field const& field) {
+            for_each_field(after, [&]<class Other>(std::string_view same, Other const& other) {
+                if constexpr (std::is_same_v<Field, Other>) {
+                    if (name == same) {
+                        function(name, this->write(field, other));
+                    }
+                }
+            });
+        });
+    }
+
+    template <class Owner, class T>
+    bool write_fields(T const& before, T const& after, std::string_view case_name)
+    {
+        FieldShape const shape = detail::shape_of_fields(after);
+        if (!shape.is_positional) {
+            MemberDeltas members(out_);
+            write_each_field(before, after, [&](std::string_view name, bool has_changed) {
+                if (has_changed) {
+                    members.add_named(json_name<Owner>(case_name, name));
+                }
+            });
+            return members.finish();
+        }
+        std::size_t const start = out_.size();
+        ElementDeltas elements(out_);
+        write_each_field(before, after, [&](std::string_view, bool has_changed) {
+            if (shape.count > 1) { // A single field has no array around it.
+                elements.update(has_changed);
+            }
+        });
+        return shape.count > 1 ? elements.finish() : out_.size() != start;
+    }
+
+    template <class T> bool write_sum(T const& before, T const& after)
+    {
+        if (before.value.index() != after.value.index()) {
+            return replace(after);
+        }
+        MemberDeltas members(out_);
+        bool has_changed = false;
+        visit_case(after, [&]<class Case>(Case const& payload) {
+            has_changed = this->write_fields<T>(janus::as<Case>(before), payload, case_name(after));
+        });
+        if (has_changed && !TaggedInJson<T>) {
+            members.add_named(json_name<T>({}, case_name(after)));
+            members.finish();
+        }
+        return has_changed;
+    }
+
+    // Most maps keep their order, so entries are looked up only after the first key that differs.
+    // They are then matched by their JSON, because a type may call keys with different texts equal.
+    template <class T> bool write_map(T const& before, T const& after)
+    {
+        MemberDeltas members(out_);
+        auto old_entry = before.begin();
+        auto new_entry = after.begin();
+        for (; old_entry != before.end() && new_entry != after.end() &&
+               detail::identical(std::get<0>(*old_entry), std::get<0>(*new_entry));
+             ++old_entry, ++new_entry) {
+            if (write(std::get<1>(*old_entry), std::get<1>(*new_entry))) {
+                members.add(detail::api_key(std::get<0>(*new_entry)));
+            }
+        }
+        using Value = typename T::mapped_type;
+        HashMap<String, void const*> unmatched; // Each pointer is to a `Value`.
+        for (; old_entry != before.end(); ++old_entry) {
+            unmatched.set(detail::api_key(std::get<0>(*old_entry)), &std::get<1>(*old_entry));
+        }
+        for (; new_entry != after.end(); ++new_entry) {
+            String const key = detail::api_key(std::get<0>(*new_entry));
+            Value const& value = std::get<1>(*new_entry);
+            Option<void const*> const former = unmatched.remove(key);
+            if (former ? write(*static_cast<Value const*>(*former), value) : replace(value)) {
+                members.add(key.view());
+            }
+        }
+        for (auto const& [key, removed] : unmatched) {
+            out_ += "[]";
+            members.add(key.view());
+        }
+        return members.finish();
+    }
+
+    // Most changes are at one place, so only what lies between the equal ends is searched.
+    template <class T> bool write_list(T const& before, T const& after)
+    {
+        using Element = typename T::value_type;
+        bool const may_compare = compared_levels_ < max_compared_levels;
+        ElementDeltas elements(out_);
+        auto old_element = before.begin();
+        auto new_element = after.begin();
+        std::size_t equal_head = 0;
+        for (; may_compare && old_element != before.end() && new_element != after.end() &&
+               detail::identical(*old_element, *new_element);
+             ++old_element, ++new_element) {
+            ++equal_head;
+        }
+        std::vector<Element const*> old_rest;
+        std::vector<Element const*> new_rest;
+        for (; old_element != before.end(); ++old_element) {
+            old_rest.push_back(&*old_element);
+        }
+        for (; new_element != after.end(); ++new_element) {
+            new_rest.push_back(&*new_element);
+        }
+        std::size_t equal_tail = 0;
+        for (; may_compare && !old_rest.empty() && !new_rest.empty() &&
+               detail::identical(*old_rest.back(), *new_rest.back());
+             old_rest.pop_back(), new_rest.pop_back()) {
+            ++equal_tail;
+        }
+        std::vector<CommonRun> runs;
+        if (may_compare && old_rest.size() * new_rest.size() > 1) {
+            runs = detail::find_common_runs(hashes_of(old_rest), hashes_of(new_rest));
+        }
+        ++compared_levels_;
+        elements.keep(equal_head);
+        write_around_runs(elements, old_rest, new_rest, std::move(runs));
+        elements.keep(equal_tail);
+        --compared_levels_;
+        return elements.finish();
+    }
+
+    // Hashes the JSON, because that runs no code of the program and exists for every type.
+    template <class Element>
+    static std::vector<std::uint64_t> hashes_of(std::vector<Element const*> const& elements)
+    {
+        std::vector<std::uint64_t> hashes;
+        std::string text;
+        for (Element const* const element : elements) {
+            text.clear();
+            detail::write_api(text, *element);
+            hashes.push_back(std::hash<std::string>{}(text));
+        }
+        return hashes;
+    }
+
+    // The runs only decide which elements are compared, so a collision of hashes does no harm.
+    // Between two runs, elements are matched by position, and the rest is dropped or inserted.
+    template <class Element>
+    void write_around_runs(ElementDeltas& elements, std::vector<Element const*> const& before,
+                           std::vector<Element const*> const& after, std::vector<CommonRun> runs)
+    {
+        runs.push_back({before.size(), after.size(), 0});
+        std::size_t old_at = 0;
+        std::size_t new_at = 0;
+        auto const match = [&](std::size_t count) {
+            for (; count > 0; --count) {
+                elements.update(this->write(*before[old_at++], *after[new_at++]));
+            }
+        };
+        for (CommonRun const& run : runs) {
+            match(std::min(run.before - old_at, run.after - new_at));
+            elements.drop(run.before - std::exchange(old_at, run.before));
+            for (; new_at < run.after; ++new_at) {
+                detail::write_api(out_, *after[new_at]);
+                elements.insert();
+            }
+            match(run.length);
+        }
+    }
+
+    std::string& out_;
+    int compared_levels_ = 0; // the lists around the value that is being written
+};
+
+/// Appends a delta and returns true, or appends nothing if both values have the same JSON. A delta
+/// above `max_bytes` is replaced by the new value, because many small changes can be longer.
+template <class T>
+bool write_api_delta(std::string& out, T const& before, T const& after,
+                     std::size_t max_bytes = SIZE_MAX)
+{
+    std::size_t const start = out.size();
+    DeltaWriter writer(out);
+    bool const has_changed = writer.write(before, after);
+    if (out.size() - start > max_bytes) {
+        out.resize(start);
+        writer.replace(after);
+    }
+    return has_changed;
 }
 
 } // namespace detail
@@ -404,7 +515,8 @@ try {
 }
 
 /// Returns the delta that turns the JSON of `before` into that of `after`, which is `{}` if nothing
-/// has changed. Returns null if JavaScript would round a number in the delta.
+/// has changed. Returns null if JavaScript would round a number in the delta, and may do so for
+/// such a number in a list that has changed.
 template <class T> Option<String> api_delta(T const& before, T const& after)
 try {
     std::string out;

@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cmath>
 
+#include <fmt/format.h>
+
 #include "api/api_thresholds.hpp"
 
 namespace janus::detail {
@@ -100,6 +102,109 @@ bool try_write_growth(std::string& out, String const& before, String const& afte
     write_json_text(out, after.view().substr(kept));
     out += ']';
     return true;
+}
+
+void MemberDeltas::add(std::string_view quoted_key)
+{
+    out_.insert(end_, fmt::format("{}{}:", end_ == start_ ? '{' : ',', quoted_key));
+    end_ = out_.size();
+}
+
+void MemberDeltas::add_named(std::string_view name)
+{
+    std::string quoted;
+    write_json_text(quoted, name);
+    add(quoted);
+}
+
+bool MemberDeltas::finish()
+{
+    out_ += end_ == start_ ? "" : "}";
+    return end_ != start_;
+}
+
+void ElementDeltas::drop(std::size_t count)
+{
+    if (count == 0) {
+        return;
+    }
+    if (step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+        end_step();
+    }
+    step_.dropped += count;
+    has_changed_ = true;
+}
+
+void ElementDeltas::keep(std::size_t count)
+{
+    if (count != 0 && (!step_.deltas.empty() || !step_.items.empty())) {
+        end_step();
+    }
+    step_.kept += count;
+}
+
+void ElementDeltas::update(bool has_changed)
+{
+    if (!has_changed) {
+        return keep(1);
+    }
+    if (step_.kept != 0 || !step_.items.empty()) {
+        end_step();
+    }
+    move_appended_text(step_.deltas);
+}
+
+void ElementDeltas::insert()
+{
+    move_appended_text(step_.items);
+}
+
+bool ElementDeltas::finish()
+{
+    if (!has_changed_) {
+        return false;
+    }
+    // A client drops whatever follows the last step.
+    if (steps_.empty() || step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
+        end_step();
+    }
+    out_ += fmt::format("[{}]", steps_);
+    return true;
+}
+
+void ElementDeltas::end_step()
+{
+    std::string const kept =
+        step_.deltas.empty() ? fmt::to_string(step_.kept) : fmt::format("[{}]", step_.deltas);
+    steps_ +=
+        fmt::format("{}{},{},[{}]", steps_.empty() ? "" : ",", step_.dropped, kept, step_.items);
+    step_ = {};
+}
+
+void ElementDeltas::move_appended_text(std::string& list)
+{
+    list += list.empty() ? "" : ",";
+    list.append(out_, start_);
+    out_.resize(start_);
+    has_changed_ = true;
+}
+
+bool DeltaWriter::write_json_value(JsonValue const& before, JsonValue const& after)
+{
+    String const kind = after.kind();
+    if (before.kind() != kind) {
+        return replace(after);
+    }
+    if (kind == "object") {
+        return write(*before.as_object(), *after.as_object());
+    }
+    if (kind == "array") {
+        return write(*before.as_array(), *after.as_array());
+    }
+    if (kind == "string") {
+        return write(*before.as_string(), *after.as_string());
+    }
+    return before.to_text() != after.to_text() && replace(after);
 }
 
 } // namespace janus::detail

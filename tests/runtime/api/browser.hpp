@@ -44,15 +44,20 @@ inline JsonValue apply_delta(JsonValue const& value, JsonValue const& delta)
         return value.as_string() ? janus::to_json(*value.as_string() + *delta.at(1)->as_string())
                                  : corrupt;
     }
-    if (delta.len() != 3) {
+    if (delta.len() < 3) {
         return delta.at(0).unwrap_or(delta);
     }
     janus::List<JsonValue> elements;
-    for (std::int64_t i = 0; i < *delta.at(1)->as_int(); ++i) {
-        elements.push(value.at(*delta.at(0)->as_int() + i).unwrap_or(corrupt));
-    }
-    for (std::int64_t i = 0; i < delta.at(2)->len(); ++i) {
-        elements.push(*delta.at(2)->at(i));
+    for (std::int64_t step = 0, at = 0; step < delta.len(); step += 3) {
+        at += *delta.at(step)->as_int();
+        JsonValue const kept = *delta.at(step + 1);
+        for (std::int64_t i = 0; i < kept.as_int().unwrap_or(kept.len()); ++i) {
+            JsonValue const element = value.at(at++).unwrap_or(corrupt);
+            elements.push(kept.at(i) ? apply_delta(element, *kept.at(i)) : element);
+        }
+        for (std::int64_t i = 0; i < delta.at(step + 2)->len(); ++i) {
+            elements.push(*delta.at(step + 2)->at(i));
+        }
     }
     return janus::to_json(elements);
 }

@@ -1,5 +1,7 @@
 // Tests the JSON of values and of their changes.
 
+#include <random>
+
 #include <catch2.hpp>
 
 #include "browser.hpp"
@@ -19,8 +21,34 @@ template <class T> std::string delta_for(T const& before, T const& after)
 {
     std::string const delta = janus::api_delta(before, after)->to_std();
     CHECK(apply_delta(parsed(json_for(before)), parsed(delta)) == parsed(json_for(after)));
+    // A feed adds up deltas to learn when a view may have become too large.
+    CHECK(json_for(after).size() <= json_for(before).size() + delta.size());
     return delta;
 }
+
+template <class T> T collection_of(std::vector<typename T::value_type> const& elements)
+{
+    T made;
+    for (auto const& element : elements) {
+        janus::detail::add_element(made, element);
+    }
+    return made;
+}
+
+/// Counts how often it is read.
+struct Counted {
+    static inline std::size_t reads = 0;
+
+    int number = 0;
+    janus::List<Counted> parts = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        ++reads;
+        archive& boost::serialization::make_nvp("parts", parts);
+        archive& boost::serialization::make_nvp("number", number);
+    }
+};
 
 } // namespace
 
@@ -44,9 +72,15 @@ TEST_CASE("a delta has only what has changed", "[api]")
 {
     using Numbers = janus::List<int>;
     CHECK(delta_for(Numbers{1, 2, 3}, Numbers{2, 3, 4}) == "[1,2,[4]]");
-    CHECK(delta_for(Numbers{1, 1, 2}, Numbers{1, 2, 5}) == "[1,2,[5]]");
-    CHECK(delta_for(Numbers{1, 2, 3}, Numbers{1, 3}) == "[0,1,[3]]");
-    CHECK(delta_for(Numbers{1}, Numbers{}) == "[0,0,[]]");
+    CHECK(delta_for(Numbers{1, 1, 2}, Numbers{1, 2, 5}) == "[0,1,[],1,1,[5]]");
+    CHECK(delta_for(Numbers{1, 2, 3}, Numbers{1, 3}) == "[0,1,[],1,1,[]]");
+    CHECK(delta_for(Numbers{1, 2, 3}, Numbers{1, 7, 3, 4}) == "[0,1,[],0,[7],[],0,1,[4]]");
+    CHECK(delta_for(std::tuple(1, Numbers{1}), std::tuple(1, Numbers{1, 2})) ==
+          "[0,1,[],0,[[0,1,[2]]],[]]");
+    CHECK(delta_for(std::array{1, 2}, std::array{1, 2}) == "{}");
+    CHECK(delta_for(parsed(R"({"a":[1,{"b":2}],"c":{}})"), parsed(R"({"a":[{"b":2}],"c":[]})")) ==
+          R"({"a":[1,1,[]],"c":[[]]})");
+    CHECK(delta_for(Numbers{1}, Numbers{}) == "[1,0,[]]");
     CHECK(delta_for(String("once upon"), String("once upon a time")) == R"(["+"," a time"])");
     CHECK(delta_for(String("once upon \xC3"), String("once upon \xC3\xA9")) == "\"once upon é\"");
     CHECK(delta_for(janus::Option<Numbers>(), janus::Option<Numbers>(Numbers{})) == "[[]]");
@@ -58,6 +92,77 @@ TEST_CASE("a delta has only what has changed", "[api]")
     using Framing = janus::NetFraming;
     CHECK(delta_for(Framing{Framing::length{1}}, Framing{Framing::length{2}}) == R"({"length":2})");
     CHECK(delta_for(Framing{Framing::raw{}}, Framing{Framing::length{2}}) == R"([{"length":2}])");
+}
+
+TEST_CASE("editing a few entries of 10,000 sends at most 1 kB", "[api]")
+{
+    // `make` returns the entry with a number.
+    auto const check = []<class T>(std::type_identity<T>, auto make, auto shown) {
+        std::vector<typename T::value_type> entries;
+        for (int number = 0; number < 10'000; ++number) {
+            entries.push_back(make(number));
+        }
+        auto const before = shown(collection_of<T>(entries));
+        entries[5'000] = make(10'000);
+        CHECK(janus::api_delta(before, shown(collection_of<T>(entries)))->len() <= 100);
+        entries.erase(entries.begin() + 7'000);
+        entries.insert(entries.begin() + 3'000, make(10'001));
+        entries.insert(entries.begin() + 100, {make(10'002), make(10'003)});
+        entries[9'000] = make(10'004);
+        entries.erase(entries.begin(), entries.begin() + 10);
+        CHECK(delta_for(before, shown(collection_of<T>(entries))).size() <= 1'000);
+    };
+    auto const board = [](int number) { return Board{number, {{"ann", "a note"}}}; };
+    auto const entry = [](int number) { return std::tuple(number, number); };
+    auto const coin = [random = std::mt19937(1)](int) mutable { return random() % 2 == 0; };
+    auto const mostly_zero = [](int number) { return number % 500 == 0 ? 1 : 0; };
+    auto const as_json = [](auto const& value) { return janus::to_json(value); };
+    check(std::type_identity<janus::List<Board>>(), board, std::identity());
+    check(std::type_identity<janus::List<bool>>(), coin, std::identity());
+    check(std::type_identity<janus::Deque<int>>(), mostly_zero, std::identity());
+    check(std::type_identity<janus::Set<int>>(), std::identity(), std::identity());
+    check(std::type_identity<janus::HashMap<int, int>>(), entry, std::identity());
+    check(std::type_identity<janus::Set<int>>(), std::identity(), as_json);
+}
+
+TEST_CASE("a client reaches the new list after any edits", "[api]")
+{
+    using Row = janus::List<int>;
+    std::mt19937 random(1);
+    for (int round = 0; round < 300; ++round) {
+        auto const row = [&, kinds = 1 + random() % 20] {
+            return collection_of<Row>(
+                std::vector(random() % 3, static_cast<int>(random() % kinds)));
+        };
+        std::vector<Row> rows(random() % 80);
+        std::ranges::generate(rows, row);
+        auto const before = collection_of<janus::List<Row>>(rows);
+        for (auto edits = random() % 8; edits > 0; --edits) {
+            auto const at = rows.begin() + static_cast<int>(random() % (rows.size() + 1));
+            auto const removed =
+                std::min<std::ptrdiff_t>(static_cast<int>(random() % 3), rows.end() - at);
+            rows.insert(rows.erase(at, at + removed), random() % 3, row());
+        }
+        delta_for(before, collection_of<janus::List<Row>>(rows));
+    }
+}
+
+TEST_CASE("a delta reads each element a few times, however deep it is", "[api]")
+{
+    constexpr std::size_t count = 1'000;
+    // The first and the last element of every level differ between two versions.
+    auto const tree = [](int version) {
+        Counted made{0, collection_of<janus::List<Counted>>(std::vector<Counted>(count))};
+        for (int level = 0; level < 100; ++level) {
+            made = {version, {{version}, made, {version}}};
+        }
+        return made;
+    };
+    Counted const before = tree(1);
+    Counted const after = tree(2);
+    Counted::reads = 0;
+    REQUIRE(janus::api_delta(before, after).is_some());
+    CHECK(Counted::reads < 50 * count);
 }
 
 } // namespace api_test

@@ -172,6 +172,23 @@ tests({
     await once(record.sockets[0], "close");
     assert.equal(record.sent.at(-1)[0], "unsubscribe");
   },
+  async "a change in the middle of a list leaves the other elements as they are"() {
+    const record = recording(), table = as("ann", record).Table("lists");
+    const children = Array.from({ length: 10_000 }, (_, at) => ({ Pair: [at, "a text"] }));
+    const update = async () => {
+      await table.note("list", { Node: { children } });
+      return (await table.notes().refresh()).list.Node.children;
+    };
+    await table.join();
+    const before = await update();
+    children[5000] = { Pair: [5000, "another text"] };
+    children.splice(7000, 1);
+    children.splice(100, 0, { Leaf: NaN });
+    const after = await update();
+    assert.deepEqual(plain(after), children);
+    assert.equal(new Set([...before, ...after]).size, before.length + 2);
+    assert(JSON.stringify(record.received.findLast(([id]) => typeof id === "number")).length <= 1000);
+  },
   async "a view continues with a delta after its connection breaks"() {
     const record = recording(), table = as("ann", record).Table("views"), log = follow(table.log());
     await table.play({ card: ace });

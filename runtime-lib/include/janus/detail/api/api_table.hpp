@@ -97,7 +97,8 @@ inline constexpr ApiValueType api_value_type{
     wire_type<T>, []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
     [](std::string& out, void const* value) { write_api(out, *static_cast<T const*>(value)); },
     [](std::string& out, void const* before, void const* after) {
-        return write_api_delta(out, *static_cast<T const*>(before), *static_cast<T const*>(after));
+        return write_api_delta(out, *static_cast<T const*>(before), *static_cast<T const*>(after),
+                               max_api_bytes);
     },
     [](void const* value) { return sizeof(T) + footprint(*static_cast<T const*>(value)); }};
 
