@@ -22,10 +22,10 @@ enum class Direction : std::uint8_t { to_server, to_client };
 
 /// These names belong to JavaScript, to our client or to the clients of well-known generators.
 constexpr std::string_view reserved_names =
-    " AbortController AbortSignal Api ApiAttempt ApiCallEnd ApiClient ApiError ApiFloatMembers "
-    "ApiFloats ApiLimits ApiLink ApiSocket ApiTarget ApiTimer ApiView Array Blob Boolean "
-    "ConnectOptions Date Error File Function Headers JSON Map Math Number Object Options Partial "
-    "Promise Record Request Response ReturnType Set String Symbol URL View ViewState ";
+    " AbortController AbortSignal Api ApiAttempt ApiCallEnd ApiClient ApiError ApiLimits ApiLink "
+    "ApiShape ApiShapes ApiSocket ApiTarget ApiTimer ApiView Array Blob Boolean ConnectOptions "
+    "Date Error File Function Headers JSON Map Math Number Object Options Partial Promise Record "
+    "Request Response ReturnType Set String Symbol URL View ViewState ";
 
 /// Turns a text such as "shop/cart" or "[i64]" into "ShopCart" or "I64".
 std::string capitalised_words(std::string_view text)

@@ -98,7 +98,7 @@ public:
         for (Grain const& grain : description_.grains) {
             text += interface_text(grain) + "\n";
         }
-        text += api_interface_text() + "\n»" + connect_text() + "\n" + floats_table_text();
+        text += api_interface_text() + "\n»" + connect_text() + "\n" + shapes_table_text();
         for (char const* const part : {"interface", "values", "calls", "views", "link"}) {
             text += "\n" + std::string(embedded_template(fmt::format("{}.ts.in", part)));
         }
@@ -282,7 +282,7 @@ private:
         if (has_object) {
             parameters = {is_optional ? "args = {}" : "args"};
         }
-        std::string const places = floats(operation.reply);
+        std::string const places = shape_text(operation.reply);
         return fmt::format(
             "      {}: ({}) => client.{}([{}, [{}], {}, {}]{}),\n",
             property_name(method_name(grain, operation)), fmt::join(parameters, ", "),
@@ -321,37 +321,39 @@ private:
         return text + "    close: () => client.close(),\n  };\n}\n";
     }
 
-    bool has_floats(Shape const& shape, std::set<std::string>& seen) const
+    bool has_floats_or_maps(Shape const& shape, std::set<std::string>& seen) const
     {
         if (shape.kind == Shape::Kind::named) {
             return seen.insert(shape.text).second &&
-                   has_floats(description_.definitions.at(shape.text).shape, seen);
+                   has_floats_or_maps(description_.definitions.at(shape.text).shape, seen);
         }
-        if (shape.kind == Shape::Kind::map) {
-            return has_floats(shape.parts[1], seen);
-        }
-        auto const test = [&](Shape const& part) { return has_floats(part, seen); };
-        return shape.kind == Shape::Kind::floating || std::ranges::any_of(shape.parts, test) ||
+        auto const test = [&](Shape const& part) { return has_floats_or_maps(part, seen); };
+        return shape.kind == Shape::Kind::floating || shape.kind == Shape::Kind::map ||
+               std::ranges::any_of(shape.parts, test) ||
                std::ranges::any_of(shape.members, test, &Member::shape);
     }
 
-    /// Returns the `ApiFloats` for the shape, or an empty string if it has no floats.
-    std::string floats(Shape const& shape) const
+    /// Returns the client's `ApiShape`, or an empty string if there are no floats and no maps.
+    std::string shape_text(Shape const& shape) const
     {
         using enum Shape::Kind;
-        if (std::set<std::string> seen; !has_floats(shape, seen)) {
+        if (std::set<std::string> seen; !has_floats_or_maps(shape, seen)) {
             return {};
         }
         if (shape.kind == floating || shape.kind == named) {
             return shape.kind == floating ? "true" : literal(shape.text);
         }
-        if (shape.kind == option || shape.kind == list || shape.kind == map) {
-            std::string const inner = floats(shape.parts.back());
-            return shape.kind == option ? inner : "[" + inner + "]";
+        if (shape.kind == option) {
+            return shape_text(shape.parts[0]);
+        }
+        if (shape.kind == list || shape.kind == map) {
+            std::string const inner = shape_text(shape.parts.back());
+            return fmt::format(R"(["{}"{}])", shape.kind == list ? "list" : "map",
+                               inner.empty() ? "" : ", " + inner);
         }
         Texts members;
         auto const add = [&](std::string const& name, Shape const& part) {
-            if (std::string const inner = floats(part); !inner.empty()) {
+            if (std::string const inner = shape_text(part); !inner.empty()) {
                 members.push_back(property_name(name) + ": " + inner);
             }
         };
@@ -367,19 +369,20 @@ private:
                 add(part.case_name, is_tagged ? part : part.members[0].shape);
             }
         }
-        return is_tagged ? fmt::format("[{}, {}]", literal(shape.text), braced(members, ", "))
-                         : braced(members, ", ");
+        return is_tagged
+                   ? fmt::format(R"(["tag", {}, {}])", literal(shape.text), braced(members, ", "))
+                   : braced(members, ", ");
     }
 
-    std::string floats_table_text() const
+    std::string shapes_table_text() const
     {
         std::string rows;
         for (auto const& [name, definition] : description_.definitions) {
-            if (std::string const places = floats(definition.shape); !places.empty()) {
+            if (std::string const places = shape_text(definition.shape); !places.empty()) {
                 rows += fmt::format("\n  {}: {},", name, places);
             }
         }
-        return fmt::format("const floatsByType«: ApiFloatMembers» = {{{}{}}};\n", rows,
+        return fmt::format("const shapesByType«: ApiShapes» = {{{}{}}};\n", rows,
                            rows.empty() ? "" : "\n");
     }
 

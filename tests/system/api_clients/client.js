@@ -172,6 +172,19 @@ tests({
     await once(record.sockets[0], "close");
     assert.equal(record.sent.at(-1)[0], "unsubscribe");
   },
+  async "only maps lack a prototype, also after a delta"() {
+    const table = as("ann").Table("prototypes"), prototypes = (...values) => values.map(Object.getPrototypeOf);
+    await table.join();
+    for (const children of [[{ Leaf: 1 }], [{ Leaf: Infinity }]]) {
+      await table.note("__proto__", { Node: { children } });
+      for (const notes of [await table.notes().refresh(), await table.notes().get()]) {
+        assert.deepEqual(prototypes(notes), [null]);
+        assert.deepStrictEqual(notes["__proto__"], { Node: { children } });
+      }
+    }
+    const log = await table.log().get();
+    assert.deepEqual(prototypes(log, log.items[0], await table.counts().get()), [Object.prototype, Object.prototype, null]);
+  },
   async "a change in the middle of a list leaves the other elements as they are"() {
     const record = recording(), table = as("ann", record).Table("lists");
     const children = Array.from({ length: 10_000 }, (_, at) => ({ Pair: [at, "a text"] }));

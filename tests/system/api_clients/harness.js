@@ -23,7 +23,7 @@ function follow(view) {
   return { states, stop, until };
 }
 
-// Gives the objects of a client's value their prototypes back, so that it can be compared.
+// Gives the maps in a client's value their prototypes back, so that it can be compared.
 const plain = (value) => structuredClone(value);
 
 module.exports = { ...programs, follow, generate, plain, service: `${__dirname}/service.jan` };

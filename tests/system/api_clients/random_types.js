@@ -45,7 +45,8 @@ function generator(seed) {
     () => scalar("Bytes", ["", "AA==", "AAEC", "AAEC/w=="]),
     () => scalar("Timestamp", [0, -1, 1700000000000.123]),
     () => scalar("Duration", [0, 1.5, -20, 86400000]),
-    () => scalar("JsonValue", [null, 1, "NaN", [], [[]], [1, 2, []], ["+", "a"], {}, { a: [] }, { a: { b: 1 } }]),
+    () => scalar("JsonValue", [null, 1, "NaN", [], [[]], [1, 2, []], ["+", "a"], {}, { a: [] }, { a: { b: 1 } },
+      JSON.parse('{"a": 1, "__proto__": {"b": 1}}'), JSON.parse('{"__proto__": {"b": 2}}')]),
     () => scalar(declare((name) => `flags ${name} { Read, Write }`), ["none", "Read", "Write", "Read | Write"]),
   ];
 
