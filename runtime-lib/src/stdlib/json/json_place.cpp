@@ -141,10 +141,13 @@ float JsonPlace::single_precision() const
 
 i128 JsonPlace::integer(std::size_t bytes, bool is_signed) const
 {
-    i128 number = value.as_int().unwrap_or(0);
+    Option<std::int64_t> const whole = value.as_int();
+    i128 number = whole.unwrap_or(0);
     if (api != nullptr) {
-        number = static_cast<i128>(wide_integer(true));
-    } else if (value.as_int().is_none()) {
+        if (whole.is_none() || !api->can_write(*whole)) {
+            number = static_cast<i128>(wide_integer(true));
+        }
+    } else if (whole.is_none()) {
         std::string const text = value.to_text().to_std();
         std::uint64_t large = 0;
         auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), large);
