@@ -187,7 +187,7 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored)
 bool has_stored_replies(StoreRow const& row)
 {
     auto const replies = detail::decode_replies(row.bytes);
-    return replies.is_some() && !replies->by_key.is_empty();
+    return replies.is_some() && !replies->is_empty();
 }
 
 bool keep_only_posts(StoreRow& row)

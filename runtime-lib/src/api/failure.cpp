@@ -139,9 +139,15 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
         throw ApiFailure{422, "StaleSequence", "this client has used a higher number", true};
     case ApiOutcome::reply_not_stored:
         throw ApiFailure{422, "ReplyNotStored",
-                         "the call has taken effect, but its reply was too large to keep", true};
+                         "a call with this key has run, but the grain no longer has its reply",
+                         true};
+    case ApiOutcome::forgotten:
+        throw ApiFailure{
+            422, "CallForgotten",
+            "the grain can no longer tell whether this call has run; read a view to find out",
+            true};
     case ApiOutcome::over_quota:
-        throw ApiFailure::too_many("the grain stores 64 KiB of replies for this caller");
+        throw ApiFailure::too_many("the grain cannot remember further keys until some expire");
     case ApiOutcome::key_not_supported:
         throw ApiFailure::bad_request(
             "this grain is not stored after every turn, so call it without a key");

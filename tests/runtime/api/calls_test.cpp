@@ -134,47 +134,6 @@ TEST_CASE("a stored reply precedes the hook, and only its own caller gets it", "
     CHECK(room_counts.handlers == 3); // it has not got the reply for bob
 }
 
-TEST_CASE("a client keeps one entry, and a caller has a share of the entries", "[api]")
-{
-    Site site(1, {.rate = 1'000'000});
-    String const long_id(std::string(200, 'c'));
-    int calls = 0;
-    while (calls < 300 && site.act("ann", "", 0, sequence(calls + 1, long_id)) == "200 0") {
-        ++calls;
-    }
-    CHECK(calls == 300);
-    int clients = 0;
-    auto const call_anew = [&] {
-        return site.act("ann", "", 0, sequence(1, long_id + janus::to_text(clients)));
-    };
-    while (clients < 300 && call_anew() == "200 0") {
-        ++clients;
-    }
-    CHECK(clients > 150);
-    CHECK(call_anew() == "429 TooManyRequests");
-    CHECK(site.act("ann", "", 0, sequence(1'000, long_id)) == "200 0");
-    CHECK(site.act("root", "", 0, sequence(1)) == "200 0");
-    site.pass(janus::minutes(61));
-    CHECK(call_anew() == "200 0");
-}
-
-TEST_CASE("large replies lock out neither their caller nor others", "[api]")
-{
-    Site site;
-    auto const call = [&](std::int64_t page, std::int64_t size) {
-        return site.post("Room/ann/Echo", "ann", fmt::format(R"({{"number":{}}})", size),
-                         sequence(1, janus::to_text(page)));
-    };
-    for (std::int64_t page = 0; page < 30; ++page) {
-        CHECK(call(page, page < 6 ? 900'000 : 10'000).starts_with("200 "));
-    }
-    CHECK(call(0, 900'000) == "422 ReplyNotStored");
-    CHECK(call(10, 10'000) == "422 ReplyNotStored");
-    CHECK(call(29, 10'000).starts_with("200 "));
-    CHECK(room_counts.handlers == 30);
-    CHECK(site.act("root", "", 0, sequence(1)) == "200 0");
-}
-
 namespace {
 
 struct Host final : janus::Supervisor {

@@ -205,6 +205,12 @@ inline void Room::act(Request<std::int64_t>& request)
     if (verb == "lock") {
         return request.reply.fail(locked_error(request.number, rest));
     }
+    if (verb == "object") {
+        String const field(std::string(static_cast<std::size_t>(request.number), 'x'));
+        janus::AskError const error{janus::AskError::Deadlock{field}};
+        return request.reply.fail(
+            janus::AskError{janus::AskError::Failed{"not_yours", {error, {}, false}}});
+    }
     if (verb == "busy") {
         return request.reply.fail(janus::AskError{janus::AskError::Overloaded{}});
     }

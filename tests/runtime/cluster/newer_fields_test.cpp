@@ -112,6 +112,8 @@ StoredReplies sample_replies(std::int64_t now)
     auto const expiry = janus::Timestamp::from_milliseconds(now) + janus::hours(1);
     StoredReplies replies;
     replies.by_key.set(CallKey{"key"}, StoredReply{{}, 0, expiry, TurnOutcome::replied({})});
+    replies.tombstones = {.buckets_per_kind = 1, .expires_at = expiry};
+    replies.tombstones.buckets.set(0, {});
     return replies;
 }
 

@@ -1,5 +1,4 @@
-// What an exposed call adds to the grain's queue of calls: its authorisation, and the limit on the
-// share that one caller has in the stored replies.
+// What an exposed call adds to the grain's queue of calls, which is mainly its authorisation.
 
 #include "activation/incarnation.hpp"
 #include "api/api_bugs.hpp"
@@ -10,16 +9,9 @@ namespace janus::detail {
 
 namespace {
 
-// Our clients stop repeating a call after this time.
-constexpr Duration max_repetition_time = minutes(10);
-constexpr Duration sequence_retention = max_repetition_time + minutes(5);
 // Other clients do not say that a call is a repetition, so their calls count as recovered work for
 // this long after a process has been lost.
 constexpr Duration usual_repetition_time = seconds(10);
-constexpr std::size_t max_bytes_of_caller = 64 * 1024;
-constexpr std::size_t max_reply_size = max_bytes_of_caller / 4;
-// Dropping a smaller reply would save little, because the key and the request stay.
-constexpr std::size_t min_dropped_reply_size = 512;
 
 ApiCall& api_call_in(Envelope& request)
 {
@@ -48,8 +40,11 @@ public:
 
 private:
     bool has_stored_outcome() const;
-    bool try_authorize();
-    CallKey own_key() const { return {call_.key, call_.caller.id, call_.sequence != 0}; }
+    CallHistory history() const;
+    CallKey own_key() const
+    {
+        return with_bounded_caller({call_.key, call_.caller.id, call_.sequence != 0});
+    }
     void reject(ApiOutcome outcome) { call_.reply.send(ApiReply{outcome}); }
 
     GrainActivation& grain_;
@@ -71,6 +66,7 @@ CallTerms PendingExposedCall::terms() const
             .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
             .sequence = call_.sequence,
             .client_digest = call_.client_digest,
+            .age = call_.age.unwrap_or(sequence_retention),
             .retention = call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
             .repeated_since = repeated_since,
             .is_exposed = true,
@@ -98,19 +94,35 @@ bool PendingExposedCall::has_stored_outcome() const
     return known.is_some() && known->sequence >= call_.sequence;
 }
 
+// Returns what the tombstones say about a call that has no stored reply.
+CallHistory PendingExposedCall::history() const
+{
+    auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
+    if (call_.key.is_empty() || stored == nullptr || stored->replies().contains(own_key())) {
+        return CallHistory::is_new;
+    }
+    auto const now = Timestamp::from_milliseconds(wall_time(grain_).millis());
+    return stored->history_of(own_key(), call_.sequence, terms().age, now);
+}
+
+// A call that may have run is not denied, because a denial says that it has had no effect.
 bool PendingExposedCall::try_deny()
 {
     if (has_stored_outcome()) {
         return false;
     }
+    if (CallHistory const known = history(); known != CallHistory::is_new) {
+        send_denial(grain_, [&] { refuse(refusal_for(known)); });
+        return true;
+    }
     if (load() == nullptr) {
         send_denial(grain_, [this] { reject(ApiOutcome::unknown_case); });
         return true;
     }
-    return !try_authorize();
+    return !try_admit();
 }
 
-bool PendingExposedCall::try_authorize()
+bool PendingExposedCall::try_admit()
 {
     bool const is_allowed = loaded_->authorize(grain_, call_.caller) ||
                             grain_.runtime().should_inject(bugs::runs_denied_call);
@@ -120,49 +132,13 @@ bool PendingExposedCall::try_authorize()
     return is_allowed;
 }
 
-bool PendingExposedCall::try_admit()
-{
-    if (!try_authorize()) {
-        return false;
-    }
-    auto const* const replies = grain_.incarnation().state().hidden.find<ReplyState>();
-    if (!call_.key.is_empty() && replies != nullptr &&
-        replies->other_bytes_of_caller(own_key()) >= max_bytes_of_caller) {
-        reject(ApiOutcome::over_quota);
-        return false;
-    }
-    return true;
-}
-
-// Large replies are dropped from the entry or from the caller's other entries, so that they lock
-// out neither the caller nor others.
+// After an error that is not stored, the client gets status 503 and repeats the call.
 void PendingExposedCall::store(ReplyState& replies, CallKey const& key, StoredReply entry)
 {
-    if (AskError const* const error = entry.outcome->refusal()) {
-        if (holds<AskError::Failed>(*error)) {
-            // A client gets only the name of an error, whose fields may be large.
-            entry.outcome = TurnOutcome::refused(AskError{AskError::Failed{error->name()}});
-        } else if (!error->maybe_executed() && !holds<AskError::Unhandled>(*error)) {
-            return; // the client gets status 503, and repeats the call
-        }
+    if (AskError const* const error = entry.outcome->refusal();
+        error == nullptr || error->maybe_executed() || holds<AskError::Unhandled>(*error)) {
+        replies.set(key, std::move(entry));
     }
-    if (entry.value_bytes() > max_reply_size) {
-        entry.outcome = none;
-    }
-    if (entry.value_bytes() > min_dropped_reply_size &&
-        replies.other_bytes_of_caller(key) > max_reply_size) {
-        std::vector<std::pair<CallKey, StoredReply>> large;
-        for (auto const& [other, stored] : replies.replies()) {
-            if (stored.value_bytes() > min_dropped_reply_size && other.caller == key.caller) {
-                large.emplace_back(other, stored);
-            }
-        }
-        for (auto& [other, stored] : large) {
-            stored.outcome = none;
-            replies.set(other, std::move(stored));
-        }
-    }
-    replies.set(key, std::move(entry));
 }
 
 void PendingExposedCall::refuse(CallRefusal reason)
@@ -176,6 +152,10 @@ void PendingExposedCall::refuse(CallRefusal reason)
         return reject(ApiOutcome::stale_sequence);
     case CallRefusal::reply_not_stored:
         return reject(ApiOutcome::reply_not_stored);
+    case CallRefusal::forgotten:
+        return reject(ApiOutcome::forgotten);
+    case CallRefusal::no_space:
+        return reject(ApiOutcome::over_quota);
     case CallRefusal::unreadable:
         return reject(ApiOutcome::unknown_case);
     case CallRefusal::quarantined:

@@ -21,6 +21,7 @@ enum class ApiOutcome : std::uint8_t {
     too_large,
     unknown_case, ///< The host runs a version that cannot read the message or does not expose it.
     reply_not_stored,
+    forgotten, ///< The grain can no longer tell whether an earlier attempt has run.
 };
 
 struct ApiReply {
@@ -53,6 +54,8 @@ struct ApiCall {
     Reply<ApiReply> reply = {};
     WaitingMark waiting = {};
     Bytes client_digest = {}; ///< See `StoredReply`. It is empty for a call without a key.
+    /// The time from the client's first attempt to this one, or null if that is unknown.
+    Option<Duration> age = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -63,6 +66,7 @@ struct ApiCall {
         archive& stored_field("is_repeated", is_repeated, "#5");
         archive& stored_field("reply", reply, "#6");
         archive& stored_field("client_digest", client_digest, "#7");
+        archive& stored_field("age", age, "#8");
     }
 };
 

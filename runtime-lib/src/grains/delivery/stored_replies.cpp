@@ -6,6 +6,15 @@
 
 namespace janus::detail {
 
+bool StoredTombstones::try_expire(Timestamp now)
+{
+    if (is_empty() || expires_at > now) {
+        return false;
+    }
+    *this = {};
+    return true;
+}
+
 Option<StoredReplies> decode_replies(std::string_view state)
 {
     StoredReplies replies;

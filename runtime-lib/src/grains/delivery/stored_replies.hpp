@@ -16,8 +16,9 @@ namespace janus::detail {
 /// share one with the program.
 struct CallKey {
     String text;
-    Option<String> caller = {}; ///< Is set for an exposed call.
-    bool is_client_id = false;  ///< The text names a client that numbers its calls.
+    Option<String> caller = {};      ///< Is set for an exposed call.
+    bool is_client_id = false;       ///< The text names a client that numbers its calls.
+    bool is_caller_digested = false; ///< `caller` is the digest of a long id.
 
     friend bool operator==(CallKey const&, CallKey const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -25,6 +26,7 @@ struct CallKey {
         archive& stored_field("text", text, "#1");
         archive& stored_field("caller", caller, "#2");
         archive& stored_field("is_client_id", is_client_id, "#3");
+        archive& stored_field("is_caller_digested", is_caller_digested, "#4");
     }
 };
 
@@ -32,16 +34,11 @@ struct StoredReply {
     Bytes request;              ///< Tells a repetition from another request; see `record_request`.
     std::uint64_t sequence = 0; ///< The number of a client's call, or 0.
     Timestamp expires_at;
-    Option<TurnOutcome> outcome; ///< Is null if the reply was too large to be kept.
+    Option<TurnOutcome> outcome; ///< Is null only in older rows, for a large reply.
     /// The digest of an exposed call as its client has written it, or empty. Unlike `request`, it
     /// covers the arguments that an older front end has dropped.
     Bytes client_digest = {};
     NewerFields newer = {};
-
-    std::size_t value_bytes() const
-    {
-        return outcome && outcome->reply() != nullptr ? outcome->reply()->view().size() : 0;
-    }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -54,16 +51,55 @@ struct StoredReply {
     }
 };
 
+/// The exposed calls whose replies have been evicted. `TombstoneBucket` reads and changes it.
+struct StoredTombstones {
+    struct Bucket {
+        Bytes packed;
+        Timestamp watermark; ///< No tombstone that was dropped had to be kept beyond this time.
+        NewerFields newer = {};
+
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& stored_field("packed", packed, "#1");
+            archive& stored_field("watermark", watermark, "#2");
+            newer.serialize_with(archive);
+        }
+    };
+
+    Bytes salt = {}; ///< Keeps a caller from choosing keys that collide with those of another.
+    std::uint32_t buckets_per_kind = 0;
+    Timestamp expires_at = {}; ///< When the last of the evicted replies would have expired.
+    HashMap<std::uint32_t, Bucket> buckets = {};
+    NewerFields newer = {};
+
+    bool is_empty() const { return buckets.is_empty(); }
+    /// Empties the table if all of it has expired, and returns whether it has done so.
+    bool try_expire(Timestamp now);
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("salt", salt, "#1");
+        archive& stored_field("buckets_per_kind", buckets_per_kind, "#2");
+        archive& stored_field("expires_at", expires_at, "#3");
+        archive& stored_field("buckets", buckets, "#4");
+        newer.serialize_with(archive);
+    }
+};
+
 struct StoredReplies {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@replies");
 
     HashMap<CallKey, StoredReply> by_key; ///< The oldest reply is first.
+    StoredTombstones tombstones = {};
     NewerFields newer = {};
+
+    bool is_empty() const { return by_key.is_empty() && tombstones.is_empty(); }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("by_key", by_key, "#1");
+        archive& stored_field("tombstones", tombstones, "#2");
         newer.serialize_with(archive);
     }
 };

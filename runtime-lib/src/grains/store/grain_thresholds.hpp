@@ -67,6 +67,12 @@ struct GrainThresholds {
     // -- keys
     /// A larger request is stored as digests, so that it takes no more of the space for keys.
     static constexpr Threshold max_recorded_request_bytes{128, 0, Threshold::pacing};
+    /// The callers of a grain's exposed cases share this space for their replies.
+    static constexpr Threshold max_exposed_reply_bytes{2 << 20, 0, Threshold::pacing};
+    /// Idempotency keys and clients each have this many buckets of tombstones, which makes 4 MiB.
+    static constexpr Threshold tombstone_buckets{2'048, 1, Threshold::pacing};
+    /// A bucket of this size takes no further tombstones. Each eviction stores one bucket.
+    static constexpr Threshold tombstone_bucket_bytes{1'024, 64, Threshold::pacing};
 
     // -- workflows and the quarantine
     /// Further effects of one type of workflow on a node wait for a permit.

@@ -52,11 +52,13 @@ private:
     GrainState& state() const { return grain_.incarnation().state(); }
     ReplyState& replies() const { return state().ensure_field<ReplyState>(); }
     bool stores_each_turn() const { return grain_.type().persist == Persist::turn; }
+    Timestamp wall_now() const { return Timestamp::from_milliseconds(wall_time(grain_).millis()); }
     static Behaviour no_turn() { co_return; }
     void expire_replies();
     void take_from_mailbox();
     Progress examine(QueuedCall& call);
     bool try_repeat_reply(QueuedCall& call, Envelope* message);
+    bool try_refuse_evicted(QueuedCall& call);
     Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const;
     AttemptVerdict request_attempt(QueuedCall& call);
     void record(TurnOutcome outcome);
@@ -125,7 +127,7 @@ void CallQueue::add_to_commit(Commit& commit)
 void CallQueue::expire_replies()
 {
     if (auto* const field = state().hidden.find<ReplyState>()) {
-        field->expire(Timestamp::from_milliseconds(wall_time(grain_).millis()));
+        field->expire(wall_now());
     }
     next_expiry_ = grain_.now() + key_expiry_interval;
 }
@@ -192,7 +194,7 @@ CallQueue::Progress CallQueue::examine(QueuedCall& call)
         return refuse(CallRefusal::key_not_supported);
     }
     Envelope* const message = call.pending->load();
-    if (call.key.is_some() && try_repeat_reply(call, message)) {
+    if (call.key.is_some() && (try_repeat_reply(call, message) || try_refuse_evicted(call))) {
         return Progress::ended;
     }
     if (message == nullptr) {
@@ -208,6 +210,10 @@ CallQueue::Progress CallQueue::examine(QueuedCall& call)
     if (Option<AskError> const error = find_overload(call, *message)) {
         call.pending->fail(*error);
         return Progress::ended;
+    }
+    // A grain without space refuses new keys, because forgetting an old one could repeat its call.
+    if (call.key.is_some() && !replies().has_space_for(*call.key, wall_now())) {
+        return refuse(CallRefusal::no_space);
     }
     AttemptVerdict const verdict = request_attempt(call);
     if (verdict > AttemptVerdict::run) {
@@ -248,7 +254,21 @@ bool CallQueue::try_repeat_reply(QueuedCall& call, Envelope* message)
     return true;
 }
 
-// A grain without space refuses new keys, because forgetting an old one could repeat its call.
+// Returns false if the call is new. A key's reply is always more recent than its tombstone.
+bool CallQueue::try_refuse_evicted(QueuedCall& call)
+{
+    if (replies().replies().contains(*call.key)) {
+        return false;
+    }
+    CallHistory const history =
+        replies().history_of(*call.key, call.sequence, call.age, wall_now());
+    if (history == CallHistory::is_new || grain_.runtime().should_inject(call.ignores_key)) {
+        return false;
+    }
+    call.pending->refuse(refusal_for(history));
+    return true;
+}
+
 Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& message) const
 {
     if (call.request->is_abandoned()) {
@@ -256,9 +276,6 @@ Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& mess
     }
     if (outbox_refuses(grain_, message, *call.request)) {
         return AskError{AskError::MailboxFull{}};
-    }
-    if (call.key.is_some() && !replies().has_space_for(*call.key)) {
-        return AskError{AskError::Overloaded{}};
     }
     return none;
 }
@@ -319,6 +336,7 @@ void CallQueue::record(TurnOutcome outcome)
         call.pending->store(
             replies(), *call.key,
             {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
+        replies().evict_overflow(wall_now());
     }
     call.pending->reply(std::move(outcome));
     has_just_run_ = call.is_exposed;
@@ -339,6 +357,14 @@ std::optional<Duration> CallQueue::on_end(IncarnationEnd const& end)
 }
 
 } // namespace
+
+CallRefusal refusal_for(CallHistory history)
+{
+    JANUS_ASSERT(history != CallHistory::is_new);
+    return history == CallHistory::has_run         ? CallRefusal::reply_not_stored
+           : history == CallHistory::is_superseded ? CallRefusal::stale_sequence
+                                                   : CallRefusal::forgotten;
+}
 
 GrainPart& CallKind::ensure(GrainActivation& grain) const
 {

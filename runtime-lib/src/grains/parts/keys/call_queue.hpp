@@ -16,9 +16,14 @@ enum class CallRefusal : std::uint8_t {
     key_reused,
     stale_sequence,
     reply_not_stored,
+    forgotten,
+    no_space,
     unreadable,
     quarantined
 };
+
+/// Returns the refusal of a call that is not new, and whose reply has been evicted.
+CallRefusal refusal_for(CallHistory history);
 
 /// What the queue knows of a call.
 struct CallTerms {
@@ -27,6 +32,7 @@ struct CallTerms {
     Option<CallKey> key;
     std::uint64_t sequence = 0;
     Bytes client_digest = {}; ///< See `StoredReply`.
+    Duration age = {};        ///< The time from the client's first attempt to this one.
     Duration retention;       ///< How long the reply stays stored.
     /// The wall time since which an earlier attempt may have ended a process, if one may have.
     std::optional<Duration> repeated_since;

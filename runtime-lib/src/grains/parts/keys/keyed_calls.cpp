@@ -74,6 +74,8 @@ public:
                 fmt::format("dead letter: a call with a key to {} fails, because {}", grain_.text(),
                             loaded_.reason));
             fail(AskError{AskError::Unhandled{}});
+        } else if (reason == CallRefusal::no_space) {
+            fail(AskError{AskError::Overloaded{}});
         } else if (reason == CallRefusal::quarantined) {
             fail(AskError{AskError::ActorCrashed{}});
         } else {
@@ -110,7 +112,7 @@ public:
     bool is_needed_for(GrainState const& state, StoreRow const&) const override
     {
         auto const* const field = state.hidden.find<ReplyState>();
-        return field != nullptr && !field->replies().is_empty();
+        return field != nullptr && field->has_calls();
     }
     RequestRole role_of(Envelope const& request) const override
     {

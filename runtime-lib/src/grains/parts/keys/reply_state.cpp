@@ -2,7 +2,9 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/codec/state_parts.hpp>
+#include <janus/encoding.hpp>
 
+#include "store/grain_thresholds.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -10,15 +12,27 @@ namespace janus::detail {
 namespace {
 
 // A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
-constexpr std::size_t max_reply_bytes = std::size_t{4} << 20;
-// A client whose last reply is this small keeps working, even if others have filled the space.
-constexpr std::size_t max_small_reply_bytes = 1'024;
+constexpr std::size_t max_program_reply_bytes = std::size_t{4} << 20;
+constexpr std::size_t max_stored_caller_bytes = 256;
+constexpr std::int64_t tombstone_salt_bytes = 16;
 
-// The fields of a handler's error can be as large as any value.
+// The fields of a handler's error can be as large as any value. An error that cannot be encoded
+// counts as larger than the budget of exposed calls, so that it is evicted before the commit.
 std::size_t size_of_outcome(StoredReply const& reply)
 {
-    AskError const* const error = reply.outcome.is_some() ? reply.outcome->refusal() : nullptr;
-    return error != nullptr ? encode(*error).unwrap_or(std::string()).size() : reply.value_bytes();
+    if (reply.outcome.is_none() || reply.outcome->is_handled()) {
+        return 0;
+    }
+    if (Bytes const* const value = reply.outcome->reply()) {
+        return value->view().size();
+    }
+    Option<std::string> const error = encode(*reply.outcome->refusal());
+    return error.is_some() ? error->size() : GrainThresholds::max_exposed_reply_bytes() + 1;
+}
+
+bool has_long_caller(CallKey const& key)
+{
+    return key.caller.is_some() && key.caller->view().size() > max_stored_caller_bytes;
 }
 
 std::size_t size_of_entry(CallKey const& key, StoredReply const& reply)
@@ -31,10 +45,30 @@ std::size_t size_of_entry(CallKey const& key, StoredReply const& reply)
 
 } // namespace
 
+CallKey with_bounded_caller(CallKey key)
+{
+    if (has_long_caller(key)) {
+        key.caller = hex_encode(crypto_sha256(*key.caller));
+        key.is_caller_digested = true;
+    }
+    return key;
+}
+
 ReplyState::ReplyState(StoredReplies stored) : stored_(std::move(stored)), is_in_row_(true)
 {
+    // An older row can have long ids.
+    if (std::any_of(replies().begin(), replies().end(),
+                    [](auto const& entry) { return has_long_caller(std::get<0>(entry)); })) {
+        auto const older = std::exchange(stored_.by_key, {});
+        for (auto const& [key, reply] : older) {
+            stored_.by_key.set(with_bounded_caller(key), reply);
+        }
+    }
     for (auto const& [key, reply] : replies()) {
         count(key, reply);
+    }
+    for (auto const& [number, bucket] : stored_.tombstones.buckets) {
+        tombstone_bytes_ += bucket.packed.view().size();
     }
 }
 
@@ -62,27 +96,45 @@ void ReplyState::roll_back(StateReader& written)
 void ReplyState::count(CallKey const& key, StoredReply const& reply)
 {
     std::size_t const size = size_of_entry(key, reply);
-    bytes_ += size;
-    if (key.caller.is_some()) {
-        bytes_by_caller_.set(*key.caller, bytes_by_caller_.get(*key.caller).unwrap_or(0U) + size);
+    if (key.caller.is_none()) {
+        program_bytes_ += size;
+        return;
     }
+    exposed_bytes_ += size;
+    CallerShare& share = shares_[*key.caller];
+    callers_by_rank_.erase(share.eviction_rank());
+    share.keys.insert(key);
+    share.bytes += size;
+    share.last_use = ++uses_;
+    callers_by_rank_.emplace(share.eviction_rank(), *key.caller);
 }
 
-void ReplyState::remove(CallKey const& key)
+Option<StoredReply> ReplyState::remove(CallKey const& key)
 {
-    if (key.caller.is_some()) {
-        if (std::size_t const rest = other_bytes_of_caller(key); rest != 0) {
-            bytes_by_caller_.set(*key.caller, rest);
+    Option<StoredReply> removed = stored_.by_key.remove(key);
+    if (removed.is_none()) {
+        return none;
+    }
+    std::size_t const size = size_of_entry(key, *removed);
+    if (key.caller.is_none()) {
+        program_bytes_ -= size;
+    } else {
+        exposed_bytes_ -= size;
+        CallerShare& share = shares_.at(*key.caller);
+        callers_by_rank_.erase(share.eviction_rank());
+        share.keys.remove(key);
+        share.bytes -= size;
+        if (share.keys.is_empty()) {
+            shares_.erase(*key.caller);
         } else {
-            bytes_by_caller_.remove(*key.caller);
+            callers_by_rank_.emplace(share.eviction_rank(), *key.caller);
         }
     }
-    if (Option<StoredReply> const removed = stored_.by_key.remove(key)) {
-        bytes_ -= size_of_entry(key, *removed);
-    }
-    // The limit on replies relies on these sums.
-    JANUS_ASSERT(!replies().is_empty() || (bytes_ == 0 && bytes_by_caller_.is_empty()));
+    // The limits on replies rely on these sums.
+    JANUS_ASSERT(!replies().is_empty() ||
+                 (program_bytes_ == 0 && exposed_bytes_ == 0 && shares_.empty()));
     is_changed_ = true;
+    return removed;
 }
 
 // A replaced reply moves to the end, because the replies expire in their order.
@@ -93,9 +145,30 @@ void ReplyState::set(CallKey const& key, StoredReply reply)
     JANUS_ASSERT(reply.outcome.is_none() || reply.outcome->refusal() == nullptr ||
                  reply.outcome->refusal()->maybe_executed() ||
                  holds<AskError::Unhandled>(*reply.outcome->refusal()));
-    remove(key);
+    JANUS_ASSERT(!has_long_caller(key));
+    (void)remove(key);
     count(key, reply);
     stored_.by_key.set(key, std::move(reply));
+    is_changed_ = true;
+}
+
+void ReplyState::evict_overflow(Timestamp now)
+{
+    StoredTombstones& table = stored_.tombstones;
+    while (exposed_bytes_ > GrainThresholds::max_exposed_reply_bytes()) {
+        CallKey const key = *shares_.at(callers_by_rank_.rbegin()->second).keys.begin();
+        StoredReply const evicted = remove(key).unwrap();
+        if (evicted.expires_at <= now) {
+            continue;
+        }
+        if (table.is_empty()) {
+            table.salt = crypto_random(tombstone_salt_bytes);
+            table.buckets_per_kind =
+                static_cast<std::uint32_t>(GrainThresholds::tombstone_buckets());
+        }
+        tombstone_bytes_ += static_cast<std::size_t>(
+            TombstoneBucket(table, key, now).add_and_store(evicted, table));
+    }
 }
 
 // A reply that expires before an older one stays as long as that one, which does no harm.
@@ -109,25 +182,38 @@ void ReplyState::expire(Timestamp now)
         expired.push_back(key);
     }
     for (CallKey const& key : expired) {
-        remove(key);
+        (void)remove(key);
+    }
+    if (stored_.tombstones.try_expire(now)) {
+        tombstone_bytes_ = 0;
+        is_changed_ = true;
     }
 }
 
 std::int64_t ReplyState::next_expiry() const
 {
-    return replies().is_empty() ? 0 : std::get<1>(*replies().begin()).expires_at.millis();
+    return earliest_due_time(
+        replies().is_empty() ? 0 : std::get<1>(*replies().begin()).expires_at.millis(),
+        stored_.tombstones.is_empty() ? 0 : stored_.tombstones.expires_at.millis());
 }
 
-bool ReplyState::has_space_for(CallKey const& key) const
+CallHistory ReplyState::history_of(CallKey const& key, std::uint64_t sequence, Duration age,
+                                   Timestamp now) const
 {
-    return bytes_ < max_reply_bytes || (bytes_ <= 2 * max_reply_bytes && replies().contains(key) &&
-                                        replies().at(key).value_bytes() <= max_small_reply_bytes);
+    if (key.caller.is_none() || stored_.tombstones.is_empty()) {
+        return CallHistory::is_new;
+    }
+    return TombstoneBucket(stored_.tombstones, key, now).history_of(sequence, age);
 }
 
-std::size_t ReplyState::other_bytes_of_caller(CallKey const& key) const
+// The reply of an exposed call always finds space, but it may soon need a tombstone.
+bool ReplyState::has_space_for(CallKey const& key, Timestamp now) const
 {
-    return bytes_by_caller_.get(*key.caller).unwrap_or(0U) -
-           (replies().contains(key) ? size_of_entry(key, replies().at(key)) : 0);
+    if (key.caller.is_none()) {
+        return program_bytes_ < max_program_reply_bytes;
+    }
+    return stored_.tombstones.is_empty() || replies().contains(key) ||
+           TombstoneBucket(stored_.tombstones, key, now).has_space();
 }
 
 } // namespace janus::detail

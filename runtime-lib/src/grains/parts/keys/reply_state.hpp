@@ -2,10 +2,15 @@
 // ReplyState holds the StoredReplies of an active grain. Every change goes through it, so that it
 // knows when a commit is needed and how much space each caller uses. Only the grain's turns use it.
 
+#include <map>
+
 #include "commit/hidden_field.hpp"
-#include "delivery/stored_replies.hpp"
+#include "parts/keys/tombstones.hpp"
 
 namespace janus::detail {
+
+/// Returns the key as a grain stores it, which is with a digest in place of a long caller's id.
+CallKey with_bounded_caller(CallKey key);
 
 class ReplyState final : public HiddenField {
 public:
@@ -21,7 +26,10 @@ public:
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return false; }
     std::int64_t due_time() const override { return 0; }
-    std::size_t min_bytes() const override { return bytes_; }
+    std::size_t min_bytes() const override
+    {
+        return program_bytes_ + exposed_bytes_ + tombstone_bytes_;
+    }
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override { is_in_row_ |= std::exchange(is_changed_, false); }
@@ -29,21 +37,39 @@ public:
     void erase() override { is_changed_ = !is_empty(); }
 
     HashMap<CallKey, StoredReply> const& replies() const { return stored_.by_key; }
+    bool has_calls() const { return !stored_.is_empty(); }
     void set(CallKey const& key, StoredReply reply);
+    /// Replaces replies of exposed calls with tombstones until the others fit into their budget.
+    void evict_overflow(Timestamp now);
     void expire(Timestamp now);
-    /// Returns when the oldest reply expires, in milliseconds since 1970, or 0 if there is none.
+    /// Returns when `expire` is next needed, in milliseconds since 1970, or 0 for never.
     std::int64_t next_expiry() const;
-    bool has_space_for(CallKey const& key) const;
-    /// Returns the size of the replies that the key's caller has under its other keys.
-    std::size_t other_bytes_of_caller(CallKey const& key) const;
+    /// The key must have no reply. See `TombstoneBucket::history_of`.
+    CallHistory history_of(CallKey const& key, std::uint64_t sequence, Duration age,
+                           Timestamp now) const;
+    bool has_space_for(CallKey const& key, Timestamp now) const;
 
 private:
+    // What one caller has of the budget.
+    struct CallerShare {
+        Set<CallKey> keys; // the oldest is first
+        std::size_t bytes = 0;
+        std::int64_t last_use = 0; // a value of `uses_`
+
+        // Of two equal shares, the one that was used less recently is evicted.
+        std::pair<std::size_t, std::int64_t> eviction_rank() const { return {bytes, -last_use}; }
+    };
+
     void count(CallKey const& key, StoredReply const& reply);
-    void remove(CallKey const& key);
+    Option<StoredReply> remove(CallKey const& key);
 
     StoredReplies stored_;
-    std::size_t bytes_ = 0;
-    HashMap<String, std::size_t> bytes_by_caller_;
+    std::size_t program_bytes_ = 0;
+    std::size_t exposed_bytes_ = 0;
+    std::size_t tombstone_bytes_ = 0;
+    std::map<String, CallerShare> shares_;
+    std::map<std::pair<std::size_t, std::int64_t>, String> callers_by_rank_;
+    std::int64_t uses_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;
 };

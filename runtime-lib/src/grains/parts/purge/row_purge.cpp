@@ -173,7 +173,7 @@ PolledTask<> RowPurge::plan_for_grain()
     remove_expired_replies(*replies);
     bool const is_remains = !row.has_fields() && row.next_reminder == 0 &&
                             posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
-                            replies->by_key.is_empty();
+                            replies->is_empty();
     bool const is_old = row.stored_at + period_ms_ <= now_;
     if (is_remains && is_old) {
         PolledTask<> settling = remove_settled_marks(posts);
@@ -215,10 +215,16 @@ void RowPurge::remove_expired_replies(StoredReplies& replies)
     for (CallKey const& key : expired) {
         replies.by_key.remove(key);
     }
-    if (!expired.empty() && try_replace_replies(plan_.row.bytes, replies)) {
+    bool const has_expired_tombstones =
+        replies.tombstones.try_expire(Timestamp::from_milliseconds(now_));
+    if (!replies.tombstones.is_empty()) {
+        next_expiry = std::min(next_expiry, replies.tombstones.expires_at.millis());
+    }
+    if ((!expired.empty() || has_expired_tombstones) &&
+        try_replace_replies(plan_.row.bytes, replies)) {
         plan_.kind = RowEdit::Kind::rewrite;
     }
-    if (!replies.by_key.is_empty()) {
+    if (!replies.is_empty()) {
         std::int64_t const pause_ms = trim_interval(*grain_.type, context_.period).millis();
         plan_.row.purge_at = std::max(next_expiry, now_ + pause_ms);
     } else if (plan_.row.has_fields()) {
