@@ -32,6 +32,9 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
     }
     // A row without a state counts too, because its owner may have the grain in memory.
     store->locate({std::string(type.name), std::move(key)}, [done](LoadResult found) {
+        if (found.failure.is_row_specific) {
+            return done(GrainPresence::possible); // the activation reports the damage
+        }
         StoreRow const& row = found.row;
         done(found.status != StoreStatus::done                  ? GrainPresence::unknown
              : row.has_state || row.etag != 0 || row.owner != 0 ? GrainPresence::possible
