@@ -1,0 +1,83 @@
+// The generated client with changing credentials, slow links and unusual hosts.
+const fs = require("node:fs");
+const WebSocket = require("ws");
+const { assert, follow, generate, service, start, tests } = require("./harness");
+
+let source, server, url;
+const failure = (promise) => promise.then(() => assert.fail("it has succeeded"),
+  ({ code, status, maybeExecuted }) => [code, status, maybeExecuted]);
+
+// Connects with a copy of the client in which these globals are replaced.
+function connect(options, globals = {}) {
+  const load = new Function(...Object.keys(globals), `${source}; return connect;`);
+  return load(...Object.values(globals))(url, { WebSocket, ...options });
+}
+
+// Returns the replacements for the timers, and `run`, which advances them until a promise settles.
+function virtualTime() {
+  const timers = new Set();
+  let time = 0;
+  const globals = {
+    setTimeout: (action, delay) => [...timers.add({ action, due: time + delay })].at(-1),
+    clearTimeout: (timer) => timers.delete(timer),
+    performance: { now: () => time },
+    Date: { now: () => time },
+  };
+  async function run(promise) {
+    let isSettled = false;
+    promise.catch(() => {}).then(() => { isSettled = true; });
+    for (;;) {
+      await new Promise(setImmediate);
+      if (isSettled) return promise;
+      const next = [...timers].reduce((one, other) => other.due < one.due ? other : one);
+      timers.delete(next);
+      time = next.due;
+      next.action();
+    }
+  }
+  // Resolves like a `fetch` that takes this long.
+  const respond = (delay, { signal }, ...response) => new Promise((resolve, reject) => {
+    globals.setTimeout(() => resolve(new Response(...response)), delay);
+    signal.onabort = () => reject(signal.reason);
+  });
+  return { globals, run, respond };
+}
+
+tests({
+  async "the server starts"() {
+    source = fs.readFileSync(generate("javascript", service, "api.mjs"), "utf8").replaceAll(/^export /gm, "");
+    server = await start("exec api_clients_service --store memory 0");
+    url = `http://127.0.0.1:${server.ports[0]}/api`;
+  },
+  async "a view stays live if only its WebSocket has the credentials"() {
+    const page = { document: new EventTarget(), BroadcastChannel, WebSocket: class extends WebSocket {
+      constructor(address) { super(address, { headers: { authorization: "Bearer ann" } }); }
+    } };
+    let checked;
+    const isChecked = new Promise((resolve) => { checked = resolve; });
+    const send = (...request) => fetch(...request).then(async (response) =>
+      new Response(await response.text(), response)).finally(() => setImmediate(checked));
+    const api = connect({ WebSocket: page.WebSocket, fetch: send }, { globalThis: page });
+    const total = follow(api.Cursor().total());
+    await isChecked;
+    await api.Cursor().total().refresh();
+    assert.deepEqual(total.states.map(({ status }) => status), ["loading", "live"]);
+    api.close();
+  },
+  async "a view drops its value after a sign-out, even if no WebSocket opens"() {
+    let user = "ann", socket;
+    const api = connect({ token: () => user, WebSocket: class extends WebSocket {
+      constructor(address) { socket = super(user === "ann" ? address : "ws://127.0.0.1:1"); }
+    } });
+    const total = follow(api.Cursor().total());
+    await total.until(({ status }) => status === "live");
+    user = "nobody";
+    socket.terminate();
+    const { status, value } = await total.until(({ error }) => error);
+    assert.deepEqual([status, value], ["failed", undefined]);
+    api.close();
+  },
+  async "the server ends"() {
+    await server.end();
+  },
+});
