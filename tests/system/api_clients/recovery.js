@@ -77,6 +77,22 @@ tests({
     assert.deepEqual([status, value], ["failed", undefined]);
     api.close();
   },
+  async "a call on an open WebSocket fails once the token names nobody, or another user"() {
+    let user = "ann";
+    const api = connect({ token: () => user }), cursor = api.Cursor(), total = follow(cursor.total());
+    const before = await cursor.add(0);
+    user = "ann:renewed";
+    assert.deepEqual(await Promise.all([1, 2, 3].map(cursor.add)), [before + 1, before + 3, before + 6]);
+    user = "nobody";
+    assert.deepEqual(await failure(cursor.add(1)), ["Unauthenticated", 401, false]);
+    await total.until(({ status }) => status === "failed");
+    user = "ann";
+    assert.equal(await cursor.add(0), before + 6);
+    user = "bob";
+    assert.deepEqual(await failure(cursor.add(1)), ["CallerChanged", 412, false]);
+    assert.equal(total.states.at(-1).error.code, "CallerChanged");
+    assert.equal(await connect({ token: "ann" }).Cursor().total().get(), before + 6);
+  },
   async "the server ends"() {
     await server.end();
   },
