@@ -93,6 +93,24 @@ tests({
     assert.equal(total.states.at(-1).error.code, "CallerChanged");
     assert.equal(await connect({ token: "ann" }).Cursor().total().get(), before + 6);
   },
+  async "a refusal whose body is lost is not taken for that of a proxy"() {
+    let losses = 1;
+    const lossy = async (...request) => {
+      const response = await fetch(...request);
+      if (response.status !== 409 || losses-- <= 0) return response;
+      return new Response(new ReadableStream({ pull: (stream) => stream.error(new Error("reset")) }), response);
+    };
+    const table = connect({ token: "ann", fetch: lossy }).Table("lossy");
+    await table.join();
+    assert.equal((await failure(table.play({ card: { suit: "Hearts", rank: 1 } })))[0], "NotYours");
+  },
+  async "a call that runs out of time reports the server's last reason"() {
+    const { globals, run, respond } = virtualTime();
+    const body = JSON.stringify({ error: "Unavailable", message: "", maybeExecuted: false });
+    const send = (_, request) => respond(5000, request, body, { status: 503 });
+    const api = connect({ token: "ann", fetch: send, timeout: 8000 }, globals);
+    assert.deepEqual(await run(failure(api.Counter("late", 1).add(1))), ["Unavailable", 503, true]);
+  },
   async "the server ends"() {
     await server.end();
   },
