@@ -111,6 +111,22 @@ tests({
     const api = connect({ token: "ann", fetch: send, timeout: 8000 }, globals);
     assert.deepEqual(await run(failure(api.Counter("late", 1).add(1))), ["Unavailable", 503, true]);
   },
+  async "a request and a connection succeed although they show no progress for 14 s"() {
+    const { globals, run, respond } = virtualTime();
+    class Slow {
+      constructor() { globals.setTimeout(() => this.onopen(), 14_000); }
+      send(text) {
+        const [kind, id] = JSON.parse(text);
+        if (kind === "call") queueMicrotask(() => this.onmessage({ data: `["reply",${id},8]` }));
+      }
+      close() {}
+    }
+    const send = (_, request) => respond(14_000, request, "7");
+    const api = connect({ token: "ann", fetch: send, WebSocket: Slow, timeout: 50_000 }, globals);
+    assert.equal(await run(api.Cursor().total().get()), 7);
+    await run(api.Cursor().add(1).catch(() => {}));
+    assert.equal(await run(api.Cursor().add(1)), 8);
+  },
   async "the server ends"() {
     await server.end();
   },
