@@ -127,6 +127,12 @@ tests({
     await run(api.Cursor().add(1).catch(() => {}));
     assert.equal(await run(api.Cursor().add(1)), 8);
   },
+  async "naming a view sets no timer, and views without listeners are forgotten"() {
+    const api = connect({}, { setTimeout: assert.fail }), first = api.Counter("many", 0).total();
+    assert.equal(api.Counter("many", 0).total(), first);
+    for (let at = 1; at < 2000; ++at) api.Counter("many", at).total();
+    assert.notEqual(api.Counter("many", 0).total(), first);
+  },
   async "the server ends"() {
     await server.end();
   },
