@@ -133,6 +133,35 @@ tests({
     for (let at = 1; at < 2000; ++at) api.Counter("many", at).total();
     assert.notEqual(api.Counter("many", 0).total(), first);
   },
+  async "a worker learns that its origin is refused"() {
+    const origin = "https://other.example";
+    const send = async (address, request) => {
+      if (request.headers) throw new TypeError("the preflight has failed");
+      return fetch(address, { ...request, headers: { origin } });
+    };
+    const api = connect({ token: "ann", fetch: send, timeout: 1000 }, { globalThis: { location: { origin } } });
+    assert.deepEqual(await failure(api.Counter("a", 1).add(1)), ["OriginRefused", 403, false]);
+  },
+  async "a view whose user has returned shows why it still waits"() {
+    const { globals, run } = virtualTime();
+    const body = (error) => ({ error, message: "", maybeExecuted: false });
+    const frames = [["error", null, 401, body("Unauthenticated")], ["stale", 1, 500, body("ActivationFailed")]];
+    let sent;
+    class Scripted {
+      constructor() {
+        globals.setTimeout(() => {
+          this.onopen();
+          this.onmessage({ data: JSON.stringify(frames.shift()) });
+          if (frames.length === 0) sent();
+        }, 1);
+      }
+      send() {}
+      close() {}
+    }
+    const total = follow(connect({ WebSocket: Scripted }, globals).Cursor().total());
+    await run(new Promise((resolve) => { sent = resolve; }));
+    assert.deepEqual(total.states.map(({ error }) => error?.code), [undefined, "Unauthenticated", "ActivationFailed"]);
+  },
   async "the server ends"() {
     await server.end();
   },
