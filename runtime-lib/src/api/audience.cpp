@@ -113,9 +113,8 @@ void Audience::leave(Viewers::iterator viewer, bool may_return)
     if (may_return && leaving.position.frames != 0) {
         departed_.push_back({leaving.link->caller.id, leaving.position, leaving.base,
                              front_end_time() + max_absence});
-    } else {
-        feed_.count_for_caller(leaving.link->caller.id, -1);
     }
+    feed_.count_for_caller(leaving.link->caller.id, -1);
     viewers_.erase(viewer);
     metrics_.viewers.add(-1);
     have_callers_changed_ = true;
@@ -124,7 +123,6 @@ void Audience::leave(Viewers::iterator viewer, bool may_return)
 
 void Audience::forget_oldest_departed()
 {
-    feed_.count_for_caller(departed_.front().caller, -1);
     departed_.pop_front();
     release_if_unused();
 }
@@ -140,21 +138,26 @@ void Audience::release_if_unused()
     }
 }
 
-// An earlier value only saves bytes, because a viewer without one gets the whole value. If dropping
-// such values is not enough, the next round of evictions comes back to this feed.
+void Audience::enforce_budget()
+{
+    std::int64_t const value_size = latest_ != nullptr ? latest_->memory.size : 0;
+    feed_.needed_bytes.store(viewers_.empty() ? 0 : message_memory_->size + value_size,
+                             std::memory_order_relaxed);
+    feeds_.enforce_budget(feed_.memory_budget);
+}
+
+// An earlier value only saves bytes, because a viewer without one gets the whole value.
 void Audience::evict(Set<String> const& callers)
 {
-    bool has_saved = !departed_.empty();
     while (!departed_.empty()) {
         forget_oldest_departed();
     }
     for (auto& [number, viewer] : viewers_) {
-        if (viewer.base != nullptr && viewer.base != latest_) {
+        if (viewer.base != latest_) {
             viewer.base = nullptr;
-            has_saved = true;
         }
     }
-    for (auto next = viewers_.begin(); !has_saved && next != viewers_.end();) {
+    for (auto next = viewers_.begin(); next != viewers_.end();) {
         auto const entry = next++;
         if (Viewer const& viewer = entry->second; callers.contains(viewer.link->caller.id)) {
             viewer.link->fail(viewer.id, entry->first,
@@ -222,8 +225,7 @@ Option<ApiFailure> Audience::end_poll(PollReply const& reply)
     if (viewers_.empty() || reply.result.outcome == ApiOutcome::denied) {
         return none;
     }
-    // The former value is counted until the viewers have been updated.
-    std::int64_t const former_size = latest_ != nullptr ? latest_->memory.size : 0;
+    bool const is_first_value = latest_ == nullptr;
     Deltas deltas;
     try {
         set_latest(value_in(reply, *feed_.target.api_case), deltas);
@@ -235,9 +237,11 @@ Option<ApiFailure> Audience::end_poll(PollReply const& reply)
         latest_ = nullptr;
         return none;
     }
-    // A view that is about to be evicted is not sent first.
-    feeds_.enforce_budget(feed_.memory_budget + former_size);
-    handle_commands();
+    // A new view that is about to be evicted is not sent first.
+    if (is_first_value) {
+        enforce_budget();
+        handle_commands();
+    }
     Duration const now = front_end_time();
     for (auto& [number, viewer] : viewers_) {
         if (viewer.caller_index >= 0) {

@@ -45,6 +45,8 @@ public:
 
     /// Handles the commands that the feed has received.
     void handle_commands();
+    /// Records what the viewers need, and begins a round of evictions if the node needs one.
+    void enforce_budget();
     bool has_viewers() const { return !viewers_.empty(); }
     /// Returns false while no viewer could take another value, so that a poll would be wasted.
     bool has_reader() const

@@ -98,7 +98,7 @@ Behaviour FeedActor::run(Mailbox<std::int64_t>& inbox)
     for (;;) {
         audience_.handle_commands();
         continue_polling(cell);
-        feeds_->enforce_budget(feed_->memory_budget);
+        audience_.enforce_budget();
         Option<Duration> const absence = audience_.expire_departed();
         if (!absence || has_ended(absence_)) {
             absence_.reset();

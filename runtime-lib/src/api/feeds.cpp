@@ -21,15 +21,20 @@ struct CallerUsage {
     std::priority_queue<Share> shares;
 };
 
-// Takes the largest share from the largest user, until the shares add up to `bytes`. Returns the
-// callers that lose their share, by the position of the feed.
+// Takes the earlier values of the feeds, and then the largest share from the largest user, until
+// they add up to `bytes`. Returns the callers that lose their share, by the position of the feed.
 std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& feeds,
                                                     std::int64_t bytes)
 {
     std::map<String, CallerUsage> usages;
+    std::priority_queue<CallerUsage::Share> earlier_values;
     for (std::size_t position = 0; position < feeds.size(); ++position) {
         std::vector<String> const callers = feeds[position]->callers();
-        std::int64_t const size = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
+        std::int64_t const size = feeds[position]->needed_bytes.load(std::memory_order_relaxed);
+        std::int64_t const all = feeds[position]->retained_bytes.load(std::memory_order_relaxed);
+        if (all > size) {
+            earlier_values.push({all - size, position});
+        }
         for (String const& caller : callers) {
             CallerUsage& usage = usages[caller];
             usage.bytes += size / std::ssize(callers);
@@ -41,6 +46,10 @@ std::map<std::size_t, Set<String>> choose_evictions(std::vector<Feed*> const& fe
         largest_first.emplace(usage.bytes, caller);
     }
     std::map<std::size_t, Set<String>> evictions;
+    for (; bytes > 0 && !earlier_values.empty(); earlier_values.pop()) {
+        evictions.try_emplace(earlier_values.top().feed);
+        bytes -= earlier_values.top().bytes;
+    }
     while (bytes > 0 && !largest_first.empty()) {
         String const caller = largest_first.top().second;
         largest_first.pop();

@@ -27,7 +27,7 @@ struct FeedCommand {
         std::int64_t number;
     };
     struct Unblock {};
-    /// Makes the feed use less memory, if necessary by ending the subscriptions of some callers.
+    /// Makes the feed drop its earlier values, and end the subscriptions of these callers.
     struct Evict {
         Set<String> callers;
         std::shared_ptr<void const> round; ///< No other round of evictions begins while it lives.
@@ -55,14 +55,16 @@ public:
     std::vector<FeedCommand> take_commands();
     /// Ends the feed, unless a command has arrived and `is_forced` is false.
     bool try_close(bool is_forced);
-    /// Adds to the number of values that the feed keeps for a caller.
+    /// Adds to the number of viewers of a caller.
     void count_for_caller(String const& caller, std::int64_t change);
 
-    /// Returns the callers for which the feed keeps a value.
+    /// Returns the callers of the viewers.
     std::vector<String> callers();
 
     /// The estimated size of the values and the message that the feed keeps.
     std::atomic<std::int64_t> retained_bytes{0};
+    /// The part of it that the viewers need. The rest are earlier values, which only save bytes.
+    std::atomic<std::int64_t> needed_bytes{0};
     Name const name;
     ApiTarget const target;
     std::int64_t const memory_budget; ///< For the whole node.

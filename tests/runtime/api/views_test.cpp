@@ -392,6 +392,27 @@ TEST_CASE("the old values of slow viewers are dropped before any view ends", "[a
     CHECK(std::ranges::none_of(slow, &View::has_failed));
 }
 
+TEST_CASE("the old values in a popular view do not end a view elsewhere", "[api]")
+{
+    Site site(1, {.view_memory = 400'000});
+    site.act("ann", "fill a", 30'000);
+    site.post("Room/eve/Do", "eve", R"({"text":"fill a","number":60000})");
+    View const& own = site.open("eve").subscribe(R"("Room",["eve"],"All",{})");
+    for (int number = 0; number < 12; ++number) {
+        std::string const guest = number == 0 ? "bob" : fmt::format("guest{}", number);
+        site.act("ann", "invite " + guest);
+        site.open(guest).subscribe(whole_room);
+    }
+    for (int change = 0; change < 40; ++change) {
+        Browser& bob = site.open("bob");
+        bob.acknowledges = false;
+        bob.subscribe(whole_room);
+        site.act("ann", "", 1);
+        site.settle();
+    }
+    CHECK(own.status == "live");
+}
+
 TEST_CASE("when all clients have left, no feed and no poll remains", "[api]")
 {
     Site site(2);
