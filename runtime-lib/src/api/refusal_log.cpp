@@ -24,7 +24,9 @@ void RefusalLog::report(ApiFailure const& failure, String const& client)
     std::int64_t unreported = 0;
     {
         LockGuard const guard(lock_);
-        Kind& kind = kinds_[failure.name];
+        // The messages of these two come from a fixed set, and say which limit or part it is.
+        bool const has_causes = failure.status == 429 || failure.status == 503;
+        Kind& kind = kinds_[has_causes ? failure.message : failure.name];
         if (now < kind.silent_until) {
             ++kind.unreported;
             return;

@@ -25,7 +25,7 @@ private:
 
     Runtime& runtime_;
     Lock lock_;
-    std::map<String, Kind> kinds_; // by the name of the failure
+    std::map<String, Kind> kinds_; // by the name or the message of the failure
 };
 
 } // namespace janus::detail

@@ -53,6 +53,9 @@ TEST_CASE("refusals are counted, and logged at a limited rate", "[api]")
     CHECK(std::ranges::count_if(site.log.lines(), [](String const& line) {
               return line.contains("429 TooManyRequests");
           }) == 1);
+    site.open("bob").subscribe(whole_room);
+    site.settle();
+    CHECK(site.log.has("0 subscriptions"));
     site.pass(seconds(11));
     while (site.act("ann", "") != "429 TooManyRequests") {
     }
