@@ -24,7 +24,9 @@ bool refuses_credentials(Error const& error)
         return holds<AskError::Unhandled>(*ask_error);
     }
     std::string_view const name = error.name().view();
-    if (name == "Unavailable" || name == "unavailable") {
+    // The last three are errors of a query, which have no type.
+    if (name == "Unavailable" || name == "unavailable" || name == "NotReady" ||
+        name == "InvalidQuery" || name == "NotOnClient") {
         return false;
     }
     ErrorValue const& value = error.declared_value();

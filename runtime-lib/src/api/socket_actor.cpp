@@ -264,8 +264,13 @@ Task<> SocketActor::on_timer()
 
 void SocketActor::set_timer()
 {
-    Duration const time_left = std::min(next_ping_at_, identity_expires_at_) - front_end_time();
-    timer_.emplace(current_cell(), std::max(time_left, milliseconds(1)));
+    Duration const time = front_end_time();
+    Duration due_at = std::min(next_ping_at_, identity_expires_at_);
+    // During an outage this time has passed, and `identify` runs again with each ping.
+    if (Duration const identify_at = identified_at_ + identify_interval; identify_at > time) {
+        due_at = std::min(due_at, identify_at);
+    }
+    timer_.emplace(current_cell(), std::max(due_at - time, milliseconds(1)));
 }
 
 // As over HTTP, `identify` begins after the request has arrived, so an ended session runs nothing.

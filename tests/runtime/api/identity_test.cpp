@@ -69,6 +69,18 @@ TEST_CASE("no call on a socket runs after its session has ended", "[api]")
     CHECK(std::tuple(ann.close_code, room_counts.handlers) == std::tuple(1012, 1));
 }
 
+TEST_CASE("a view ends within a minute of its session", "[api]")
+{
+    Site site;
+    Browser& ann = site.open("ann");
+    site.pass(seconds(2));
+    ann.subscribe(whole_room);
+    site.settle();
+    site.signed_out.insert("ann");
+    site.pass(seconds(61));
+    CHECK(ann.close_code == 1012);
+}
+
 TEST_CASE("frames that arrive together are identified together", "[api]")
 {
     Site site;
@@ -122,6 +134,7 @@ TEST_CASE("only a verdict of identify becomes status 401", "[api]")
     CHECK(status_for(AskError{AskError::ActorCrashed{}}) == 503);
     CHECK(status_for(JwtError{JwtError::BadSetup{}}) == 503);
     CHECK(status_for(Error("unavailable")) == 503);
+    CHECK(status_for(Error("NotReady")) == 503);
     CHECK(status_for(JwtError{JwtError::Expired{}}) == 401);
     CHECK(status_for(AskError{AskError::Failed{"no_session"}}) == 401);
     CHECK(status_for(Error("Timeout")) == 401);
