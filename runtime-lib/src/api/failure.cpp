@@ -4,6 +4,10 @@
 
 #include <janus/keyed_ask.hpp>
 
+#include "activation/grain_host.hpp"
+#include "message/runtime.hpp"
+#include "store/store_outage.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -87,6 +91,14 @@ ApiFailure ApiFailure::view_too_large()
     return {500, "ViewTooLarge", "the view has more than 1 MiB; divide it into pages"};
 }
 
+Option<ApiFailure> ApiFailure::of_store_outage()
+{
+    if (!host_of(current_runtime()).outage().is_any_shard_away(StoreAccess::write)) {
+        return none;
+    }
+    return ApiFailure{503, "Unavailable", "the store is failing; the server's log has the reason"};
+}
+
 ApiFailure ApiFailure::of_ask(AskError const& error)
 {
     if (auto const* const crashed = get_if<AskError::ActorCrashed>(&error.value);
@@ -102,6 +114,10 @@ ApiFailure ApiFailure::of_ask(AskError const& error)
     }
     if (holds<AskError::ActorCrashed>(error) || holds<AskError::Failed>(error)) {
         return internal(true);
+    }
+    if (Option<ApiFailure> outage = holds<AskError::Timeout>(error) ? of_store_outage() : none) {
+        outage->maybe_executed = error.maybe_executed();
+        return *std::move(outage);
     }
     return {503, "Unavailable", fmt::format("the grain is unavailable: {}", error.name().view()),
             error.maybe_executed()};

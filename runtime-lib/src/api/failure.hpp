@@ -25,6 +25,8 @@ struct ApiFailure {
     static ApiFailure view_too_large();
     /// Describes the failure of an ask, as opposed to an error that a handler has replied with.
     static ApiFailure of_ask(AskError const& error);
+    /// Returns nothing unless requests of this node are waiting for the store.
+    static Option<ApiFailure> of_store_outage();
 
     /// Returns true if the client should try again.
     bool is_transient() const { return status == 503; }

@@ -126,7 +126,7 @@ void FeedActor::continue_polling(Cell& cell)
     }
     if (has_ended(stale_)) {
         stale_.reset();
-        audience_.mark_stale(last_failure_);
+        audience_.mark_stale(last_failure_ ? last_failure_ : ApiFailure::of_store_outage());
     }
     for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
         if (has_ended(*timer)) {

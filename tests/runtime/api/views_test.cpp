@@ -156,6 +156,7 @@ TEST_CASE("a view is stale while its grain is unreachable", "[api]")
     CHECK(view.status == "live");
     site.pass(milliseconds(400));
     CHECK(view.status == "stale");
+    CHECK(site.log.has("the store is failing"));
     site.world.heal();
     site.pass(seconds(1));
     CHECK(std::tuple(view.status, view.last_delta) == std::tuple("live", "{}"));
