@@ -168,11 +168,15 @@ try {
     throw ApiFailure::bad_request(fmt::format("in {}: the value is nested too deeply", subject));
 }
 
+ApiFailure text_too_large(std::string_view subject)
+{
+    return {413, "TooLarge", fmt::format("in {}: there is more than 1 MiB of JSON", subject)};
+}
+
 JsonValue parse_part(std::string_view subject, String const& text)
 {
     if (text.view().size() > max_api_bytes) {
-        throw ApiFailure{413, "TooLarge",
-                         fmt::format("in {}: there is more than 1 MiB of JSON", subject)};
+        throw text_too_large(subject);
     }
     if (Option<ApiFailure> const refusal = find_refusal_of_text(subject, text.view(), 0)) {
         throw *refusal;
@@ -381,6 +385,10 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     }
     if (request.refusal) {
         throw *request.refusal;
+    }
+    if (request.text_bytes > max_api_bytes &&
+        frame.at(5)->to_text().view().size() > max_api_bytes) {
+        throw text_too_large("the arguments");
     }
     decode_key(target, *frame.at(3), false);
     decode_arguments(target, *frame.at(5), request.text_bytes);
