@@ -50,11 +50,13 @@ TEST_CASE("a repeated call gets the fields of its stored error", "[api]")
 TEST_CASE("an error loses only the field that is inexact or too large", "[api]")
 {
     Site site;
-    CHECK(lock_room(site, "late", std::int64_t{1} << 53) == R"(409 Locked {"reason":"late"})");
     std::string const fitting(16 * 1024 - std::string_view(R"({"until":7,"reason":""})").size(),
                               'x');
     CHECK(lock_room(site, fitting, 7) == R"(409 Locked {"until":7,"reason":")" + fitting + "\"}");
     CHECK(lock_room(site, fitting + "x", 7) == R"(409 Locked {"until":7})");
+    site.act("ann", "", 1); // the room adds its total to `until`
+    CHECK(lock_room(site, "late", (std::int64_t{1} << 53) - 1) ==
+          R"(409 Locked {"reason":"late"})");
 }
 
 } // namespace api_test

@@ -203,7 +203,7 @@ inline void Room::act(Request<std::int64_t>& request)
         return request.reply.fail(janus::AskError{janus::AskError::Failed{"not_yours"}});
     }
     if (verb == "lock") {
-        return request.reply.fail(locked_error(request.number, rest));
+        return request.reply.fail(locked_error(request.number + board_.total, rest));
     }
     if (verb == "object") {
         String const field(std::string(static_cast<std::size_t>(request.number), 'x'));

@@ -156,9 +156,11 @@ TEST_CASE("a view is stale while its grain is unreachable", "[api]")
     CHECK(view.status == "live");
     site.pass(milliseconds(400));
     CHECK(view.status == "stale");
+    site.pass(seconds(2));
+    CHECK(view.stale_reason == "Unavailable");
     CHECK(site.log.has("the store is failing"));
     site.world.heal();
-    site.pass(seconds(1));
+    site.pass(seconds(2));
     CHECK(std::tuple(view.status, view.last_delta) == std::tuple("live", "{}"));
 }
 
