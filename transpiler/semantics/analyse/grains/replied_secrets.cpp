@@ -1,13 +1,11 @@
 // A taint analysis of the whole program, which ignores the order of statements. Each variable, each
 // field of a message and the reply to each case is a cell that only grows. A function has one
-// activation for each call and each combination of secret arguments, so that one use of a helper
-// with a secret does not affect its other uses. A condition does not taint what it selects.
+// activation for each call and each kind of arguments, so that one use of a helper with a secret
+// does not affect its other uses. A condition does not taint what it selects. A message from a
+// client refers to that client's cell, and a secret that is written there is an error.
 #include "semantics/analyse/grains/replied_secrets.hpp"
 
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/grains/taint.hpp"
-#include "semantics/environment/built_in_traits.hpp"
-#include "semantics/program/containment.hpp"
+#include "semantics/analyse/grains/taint_calls.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
@@ -25,17 +23,29 @@ bool is_state(Local const& local)
     return local.kind == LocalKind::state || local.kind == LocalKind::actor_parameter;
 }
 
-bool is_message(TypeRef type)
+bool is_exit_reason(TypeRef type)
 {
-    return type->kind == TypeKind::one_of ||
-           (type->variants && type->variants->kind == VariantsKind::message);
+    return type->variants && !type->variants->module && type->variants->name == "ExitReason";
+}
+
+/// Returns the value with the note that its secrets have been copied to the variable.
+Value copied(Value value, Local const& variable, Span place)
+{
+    for (std::optional<Origin>* const origin : {&value.secret, &value.in_error, &value.in_part}) {
+        if (*origin) {
+            (*origin)->copy = &variable;
+            (*origin)->copied_at = place;
+        }
+    }
+    return value;
 }
 
 /// Evaluates the code of one activation once.
 class Evaluator final : private Visitor {
 public:
     Evaluator(FlowState& flow, Activation& activation)
-        : flow_(flow), activation_(activation), result_(&activation.cells[activation.function])
+        : flow_(flow), activation_(activation), calls_(flow, activation),
+          result_(&activation.cells[activation.function])
     {}
 
     void run()
@@ -55,6 +65,21 @@ private:
         for (Global const& global : flow_.program.globals) {
             flow_.add(flow_.shared(&global), initial_value(global.initial, global.type));
         }
+        for (Struct const& type : flow_.program.structs) {
+            add_defaults(type.fields, flow_.shared(&type.fields));
+        }
+        for (Variants const& type : flow_.program.variants) {
+            for (Case const& one : type.cases) {
+                add_defaults(one.fields, flow_.shared(&type.cases));
+            }
+        }
+        for (Impl const& impl : flow_.program.impls) {
+            if (Function const* const method = text_method_of(impl)) {
+                flow_.add(flow_.types.has_marked(impl.type) ? flow_.texts_of_marked
+                                                            : flow_.texts_of_unmarked,
+                          read(flow_.activation(*method, nullptr, {}).cells[method]));
+            }
+        }
         for (Supervisor const& supervisor : flow_.program.supervisors) {
             for (ChildSpec const& child : supervisor.children) {
                 if (child.actor || child.supervisor) {
@@ -65,14 +90,21 @@ private:
         }
     }
 
+    template <class Fields> void add_defaults(Fields const& fields, Cell& defaults)
+    {
+        for (Field const& field : fields) {
+            Value const value = evaluate(field.initial);
+            flow_.add(defaults, field.is_secret ? value.references() : value);
+        }
+    }
+
     void run_handlers(Actor& actor)
     {
         for (std::size_t at = 0; at < actor.state_locals.size(); ++at) {
             assign(actor.state_locals[at],
                    initial_value(actor.state[at].initial, actor.state[at].type));
         }
-        Value const message = actor.message ? received(actor.message) : Value();
-        assign(actor.message_local, message);
+        Value const message = next_message(actor);
         for (Expr* const code : {actor.message_body, actor.after_timeout, actor.after_body}) {
             evaluate(code);
         }
@@ -83,44 +115,48 @@ private:
         for (Arm const& arm : actor.arms) {
             result_ = &activation_.cells[&arm];
             match(arm.pattern, message);
-            assign(arm.acknowledgement, acknowledgements(arm.cases));
+            assign(arm.acknowledgement, acknowledgements(actor, arm.cases));
             evaluate(arm.guard);
             evaluate(arm.body);
             escaped.add(read(*result_).error());
             if (!arm.resumes.empty()) {
-                flow_.deliver(acknowledgements(arm.cases), read(*result_), arm.head);
+                flow_.deliver(acknowledgements(actor, arm.cases), read(*result_), arm.head);
             }
         }
         for (Hook const& hook : actor.hooks) {
-            run_hook(hook, escaped);
+            run_hook(actor, hook, escaped);
+            flow_.add(flow_.exit_reasons, read(*result_).error());
         }
+        flow_.add(flow_.exit_reasons, escaped);
     }
 
-    void run_hook(Hook const& hook, Value const& escaped)
+    void run_hook(Actor const& actor, Hook const& hook, Value const& escaped)
     {
-        bool const is_workflow = hook.kind == ast::HookKind::on_run;
-        result_ =
-            is_workflow ? &flow_.shared(flow_.workflow_case("Result")) : &activation_.cells[&hook];
+        TypeRef const workflow = hook.kind == ast::HookKind::on_run && actor.workflow
+                                     ? actor.workflow->protocol
+                                     : nullptr;
+        result_ = &activation_.cells[&hook];
         for (Local const* const parameter : hook.parameters) {
-            if (is_workflow) {
-                assign(parameter, received(activation_.actor->message));
-                assign(parameter, read(flow_.shared(&flow_.workflow_case("Start")->fields[0])));
+            if (workflow) {
+                Case const& start = flow_.workflow_case("Start");
+                assign(parameter, field_of(received(workflow), start.fields[0], &start, workflow));
             } else if (hook.kind == ast::HookKind::on_crash) {
                 assign(parameter, escaped);
+            } else if (hook.kind == ast::HookKind::on_reminder && parameter == hook.parameters[0]) {
+                assign(parameter, read(flow_.reminder_names[&actor]));
+                assign(parameter, read(flow_.reminder_names[nullptr]));
             } else if (parameter->type && is_message(parameter->type)) {
                 assign(parameter, received(parameter->type));
             }
         }
         flow_.add(*result_, evaluate(hook.body));
+        if (workflow) {
+            flow_.deliver(flow_.reference_to({&flow_.workflow_case("Result"), workflow}),
+                          read(*result_), hook.span);
+        }
     }
 
-    Value read(Cell& cell)
-    {
-        if (std::ranges::count(cell.readers, &activation_) == 0) {
-            cell.readers.push_back(&activation_);
-        }
-        return cell.value;
-    }
+    Value read(Cell& cell) { return activation_.read(cell); }
 
     Cell& cell_of(Local const& local)
     {
@@ -132,6 +168,9 @@ private:
         Value value = local.is_secret ? Value::of({local.name, local.span}) : Value();
         value.add(read(cell_of(local)));
         value.add(evaluate(local.stands_for));
+        if (activation_.actor && activation_.actor->message_local == &local) {
+            value.add(next_message(*activation_.actor));
+        }
         return value;
     }
 
@@ -150,18 +189,19 @@ private:
         }
         if (place.kind == ExprKind::local) {
             Local const& local = *as<LocalRef>(place).local;
-            assign(&local, value);
+            assign(&local, is_state(local) ? copied(value, local, place.span) : value);
             if (local.stands_for) {
                 store(*local.stands_for, value);
             }
         } else if (place.kind == ExprKind::global) {
             flow_.add(flow_.shared(as<GlobalRef>(place).global), value);
         } else if (Expr const* const whole = around(place)) {
-            bool const is_marked =
-                place.kind == ExprKind::field && as<FieldAccess>(place).field->is_secret;
-            Value part = is_marked ? value.references() : value;
-            if (place.kind == ExprKind::index && is_map(whole->type)) {
-                part.add(evaluate(as<Index>(place).index));
+            Value part = value;
+            if (place.kind == ExprKind::field) {
+                auto const& access = as<FieldAccess>(place);
+                part = put_in_field(value, *access.field, access.case_, whole->type);
+            } else if (place.kind == ExprKind::index && is_map(whole->type)) {
+                part.add(evaluate(as<Index>(place).index).as_part());
             }
             store(*whole, part);
         }
@@ -169,25 +209,36 @@ private:
 
     Value initial_value(Expr* initial, TypeRef type)
     {
-        Value value;
-        for (Expr const* const code : initialising_code(initial, type)) {
-            value.add(evaluate(code));
+        return initial ? evaluate(initial) : calls_.defaults_in(type);
+    }
+
+    /// Returns a field of `whole`, which has the type `type`. `owner` is null for a struct.
+    Value field_of(Value whole, Field const& field, Case const* owner, TypeRef type)
+    {
+        Value value = field.is_secret ? Value::of({field.name, field.span}) : Value();
+        if (owner && is_message(type)) {
+            bool const is_reply = &field - owner->fields.data() == owner->reply_field;
+            value.add(flow_.read_sent(activation_, {owner, type, &field}));
+            value.add(is_reply ? flow_.reference_to({owner, type}) : Value());
+            // The field's own cell has what the program has put there, but not a client's `Reply`.
+            whole.in_part.reset();
+            std::erase_if(whole.targets, [&](Cell const* target) {
+                return target->exposed && !(is_reply && target->exposed == owner);
+            });
         }
+        value.add(whole);
         return value;
     }
 
-    /// Returns a field of `whole`. `sent` is the case that has the field, if that is a message.
-    Value field_of(Value const& whole, Field const& field, Case const* sent)
+    /// Returns what a value of the type `type` gains when its field gets `value`.
+    Value put_in_field(Value const& value, Field const& field, Case const* owner, TypeRef type)
     {
-        Value value = field.is_secret ? Value::of({field.name, field.span}) : Value();
-        value.add(whole);
-        if (sent) {
-            value.add(read(flow_.shared(&field)));
-            if (&field - sent->fields.data() == sent->reply_field) {
-                value.add({.targets = {&flow_.shared(sent)}});
-            }
+        Value const visible = field.is_secret ? value.references() : value;
+        if (!owner || !is_message(type)) {
+            return visible;
         }
-        return value;
+        flow_.deliver(flow_.reference_to({owner, type, &field}), value, field.span);
+        return visible.as_part();
     }
 
     void match(Pattern* pattern, Value const& value)
@@ -197,14 +248,15 @@ private:
         }
         if (pattern->kind == PatternKind::case_) {
             auto const& one = as<CasePattern>(*pattern);
-            Case const* const sent = is_message(one.type) ? one.case_ : nullptr;
             for (std::size_t at = 0; at < one.elements.size(); ++at) {
-                match(one.elements[at], field_of(value, one.case_->fields[at], sent));
+                match(one.elements[at],
+                      field_of(value, one.case_->fields[at], one.case_, one.type));
             }
         } else if (pattern->kind == PatternKind::structure) {
             auto const parts = as<StructPattern>(*pattern).elements;
             for (std::size_t at = 0; at < parts.size(); ++at) {
-                match(parts[at], field_of(value, pattern->type->structure->fields[at], nullptr));
+                match(parts[at], field_of(value, pattern->type->structure->fields[at], nullptr,
+                                          pattern->type));
             }
         } else {
             Value const outer = std::exchange(
@@ -239,7 +291,10 @@ private:
             match(as<While>(*slot).pattern, evaluate(as<While>(*slot).condition));
             evaluate(as<While>(*slot).body);
         } else if (slot->kind == StmtKind::for_) {
-            match(as<For>(*slot).pattern, evaluate(as<For>(*slot).iterable));
+            Expr const* const iterable = as<For>(*slot).iterable;
+            bool const lists_keys = !is_library_type(iterable->type, {"List", "Deque"});
+            Value const items = evaluate(iterable);
+            match(as<For>(*slot).pattern, lists_keys ? items.opened() : items);
             evaluate(as<For>(*slot).body);
         } else {
             Value const outer = operands_;
@@ -264,6 +319,12 @@ private:
         }
         if (node->type && is_library_type(node->type, {"Channel"})) {
             value.add(read(flow_.channels));
+        }
+        if (node->type && is_exit_reason(node->type)) {
+            if (node->kind == ExprKind::construct_case) {
+                flow_.add(flow_.exit_reasons, value);
+            }
+            value.add(read(flow_.exit_reasons));
         }
         // The `post` in a `step.ask` has no type, but stands for the reply.
         bool const is_post = node->kind == ExprKind::intrinsic &&
@@ -305,8 +366,7 @@ private:
             return evaluate_intrinsic(as<IntrinsicCall>(node));
         case ExprKind::field: {
             auto const& access = as<FieldAccess>(node);
-            return field_of(evaluate(access.base), *access.field,
-                            is_message(access.base->type) ? access.case_ : nullptr);
+            return field_of(evaluate(access.base), *access.field, access.case_, access.base->type);
         }
         case ExprKind::index:
             if (is_map(as<Index>(node).base->type)) {
@@ -324,15 +384,16 @@ private:
                                                                     : operand;
         }
         case ExprKind::construct:
-            return construct(node.type->structure->fields, as<Construct>(node).fields, false);
+            return construct(node.type->structure->fields, as<Construct>(node).fields, nullptr,
+                             node.type);
         case ExprKind::construct_case:
             return construct(as<ConstructCase>(node).case_->fields, as<ConstructCase>(node).fields,
-                             is_message(node.type));
+                             as<ConstructCase>(node).case_, node.type);
         case ExprKind::interpolation: {
             Value text;
             for (InterpolationPart const& part : as<Interpolation>(node).parts) {
                 if (part.value) {
-                    text.add(text_of(evaluate(part.value), part.value->type, node));
+                    text.add(calls_.text_of(evaluate(part.value), part.value->type));
                 }
             }
             return text;
@@ -393,7 +454,7 @@ private:
         value.add(declared);
         if (node.kind == ExprKind::spawn_task) {
             std::vector<Value> none;
-            value = call_any(value, node, none);
+            value = calls_.call_any(value, node, none);
             if (as<SpawnTask>(node).nursery) {
                 flow_.add(flow_.task_errors, value.error());
             }
@@ -402,41 +463,13 @@ private:
     }
 
     template <class Fields>
-    Value construct(Fields const& fields, NodeList<Expr*> values, bool is_sent)
+    Value construct(Fields const& fields, NodeList<Expr*> values, Case const* owner, TypeRef type)
     {
         Value whole;
         for (std::size_t at = 0; at < values.size(); ++at) {
-            Value const part = evaluate(values[at]);
-            whole.add(fields[at].is_secret ? part.references() : part);
-            if (is_sent) {
-                flow_.add(flow_.shared(&fields[at]), part);
-            }
+            whole.add(put_in_field(evaluate(values[at]), fields[at], owner, type));
         }
         return whole;
-    }
-
-    /// Includes what the program's own implementations of `Display` and `Show` may write.
-    Value text_of(Value const& value, TypeRef type, Expr const& site)
-    {
-        Value text{.secret = value.any_secret()};
-        bool const may_be_any = flow_.types.hides_parts(type) && value.marked;
-        for (Impl const& impl : flow_.program.impls) {
-            auto const is_its_type = [&](TypeRef part) {
-                return part->kind != TypeKind::parameter && may_be_same(part, impl.type);
-            };
-            if (!impl.trait || !impl.type || !is_built_in(*impl.trait) ||
-                !(may_be_any || any_part(type, is_its_type))) {
-                continue;
-            }
-            for (Function const* const method : impl.methods) {
-                if (method && method->body && method->result &&
-                    is_library_type(method->result, {"String"})) {
-                    std::vector<Value> self{value};
-                    text.add(call_body({method, nullptr}, site, self));
-                }
-            }
-        }
-        return text;
     }
 
     Value evaluate_call(Expr const& node)
@@ -450,7 +483,7 @@ private:
         std::vector<Expr*> changed = changed_arguments(node);
         if (node.kind == ExprKind::call) {
             Function const& callee = *as<Call>(node).function;
-            result = call({&callee, nullptr}, node, arguments);
+            result = calls_.call({&callee, nullptr}, node, arguments);
             if (!written.empty() && !callee.is_static &&
                 (callee.mutates_self || callee.changing_form)) {
                 changed.push_back(written[0]);
@@ -458,7 +491,7 @@ private:
         } else {
             Value const function = evaluate(as<CallValue>(node).callee);
             result.secret = function.secret; // A function can itself be stored in a secret.
-            result.add(call_any(function, node, arguments));
+            result.add(calls_.call_any(function, node, arguments));
         }
         for (std::size_t at = 0; at < written.size(); ++at) {
             if (std::ranges::count(changed, written[at]) != 0) {
@@ -466,132 +499,6 @@ private:
             }
         }
         return result;
-    }
-
-    /// Like the other functions for calls, this adds to each argument what is written through it.
-    Value call_any(Value const& function, Expr const& site, std::vector<Value>& arguments)
-    {
-        Value result;
-        for (Callable const one : function.callables) {
-            result.add(call(one, site, arguments));
-        }
-        return result;
-    }
-
-    Value call(Callable callee, Expr const& site, std::vector<Value>& arguments)
-    {
-        Function const& function = *callee.function;
-        Value result = function.body ? call_body(callee, site, arguments) : Value();
-        if (function.result &&
-            (is_native(function) || (is_trait_method(function) && !function.module))) {
-            result.add(call_native(function, site, arguments));
-        }
-        if (!is_trait_method(function) || function.kind == FunctionKind::closure) {
-            return result;
-        }
-        bool const has_receiver = site.kind == ExprKind::call && !function.is_static &&
-                                  as<Call>(site).function == &function && !arguments.empty();
-        TypeRef const receiver = has_receiver ? as<Call>(site).arguments[0]->type : function.owner;
-        for (Impl const& impl : flow_.program.impls) {
-            if (!impl.trait || !impl.type || impl.trait->self != function.owner ||
-                !(flow_.types.hides_parts(receiver) || may_be_same(receiver, impl.type))) {
-                continue;
-            }
-            for (Function const* const method : impl.methods) {
-                if (method && method->body && method->name == function.name) {
-                    result.add(call_body({method, nullptr}, site, arguments));
-                }
-            }
-        }
-        return result;
-    }
-
-    Value call_body(Callable callee, Expr const& site, std::vector<Value>& arguments)
-    {
-        Function const& function = *callee.function;
-        Activation& inside =
-            callee.creator ? *callee.creator : flow_.activation(function, &site, arguments);
-        for (std::size_t at = 0; at < arguments.size() && at < function.parameters.size(); ++at) {
-            Local const* const parameter = function.parameters[at];
-            flow_.add(inside.cells[parameter], arguments[at]);
-            if (parameter->reference || parameter->self) {
-                arguments[at].add(read(inside.cells[parameter]));
-            }
-        }
-        return read(inside.cells[&function]);
-    }
-
-    /// The function may pass any argument to any callback, and store it in any that it changes.
-    Value call_native(Function const& function, Expr const& site, std::vector<Value>& arguments)
-    {
-        if (function.owner && is_library_type(function.owner, {"Reply", "Channel"})) {
-            return call_mailbox(function, site, arguments);
-        }
-        bool const is_direct = site.kind == ExprKind::call && as<Call>(site).function == &function;
-        Value given;
-        Value result;
-        for (std::size_t at = 0; at < arguments.size() && at < function.parameters.size(); ++at) {
-            Value argument = arguments[at];
-            if (takes_callback(function, at)) {
-                continue;
-            }
-            given.add(argument);
-            Shown const shown = shown_in_result(function, at);
-            if (shown == Shown::all && argument.marked) {
-                argument.add(Value::of(*argument.marked));
-            }
-            if (shown != Shown::nothing) {
-                result.add(argument);
-                if (is_library_type(function.result, {"String"})) {
-                    result.add(text_of(argument,
-                                       is_direct ? as<Call>(site).arguments[at]->type
-                                                 : function.parameters[at]->type,
-                                       site));
-                }
-            }
-        }
-        // A callback gets its own earlier results, as in `fold`.
-        Cell& returned = activation_.cells[&site];
-        given.add(read(returned));
-        for (std::size_t at = 0; at < arguments.size() && is_direct; ++at) {
-            if (takes_callback(function, at)) {
-                std::vector<Value> passed(function.parameters[at]->type->arguments.size() - 1,
-                                          given);
-                flow_.add(returned, call_any(arguments[at], site, passed));
-            }
-        }
-        if (function.parameters.empty() || shown_in_result(function, 0) != Shown::nothing) {
-            result.add(returned.value);
-        }
-        if (function.name != "remove") {
-            std::ranges::for_each(arguments, [&](Value& argument) { argument.add(given); });
-        }
-        if (function.role == LibraryRole::step && function.name.ends_with("join")) {
-            result.add(read(flow_.shared(flow_.workflow_case("Result"))));
-        }
-        // The function may make an error from its arguments, or a value from their errors.
-        TypeRef const type = function.result;
-        if (type->kind == TypeKind::result && !type->arguments[1]->open &&
-            function.role != LibraryRole::step) {
-            result.add(result.as_failure());
-        } else if (type->kind != TypeKind::result && !is_unwrap(function)) {
-            result.add(result.error());
-        }
-        return result;
-    }
-
-    Value call_mailbox(Function const& method, Expr const& site, std::vector<Value>& arguments)
-    {
-        if (method.is_static) {
-            return {.targets = {&flow_.channels}};
-        }
-        if (arguments.size() == 2 && method.parameters[1]->type->open) {
-            bool const is_reply = is_library_type(method.owner, {"Reply"});
-            flow_.deliver(is_reply ? arguments[0] : Value{.targets = {&flow_.channels}},
-                          arguments[1], site.span);
-            return {};
-        }
-        return method.result->open ? read(flow_.channels) : Value();
     }
 
     /// Passes the arguments to the parameters of an actor, and returns the reference to it.
@@ -602,7 +509,7 @@ private:
             Value const value = evaluate(arguments[at]);
             if (at < parameters.size()) {
                 flow_.add(flow_.shared(parameters[at]), value);
-                reference.add(parameters[at]->is_secret ? Value() : value);
+                reference.add(parameters[at]->is_secret ? Value() : value.opened());
             }
         }
         return reference;
@@ -617,15 +524,29 @@ private:
         return value;
     }
 
-    /// Returns the reply. The fields of a case that is written in the call have their own cells.
-    Value send(Expr const* message)
+    /// Returns the message that the actor receives, which may come from a client.
+    Value next_message(Actor const& actor)
     {
+        Value message = actor.message ? received(actor.message) : Value();
+        for (ExposedCase const& one : actor.exposed) {
+            message.targets.push_back(&flow_.shared(&one));
+        }
+        return message;
+    }
+
+    /// Returns the reply. The fields of a case that is written in the call have their own cells.
+    Value send(IntrinsicCall const& call, std::size_t position)
+    {
+        for (std::size_t at = 0; at < call.arguments.size(); ++at) {
+            evaluate(at == position ? nullptr : call.arguments[at]);
+        }
+        Expr const* message = call.arguments[position];
         while (message->kind == ExprKind::convert) {
             message = as<Convert>(*message).operand;
         }
         Value const value = evaluate(message);
         if (message->kind == ExprKind::construct_case && is_message(message->type)) {
-            return read(flow_.shared(as<ConstructCase>(*message).case_));
+            return flow_.read_sent(activation_, {as<ConstructCase>(*message).case_, message->type});
         }
         for (Cell* const mailbox : flow_.mailboxes_for(message->type)) {
             flow_.add(*mailbox, value);
@@ -633,12 +554,19 @@ private:
         return {};
     }
 
-    Value acknowledgements(std::vector<Case const*> const& cases)
+    /// Returns the implicit `reply` of the actor for these cases.
+    Value acknowledgements(Actor const& actor, std::vector<Case const*> const& cases)
     {
         Value reply;
         for (Case const* const one : cases) {
-            if (one->reply_field < 0) {
-                reply.targets.push_back(&flow_.shared(one));
+            if (one->reply_field >= 0) {
+                continue;
+            }
+            reply.add(flow_.reference_to({one, actor.message}));
+            for (ExposedCase const& exposed : actor.exposed) {
+                if (exposed.message == one) {
+                    reply.targets.push_back(&flow_.shared(&exposed));
+                }
             }
         }
         return reply;
@@ -648,15 +576,22 @@ private:
     {
         auto const arguments = call.arguments;
         switch (call.intrinsic) {
-        case Intrinsic::send:
-        case Intrinsic::try_send:
         case Intrinsic::post:
         case Intrinsic::ask:
-            operands_of(call);
-            return send(arguments[1]);
+            return send(call, 1);
+        case Intrinsic::send:
+        case Intrinsic::try_send:
         case Intrinsic::send_after:
+            send(call, call.intrinsic == Intrinsic::send_after ? 2 : 1);
+            return {};
+        case Intrinsic::remind:
+        case Intrinsic::remind_cron:
             operands_of(call);
-            send(arguments[2]);
+            flow_.add(flow_.reminder_names[activation_.actor], evaluate(arguments[0]));
+            return {};
+        case Intrinsic::stop_self:
+        case Intrinsic::assert_:
+            flow_.add(flow_.exit_reasons, operands_of(call));
             return {};
         case Intrinsic::spawn_actor:
         case Intrinsic::spawn_remote:
@@ -672,7 +607,7 @@ private:
                          arguments.subspan(2));
         case Intrinsic::to_text:
         case Intrinsic::format_text:
-            return text_of(evaluate(arguments[0]), arguments[0]->type, call);
+            return calls_.text_of(evaluate(arguments[0]), arguments[0]->type);
         case Intrinsic::error_name:
         case Intrinsic::flags_has:
             operands_of(call);
@@ -698,28 +633,26 @@ private:
             flow_.add(flow_.shared(actor), value);
         } else if (call.intrinsic == Intrinsic::cache_get) {
             value = read(flow_.shared(actor));
-        } else if (call.intrinsic == Intrinsic::receive_message && actor->message) {
-            value = received(actor->message);
+        } else if (call.intrinsic == Intrinsic::receive_message) {
+            value = next_message(*actor);
         } else if (call.intrinsic == Intrinsic::acknowledgement) {
             for (TypeRef const protocol : actor->protocols) {
                 for (Case const& one : protocol->variants->cases) {
-                    value.add(acknowledgements({&one}));
+                    value.add(acknowledgements(*actor, {&one}));
                 }
             }
         } else if (call.intrinsic == Intrinsic::old_field) {
             add_state(call.text);
         } else if (call.intrinsic == Intrinsic::query) {
-            value = {};
+            value = flow_.read_key(activation_, *actor);
             std::ranges::for_each(actor->columns, add_state, &ExposedField::name);
-            for (Local const* const part : actor->parameters) {
-                value.add(value_of(*part));
-            }
         }
         return value;
     }
 
     FlowState& flow_;
     Activation& activation_;
+    Calls calls_;
     Cell* result_;   // what the innermost function, arm or hook returns
     Value operands_; // the operands that `operands_of` has visited so far
     Value matched_;  // the value for the locals that the visited pattern or node declares
@@ -754,7 +687,7 @@ void check_replied_secrets(Program& program, diagnostics::Diagnostics& diagnosti
     for (Actor& actor : program.actors) {
         roots.emplace_back().actor = &actor;
         for (ExposedCase const& one : actor.exposed) {
-            flow.shared(one.message).exposed = one.message;
+            flow.shared(&one).exposed = one.message;
         }
     }
     for (taint::Activation& root : roots) {
@@ -770,13 +703,17 @@ void check_replied_secrets(Program& program, diagnostics::Diagnostics& diagnosti
         taint::Evaluator{flow, *flow.queue.front()}.run();
     }
     for (auto const& [place, leak] : flow.leaks) {
+        diagnostics::Diagnostic problem{
+            diagnostics::Code::S8002, leak.span,
+            fmt::format("the reply to `{}` may show the secret `{}` to a client",
+                        leak.exposed->name, leak.origin.name)};
+        problem.at(leak.origin.span, "marked as `@secret` here");
+        if (leak.origin.copy) {
+            problem.at(leak.origin.copied_at,
+                       fmt::format("copied into `{}` here", leak.origin.copy->name));
+        }
         diagnostics.add(
-            diagnostics::Diagnostic{diagnostics::Code::S8002, leak.span,
-                                    fmt::format("the reply to `{}` may show the secret `{}` to a "
-                                                "client",
-                                                leak.exposed->name, leak.origin.name)}
-                .at(leak.origin.span, "marked as `@secret` here")
-                .note("a value counts as secret as a whole if an unmarked part of it is")
+            problem.note("a value counts as secret as a whole if an unmarked part of it is")
                 .suggest("reply with a comparison, a length or a digest instead, and mark each "
                          "field that holds a copy of the secret"));
     }
