@@ -40,7 +40,7 @@ concept ScalarInApi = std::is_arithmetic_v<T> || Integer<T> || std::is_enum_v<T>
                       Among<T, String, Bytes, Duration, Timestamp, JsonValue, Unit, None>;
 
 /// Appends the JSON of a value. Throws UnsafeNumber, and throws ValueTooLarge if a collection has a
-/// further element when `out` already exceeds `max_bytes`.
+/// further element when `out` already exceeds `max_bytes`, or if a key of a map exceeds it.
 template <class T>
 void write_api(std::string& out, T const& value, std::size_t max_bytes = SIZE_MAX);
 
@@ -63,6 +63,8 @@ template <class K> std::string api_key(K const& key, std::size_t max_bytes = SIZ
         } else {
             detail::write_api(text, key, max_bytes);
         }
+        // Quoting can double the size, and does so again for each key around this one.
+        check_text_size(text, max_bytes);
         if (is_json_text<K> || (Sum<K> && text.starts_with('"'))) {
             return text;
         }

@@ -28,6 +28,9 @@ public:
     virtual bool can_write(JsonValue const& value) const = 0;
     /// Counts memory that the decoded value uses. Throws ValueTooLarge.
     virtual void charge(std::size_t bytes) = 0;
+    /// Applies the limits of the request's text to a key that is a JSON text of its own, and is
+    /// inside `outer_levels` arrays and objects. Throws if the key exceeds one.
+    virtual void check_key_text(std::string_view text, int outer_levels) const = 0;
 
 protected:
     ~ApiRules() = default;
@@ -69,6 +72,8 @@ struct JsonPlace {
     std::size_t named_case(std::span<std::string_view const> names, std::string_view name) const;
     /// Returns the position in `names` of the case that is written as "Name" or as {"Name": …}.
     std::size_t wrapped_case(std::span<std::string_view const> names) const;
+    /// Parses a key of this object as JSON. A key that is not valid JSON stands for itself.
+    JsonValue parse_key(String const& text) const;
     /// Fails if a client has sent a member other than `known` and the tag, or no object.
     void refuse_unknown_members(std::span<std::string_view const> known) const;
     /// Returns `read`, unless it has come from a client and could not be sent back.
@@ -265,7 +270,7 @@ template <class K> JsonValue read_json_key(String const& key, JsonPlace const& m
     bool const is_text = is_json_text<K> || (Sum<K> && !key.starts_with("{")) ||
                          (Integer<K> && sizeof(K) > 8) ||
                          (is_json_integer<K> && map.api != nullptr);
-    return is_text ? to_json(key) : json_parse(key).unwrap_or(to_json(key));
+    return is_text ? to_json(key) : map.parse_key(key);
 }
 
 template <template <class, class> class Map, class K, class V>

@@ -90,11 +90,11 @@ bool has_rounded_integer(std::string_view text)
     return false;
 }
 
-// Applies the rules that need the text. It holds `subject` inside `outer_levels` arrays.
+// Applies the rules that need the text.
 Option<ApiFailure> find_refusal_of_text(std::string_view subject, std::string_view text,
-                                        int outer_levels)
+                                        int allowed_levels)
 {
-    if (count_levels(text) > max_levels + outer_levels) {
+    if (count_levels(text) > allowed_levels) {
         return ApiFailure::bad_request(
             fmt::format("in {}: there are more than 64 levels", subject));
     }
@@ -122,6 +122,13 @@ public:
             throw ValueTooLarge{};
         }
         memory_left_ -= bytes;
+    }
+    void check_key_text(std::string_view text, int outer_levels) const override
+    {
+        if (Option<ApiFailure> const refusal =
+                find_refusal_of_text("a key", text, max_levels - outer_levels)) {
+            throw *refusal;
+        }
     }
 
 private:
@@ -178,7 +185,7 @@ JsonValue parse_part(std::string_view subject, String const& text)
     if (text.view().size() > max_api_bytes) {
         throw text_too_large(subject);
     }
-    if (Option<ApiFailure> const refusal = find_refusal_of_text(subject, text.view(), 0)) {
+    if (Option<ApiFailure> const refusal = find_refusal_of_text(subject, text.view(), max_levels)) {
         throw *refusal;
     }
     return decode_part(subject, [&] { return JsonPlace::root(text).value; });
@@ -369,7 +376,7 @@ ClientFrame decode_client_frame(String const& text)
                             frame,
                             none,
                             text.view().size(),
-                            find_refusal_of_text("the arguments", text.view(), 1)};
+                            find_refusal_of_text("the arguments", text.view(), max_levels + 1)};
     if (Option<JsonValue> const position = frame.at(6); position && !position->is_null()) {
         request.resumes = ViewPosition{text_at(*position, 0), number_at(*position, 1)};
     }

@@ -195,11 +195,38 @@ TEST_CASE("defaults cannot make a small request large", "[api]")
     };
     CHECK(status_for("sheets", 100) == "accepted");
     CHECK(status_for("parts", 1'000) == "accepted");
-    // These have 3 bytes each, and 230 in a view.
+    // These have 3 bytes each, and more than 230 in a view.
     CHECK(status_for("parts", 5'000) == "413");
     Sheet::constructions = 0;
     CHECK(status_for("sheets", 20'000) == "413");
     CHECK(Sheet::constructions < 2 * 1'100);
+}
+
+TEST_CASE("keys inside keys cannot make a small request large", "[api]")
+{
+    // These escapes grow by 5 bytes with each level, while those of the writer double.
+    auto const text_with = [](int levels, String text = R"({"keys":{}})") {
+        for (; levels > 0; --levels) {
+            String const key = text.replace("\\", "\\u005c").replace("\"", "\\u0022");
+            text = fmt::format(R"({{"keys":{{"{}":true}}}})", key.view());
+        }
+        return fmt::format(R"({{"nested":{}}})", text.view());
+    };
+    CHECK(verdict_on_item(text_with(3)) == "accepted");
+    CHECK(verdict_on_item(text_with(1, std::string(60, '['))) ==
+          "400 in the arguments: item.nested.keys." + std::string(60, '[') +
+              ": expected an object");
+    CHECK(verdict_on_item(text_with(2, std::string(59, '['))) ==
+          "400 in a key: there are more than 64 levels");
+
+    NestedKeys value;
+    for (int level = 0; level < 16; ++level) {
+        NestedKeys outer;
+        outer.keys.set(value, true);
+        value = outer;
+    }
+    std::string text;
+    CHECK_THROWS_AS(janus::detail::write_api(text, value, 1'000), janus::detail::ValueTooLarge);
 }
 
 } // namespace api_test

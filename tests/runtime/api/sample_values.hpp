@@ -53,6 +53,20 @@ struct Sheet {
     }
 };
 
+/// In JSON, each level quotes the text of the next one.
+struct NestedKeys {
+    using janus_recursive = void;
+
+    janus::HashMap<NestedKeys, bool> keys = {};
+
+    friend bool operator==(NestedKeys const& a, NestedKeys const& b) { return a.keys == b.keys; }
+    friend std::int64_t janus_hash(NestedKeys const& value) { return value.keys.len(); }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("keys", keys);
+    }
+};
+
 /// Every field may be missing.
 struct Sample {
     using janus_recursive = void;
@@ -72,6 +86,7 @@ struct Sample {
     Option<janus::Deque<janus::NetFraming>> framings;
     Option<Notice> notice;
     Option<janus::List<Sheet>> sheets;
+    Option<NestedKeys> nested;
     Option<janus::List<Sample>> parts;
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -90,6 +105,7 @@ struct Sample {
         archive& boost::serialization::make_nvp("framings", framings);
         archive& boost::serialization::make_nvp("notice", notice);
         archive& boost::serialization::make_nvp("sheets", sheets);
+        archive& boost::serialization::make_nvp("nested", nested);
         archive& boost::serialization::make_nvp("parts", parts);
     }
 };
@@ -129,6 +145,9 @@ template <> struct janus::type_info<api_test::Notice> {
 template <> struct janus::type_info<api_test::Sheet> {
     static constexpr std::string_view name = "api_test.Sheet";
     static constexpr std::array<std::string_view, 1> defaults{"cells"};
+};
+template <> struct janus::type_info<api_test::NestedKeys> {
+    static constexpr std::string_view name = "api_test.NestedKeys";
 };
 template <> struct janus::type_info<api_test::Sample> {
     static constexpr std::string_view name = "api_test.Sample";

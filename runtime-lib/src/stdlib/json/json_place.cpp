@@ -89,6 +89,19 @@ std::size_t JsonPlace::wrapped_case(std::span<std::string_view const> names) con
     return named_case(names, value.as_string().unwrap_or("").view());
 }
 
+JsonValue JsonPlace::parse_key(String const& text) const
+{
+    if (api != nullptr) {
+        int levels = 0;
+        for (JsonPlace const* step = this; step != nullptr; step = step->parent) {
+            ++levels;
+        }
+        api->check_key_text(text.view(), levels);
+    }
+    Result<JsonValue, JsonError> const parsed = json_parse(text);
+    return parsed.is_ok() ? *parsed : to_json(text);
+}
+
 void JsonPlace::refuse_unknown_members(std::span<std::string_view const> known) const
 {
     if (api == nullptr) {
