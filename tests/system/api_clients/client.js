@@ -122,11 +122,12 @@ tests({
     const record = recording(), api = as("ann", record), good = follow(api.Counter("token", 1).total());
     const nested = (levels) => levels === 0 ? 0 : [nested(levels - 1)];
     const table = api.Table("calls");
-    const refused = [api.Counter("\ud800", 1).total(), table.log({ "\udc00": 1 }), table.log({ other: nested(64) }), table.log(null)];
+    const refused = [api.Counter("\ud800", 1).total(), api.Counter("x".repeat(2 ** 21), 1).total(), table.log({ "\udc00": 1 }), table.log({ other: nested(64) }), table.log(null)];
     for (const view of refused) assert.deepEqual(await failure(view.refresh()), ["BadRequest", 400, false]);
     assert.deepEqual(await failure(table.log({ other: "é".repeat(600_000) }).refresh()), ["TooLarge", 413, false]);
     assert.deepEqual(await failure(api.Cursor().add("\ud800")), ["BadRequest", 400, false]);
     // The client lets these arguments pass, and the server names the one that it does not know.
+    await assert.rejects(table.log({ other: "x".repeat(2 ** 20 - '{"other":""}'.length) }).refresh(), { status: 400, message: /other: is unknown/ });
     await assert.rejects(table.log({ other: nested(63), from: "\\ud800 😀" }).refresh(), { status: 400, message: /other: is unknown/ });
     assert.equal(await api.Counter("token", 1).total().refresh(), 2);
     assert.deepEqual([good.states.map(({ status }) => status), record.sockets.length], [["loading", "live"], 1]);
