@@ -14,6 +14,13 @@ struct Yurt : Room {
     using Room::Room;
 };
 
+/// A room whose whole state is in its session.
+struct Lobby : Room {
+    using Room::Room;
+
+    template <class Archive> void janus_session(Archive& archive) { serialize(archive, 0); }
+};
+
 /// A room that takes `number` milliseconds for each message, and replies with their count.
 template <janus::MailboxPolicy, std::uint32_t> struct Desk : Room {
     using Room::Room;
@@ -34,6 +41,7 @@ struct TentTraits : RoomTraits {
     static constexpr std::int64_t idle_timeout_ms = 10'000;
     static constexpr std::int64_t expiry_ms = 80'000;
     static constexpr bool initial_state_varies = true;
+    static constexpr bool hibernates = true;
 };
 
 } // namespace api_test
@@ -46,6 +54,11 @@ template <> struct janus::actor_traits<api_test::Yurt> : api_test::TentTraits {
     static constexpr std::string_view name = "api_test.Yurt";
     static constexpr std::string_view api_name = "Yurt";
     static constexpr bool authorizes_after_activation = true;
+};
+template <> struct janus::actor_traits<api_test::Lobby> : api_test::RoomTraits {
+    static constexpr std::string_view name = "api_test.Lobby";
+    static constexpr std::string_view api_name = "Lobby";
+    static constexpr bool durable = false;
 };
 template <janus::MailboxPolicy policy, std::uint32_t capacity>
 struct janus::actor_traits<api_test::Desk<policy, capacity>> : api_test::RoomTraits {
@@ -73,7 +86,9 @@ class Camp : public Site {
 public:
     static constexpr std::size_t door = 50;
 
-    explicit Camp(FrontEndOn place) : Site(place == FrontEndOn::only_node ? 1 : 2)
+    explicit Camp(
+        FrontEndOn place, Adjust const& adjust = [](auto&) {})
+        : Site(place == FrontEndOn::only_node ? 1 : 2, {}, adjust)
     {
         if (place == FrontEndOn::client) {
             client_ = world.start_client({0, 1});
@@ -100,7 +115,7 @@ public:
     {
         std::string const grain = type + '/' + key;
         CHECK(call(grain, "eve") == "403 Forbidden");
-        if (type != "Game") {
+        if (type == "Room" || type == "Tent" || type == "Yurt") {
             CHECK(call(grain, "eve", "{}", sequence(1'000)) == "403 Forbidden");
         }
         CHECK(summary(request("GET", grain + "/All", "eve", {}, {}, door)) == "403 Forbidden");
@@ -165,7 +180,7 @@ private:
     static janus::Behaviour run_door()
     {
         janus::HttpHandler const handler = [](janus::HttpRequest request) {
-            return janus::http_api<Room, Game, Tent, Yurt, SuspendingDesk, RejectingDesk,
+            return janus::http_api<Room, Game, Tent, Yurt, Lobby, SuspendingDesk, RejectingDesk,
                                    DroppingDesk, LongDesk>(std::move(request), &by_token,
                                                            {.rate = 100'000});
         };
@@ -286,6 +301,75 @@ TEST_CASE("an inactive grain repeats the reply to a caller who has lost its perm
     CHECK(camp.call("Room/ann", "bob", leave, sequence(2)) == "403 Forbidden");
     CHECK(room_counts.activations == 1);
     CHECK(camp.call("Room/ann", "bob", leave, sequence(1)) == "200 1");
+}
+
+TEST_CASE("a caller who has lost its permission runs no hook by using its key again", "[api]")
+{
+    Camp camp(GENERATE(any_front_end()));
+    String const leave = R"({"text":"expel bob","number":1})";
+    Headers const key{{"idempotency-key", "k"}};
+    REQUIRE(camp.call("Room/ann", "ann", R"({"text":"invite bob"})") == "200 0");
+    REQUIRE(camp.call("Room/ann", "bob", "{}", key) == "200 0");
+    REQUIRE(camp.call("Room/ann", "bob", leave, sequence(2)) == "200 1");
+    camp.deactivate<Room>();
+    CHECK(camp.call("Room/ann", "bob", leave, sequence(2)) == "200 1");
+    CHECK(camp.call("Room/ann", "bob", "{}", sequence(2)) == "422 KeyReused");
+    CHECK(camp.call("Room/ann", "bob", "{}", sequence(1)) == "422 StaleSequence");
+    CHECK(camp.call("Room/ann", "bob", leave, key) == "422 KeyReused");
+    camp.pass(janus::minutes(16));
+    CHECK(camp.call("Room/ann", "bob", leave, sequence(2)) == "403 Forbidden");
+    CHECK(room_counts.activations == 1);
+}
+
+TEST_CASE("the session of an inactive grain decides who is denied", "[api]")
+{
+    Camp camp(GENERATE(any_front_end()));
+    REQUIRE(camp.call("Lobby/ann", "ann", R"({"text":"invite bob","number":1})") == "200 1");
+    camp.deactivate<Lobby>();
+    camp.expect_denials("Lobby", "ann");
+    camp.expect_denials("Lobby", "nobody");
+    CHECK(room_counts.activations == 1);
+    CHECK(!camp.is_remembered<Lobby>("nobody"));
+    camp.pass(janus::minutes(20)); // the nodes give up the grain's row
+    CHECK(camp.call("Lobby/ann", "bob", R"({"number":1})") == "200 2");
+}
+
+TEST_CASE("a grain that migrates while it denies a request stays inactive", "[api]")
+{
+    Camp camp(FrontEndOn::member);
+    auto const migrate_to = [&](String const& node) {
+        return camp.world.node(0)
+            .run([&] { return janus::cluster::migrate(janus::grain<Room>("ann"), node); })
+            .is_ok();
+    };
+    REQUIRE(camp.call("Room/ann", "ann", R"({"number":1})") == "200 1");
+    REQUIRE(migrate_to(janus::detail::World::name_of(0)));
+    camp.deactivate<Room>();
+    int const activations = room_counts.activations;
+    CHECK(camp.call("Room/ann", "eve") == "403 Forbidden");
+    REQUIRE(migrate_to(janus::detail::World::name_of(1)));
+    camp.expect_denials("Room", "ann");
+    CHECK(room_counts.activations == activations);
+    CHECK(camp.call("Room/ann", "ann", R"({"number":1})") == "200 2");
+}
+
+TEST_CASE("a grain that hibernates denies requests, and becomes idle in time", "[api]")
+{
+    // This fault makes a node behave as if it had thousands of grains.
+    Camp camp(FrontEndOn::only_node, [](auto& settings) {
+        settings.faults = Camp::settings(1, "wake").faults;
+        settings.faults.always = true;
+    });
+    auto& host = janus::detail::host_of(camp.world.node(0).runtime());
+    REQUIRE(camp.call("Tent/ann", "ann", R"({"number":1})") == "200 1");
+    for (int round = 0; round < 3; ++round) {
+        camp.pass(seconds(2));
+        CHECK(host.hibernating().size() == 1);
+        camp.expect_denials("Tent", "ann");
+    }
+    camp.pass(seconds(4));
+    CHECK(room_counts.activations == 1);
+    CHECK(room_counts.deactivations == 1);
 }
 
 TEST_CASE("denied requests postpone neither the idle timeout nor the expiry", "[api]")

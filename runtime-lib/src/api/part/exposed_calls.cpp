@@ -39,8 +39,7 @@ public:
     bool try_deny();
 
 private:
-    bool has_stored_outcome() const;
-    CallHistory history() const;
+    std::optional<RecalledOutcome> recall(Envelope* message) const;
     CallKey own_key() const
     {
         return with_bounded_caller({call_.key, call_.caller.id, call_.sequence != 0});
@@ -83,43 +82,30 @@ Envelope* PendingExposedCall::load()
     return loaded_ ? &loaded_->envelope() : nullptr;
 }
 
-// The queue replies to such a call without asking the hook.
-bool PendingExposedCall::has_stored_outcome() const
+// Only the queue removes the replies that have expired, so the row may still have them.
+std::optional<RecalledOutcome> PendingExposedCall::recall(Envelope* message) const
 {
     auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
     if (call_.key.is_empty() || stored == nullptr) {
-        return false;
+        return std::nullopt;
     }
     Option<StoredReply> const known = stored->replies().get(own_key());
-    return known.is_some() && known->sequence >= call_.sequence;
+    bool const has_expired =
+        known.is_some() && known->expires_at.millis() <= wall_time(grain_).millis();
+    return has_expired ? std::nullopt : recall_outcome(grain_, *stored, terms(), message);
 }
 
-// Returns what the tombstones say about a call that has no stored reply.
-CallHistory PendingExposedCall::history() const
-{
-    auto const* const stored = grain_.incarnation().state().hidden.find<ReplyState>();
-    if (call_.key.is_empty() || stored == nullptr || stored->replies().contains(own_key())) {
-        return CallHistory::is_new;
-    }
-    auto const now = Timestamp::from_milliseconds(wall_time(grain_).millis());
-    return stored->history_of(own_key(), call_.sequence, terms().age, now);
-}
-
-// A call that may have run is not denied, because a denial says that it has had no effect.
+// A call that may have run is not denied, because a denial says that it has had no effect. It needs
+// no hook either, and its caller may have lost its permission.
 bool PendingExposedCall::try_deny()
 {
-    if (has_stored_outcome()) {
-        return false;
+    Envelope* const message = load();
+    std::optional<RecalledOutcome> outcome = recall(message);
+    if (!outcome && message != nullptr) {
+        return !try_admit();
     }
-    if (CallHistory const known = history(); known != CallHistory::is_new) {
-        send_denial(grain_, [&] { refuse(refusal_for(known)); });
-        return true;
-    }
-    if (load() == nullptr) {
-        send_denial(grain_, [this] { reject(ApiOutcome::unknown_case); });
-        return true;
-    }
-    return !try_admit();
+    send_denial(grain_, [&] { end_with(std::move(outcome).value_or(CallRefusal::unreadable)); });
+    return true;
 }
 
 bool PendingExposedCall::try_admit()

@@ -57,8 +57,6 @@ private:
     void expire_replies();
     void take_from_mailbox();
     Progress examine(QueuedCall& call);
-    bool try_repeat_reply(QueuedCall& call, Envelope* message);
-    bool try_refuse_evicted(QueuedCall& call);
     Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const;
     AttemptVerdict request_attempt(QueuedCall& call);
     void record(TurnOutcome outcome);
@@ -194,7 +192,9 @@ CallQueue::Progress CallQueue::examine(QueuedCall& call)
         return refuse(CallRefusal::key_not_supported);
     }
     Envelope* const message = call.pending->load();
-    if (call.key.is_some() && (try_repeat_reply(call, message) || try_refuse_evicted(call))) {
+    if (std::optional<RecalledOutcome> outcome =
+            call.key.is_some() ? recall_outcome(grain_, replies(), call, message) : std::nullopt) {
+        call.pending->end_with(*std::move(outcome));
         return Progress::ended;
     }
     if (message == nullptr) {
@@ -220,53 +220,6 @@ CallQueue::Progress CallQueue::examine(QueuedCall& call)
         return refuse(CallRefusal::quarantined);
     }
     return verdict == AttemptVerdict::run ? Progress::ready : Progress::parked;
-}
-
-// Returns false if the call is new. `message` may be null.
-bool CallQueue::try_repeat_reply(QueuedCall& call, Envelope* message)
-{
-    Option<StoredReply> const known = replies().replies().get(*call.key);
-    if (known.is_none() || known->sequence < call.sequence ||
-        grain_.runtime().should_inject(call.ignores_key)) {
-        return false;
-    }
-    if (known->sequence > call.sequence) {
-        call.pending->refuse(CallRefusal::stale_sequence);
-        return true;
-    }
-    bool const is_repetition =
-        (!call.client_digest.is_empty() && call.client_digest == known->client_digest) ||
-        is_same_request(known->request.view(), message, *call.message);
-    auto const describe = [&] {
-        return fmt::format("{} the key \"{}\"",
-                           is_repetition ? "repeats its stored reply for"
-                                         : "refuses with KeyReused",
-                           call.key->text.view());
-    };
-    add_to_history(grain_.cell(), describe, message);
-    if (!is_repetition) {
-        call.pending->refuse(CallRefusal::key_reused);
-    } else if (known->outcome.is_none()) {
-        call.pending->refuse(CallRefusal::reply_not_stored);
-    } else {
-        call.pending->reply(*known->outcome);
-    }
-    return true;
-}
-
-// Returns false if the call is new. A key's reply is always more recent than its tombstone.
-bool CallQueue::try_refuse_evicted(QueuedCall& call)
-{
-    if (replies().replies().contains(*call.key)) {
-        return false;
-    }
-    CallHistory const history =
-        replies().history_of(*call.key, call.sequence, call.age, wall_now());
-    if (history == CallHistory::is_new || grain_.runtime().should_inject(call.ignores_key)) {
-        return false;
-    }
-    call.pending->refuse(refusal_for(history));
-    return true;
 }
 
 Option<AskError> CallQueue::find_overload(QueuedCall const& call, Envelope& message) const
@@ -358,12 +311,51 @@ std::optional<Duration> CallQueue::on_end(IncarnationEnd const& end)
 
 } // namespace
 
-CallRefusal refusal_for(CallHistory history)
+void PendingCall::end_with(RecalledOutcome outcome)
 {
-    JANUS_ASSERT(history != CallHistory::is_new);
-    return history == CallHistory::has_run         ? CallRefusal::reply_not_stored
-           : history == CallHistory::is_superseded ? CallRefusal::stale_sequence
-                                                   : CallRefusal::forgotten;
+    if (CallRefusal const* const refusal = std::get_if<CallRefusal>(&outcome)) {
+        refuse(*refusal);
+    } else {
+        reply(std::get<TurnOutcome>(std::move(outcome)));
+    }
+}
+
+// A key's reply is always more recent than its tombstone.
+std::optional<RecalledOutcome> recall_outcome(GrainContext const& grain, ReplyState const& stored,
+                                              CallTerms const& call, Envelope* message)
+{
+    Option<StoredReply> const known = stored.replies().get(*call.key);
+    if (known.is_none()) {
+        auto const now = Timestamp::from_milliseconds(wall_time(grain).millis());
+        CallHistory const history = stored.history_of(*call.key, call.sequence, call.age, now);
+        if (history == CallHistory::is_new || grain.runtime().should_inject(call.ignores_key)) {
+            return std::nullopt;
+        }
+        return history == CallHistory::has_run         ? CallRefusal::reply_not_stored
+               : history == CallHistory::is_superseded ? CallRefusal::stale_sequence
+                                                       : CallRefusal::forgotten;
+    }
+    if (known->sequence < call.sequence || grain.runtime().should_inject(call.ignores_key)) {
+        return std::nullopt;
+    }
+    if (known->sequence > call.sequence) {
+        return CallRefusal::stale_sequence;
+    }
+    bool const is_repetition =
+        (!call.client_digest.is_empty() && call.client_digest == known->client_digest) ||
+        is_same_request(known->request.view(), message, *call.message);
+    auto const describe = [&] {
+        return fmt::format("{} the key \"{}\"",
+                           is_repetition ? "repeats its stored reply for"
+                                         : "refuses with KeyReused",
+                           call.key->text.view());
+    };
+    add_to_history(grain.cell(), describe, message);
+    if (!is_repetition) {
+        return CallRefusal::key_reused;
+    }
+    return known->outcome.is_some() ? RecalledOutcome(*known->outcome)
+                                    : RecalledOutcome(CallRefusal::reply_not_stored);
 }
 
 GrainPart& CallKind::ensure(GrainActivation& grain) const

@@ -3,7 +3,10 @@
 // replies to a repeated call from the stored replies, and stores the reply to a new call in the
 // commit of its turn.
 
+#include <variant>
+
 #include "activation/part_kind.hpp"
+#include "commit/grain_context.hpp"
 #include "delivery/stored_message.hpp"
 #include "parts/keys/reply_state.hpp"
 #include "seams/planted_bugs.hpp"
@@ -22,8 +25,8 @@ enum class CallRefusal : std::uint8_t {
     quarantined
 };
 
-/// Returns the refusal of a call that is not new, and whose reply has been evicted.
-CallRefusal refusal_for(CallHistory history);
+/// The reply to a call that is not new, or the reason why it gets none.
+using RecalledOutcome = std::variant<TurnOutcome, CallRefusal>;
 
 /// What the queue knows of a call.
 struct CallTerms {
@@ -61,7 +64,13 @@ public:
     virtual void reply(TurnOutcome outcome) = 0;
     virtual void refuse(CallRefusal reason) = 0;
     virtual void fail(AskError const& error) = 0;
+    void end_with(RecalledOutcome outcome);
 };
+
+/// Returns what the stored replies and the tombstones say about a call with a key, or nothing if
+/// the call is new. `message` is null if this program cannot read it.
+std::optional<RecalledOutcome> recall_outcome(GrainContext const& grain, ReplyState const& stored,
+                                              CallTerms const& call, Envelope* message);
 
 /// The kind of all requests with the role `call`.
 class CallKind : public PartKind {
