@@ -78,7 +78,8 @@ void Audience::join(std::uint64_t number, FeedCommand::Join joining)
     }
     if (!message_memory_) {
         message_memory_.emplace(feeds_, feed_, metrics_,
-                                feed_overhead_bytes + 2 * feed_.target.message.bytes.view().size());
+                                feed_overhead_bytes + 2 * feed_.target.message.bytes.view().size() +
+                                    feed_.target.arguments.view().size());
     }
     feed_.count_for_caller(viewer.link->caller.id, 1);
     viewers_.emplace(number, std::move(viewer));

@@ -307,9 +307,15 @@ ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request)
         throw ApiFailure::bad_request("the grain's key is not UTF-8");
     }
     String const text = has_body ? request.body : request.param("args").unwrap_or("");
-    decode_arguments(target, parse_part("the arguments", text.is_empty() ? String("{}") : text),
-                     text.view().size());
+    target.arguments = text.is_empty() ? String("{}") : text;
+    decode_arguments(target, parse_part("the arguments", target.arguments), text.view().size());
     return target;
+}
+
+void check_arguments(ApiCase const& api_case, String const& text)
+{
+    ApiTarget target{.api_case = &api_case};
+    decode_arguments(target, parse_part("the arguments", text), text.view().size());
 }
 
 void decode_call_headers(HttpRequest const& request, ApiCall& call)
@@ -399,6 +405,7 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     }
     decode_key(target, *frame.at(3), false);
     decode_arguments(target, *frame.at(5), request.text_bytes);
+    target.arguments = frame.at(5)->to_text();
     return target;
 }
 

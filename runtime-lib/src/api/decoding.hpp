@@ -16,6 +16,7 @@ struct ApiTarget {
     ApiCase const* api_case = nullptr;
     std::string key = {}; ///< Encoded.
     StoredMessage message = {};
+    String arguments = {};   ///< The JSON from which the message was made.
     bool has_caller = false; ///< The message has a field for the caller.
 
     bool is_view() const { return api_case->read != nullptr; }
@@ -31,6 +32,8 @@ struct ApiRoute {
 /// `path` is what follows the prefix and its slash.
 ApiRoute find_route(ApiTypes types, std::string_view path, HttpRequest const& request);
 ApiTarget decode_target(ApiRoute const& route, HttpRequest const& request);
+/// Throws if a request with these arguments would be refused.
+void check_arguments(ApiCase const& api_case, String const& text);
 /// Sets the members of `call` that identify a repetition. Its message must be set.
 void decode_call_headers(HttpRequest const& request, ApiCall& call);
 

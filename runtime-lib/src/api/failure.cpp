@@ -167,6 +167,8 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     case ApiOutcome::key_not_supported:
         throw ApiFailure::bad_request(
             "this grain is not stored after every turn, so call it without a key");
+    case ApiOutcome::bad_arguments:
+        throw ApiFailure::bad_request(reply.problem);
     case ApiOutcome::too_large:
         throw ApiFailure::view_too_large();
     case ApiOutcome::unknown_case:

@@ -169,7 +169,8 @@ void FeedActor::begin_poll(Cell& cell)
                                   .message = feed_->target.message,
                                   .version = version_,
                                   .is_subscription = true,
-                                  .is_local = true});
+                                  .is_local = true,
+                                  .arguments = feed_->target.arguments});
 }
 
 void FeedActor::end_poll()

@@ -122,7 +122,7 @@ std::vector<String> Feed::callers()
 void Feeds::join(ApiTarget target, FeedCommand::Join viewer, CallerLimits::Permit permit,
                  std::int64_t memory_budget)
 {
-    Feed::Name name{target.api_case, target.key, target.message.bytes.view(),
+    Feed::Name name{target.api_case, target.key, target.message.bytes.view(), target.arguments,
                     target.has_caller ? json_stringify(viewer.link->caller.roles).to_std() +
                                             viewer.link->caller.id.to_std()
                                       : std::string()};

@@ -39,8 +39,9 @@ struct FeedCommand {
 
 class Feed {
 public:
-    /// Viewers with the same name share a feed.
-    using Name = std::tuple<ApiCase const*, std::string, std::string, std::string>;
+    /// Viewers with the same name share a feed. It has the arguments beside the message, because
+    /// the grain's node may refuse one viewer's arguments and accept those of another.
+    using Name = std::tuple<ApiCase const*, std::string, std::string, String, std::string>;
 
     Feed(Name feed_name, ApiTarget feed_target, std::int64_t budget)
         : name(std::move(feed_name)), target(std::move(feed_target)), memory_budget(budget)

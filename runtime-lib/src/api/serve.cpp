@@ -84,7 +84,10 @@ Task<std::string> call_or_read(ApiTarget const& target, ApiCall call)
     PollReply reply;
     bool maybe_executed = false;
     if (target.is_view()) {
-        ApiPoll poll{.callers = {call.caller}, .message = target.message, .is_local = true};
+        ApiPoll poll{.callers = {call.caller},
+                     .message = target.message,
+                     .is_local = true,
+                     .arguments = target.arguments};
         auto reading = ask_with_retries(address_of_target(target), std::move(poll), maybe_executed);
         reply = co_await reading;
     } else {
@@ -142,7 +145,8 @@ Task<HttpResponse> respond_below_prefix(HttpRequest const& request, std::string_
         co_return http_response(200, json_stringify(digest), "application/json");
     }
     ApiTarget const target = decode_target(*route, request);
-    ApiCall call{std::move(caller), target.message};
+    ApiCall call{
+        .caller = std::move(caller), .message = target.message, .arguments = target.arguments};
     if (!target.is_view()) {
         decode_call_headers(request, call);
     }

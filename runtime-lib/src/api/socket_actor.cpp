@@ -54,7 +54,9 @@ private:
         PendingCall(std::int64_t call_id, ApiTarget const& target, Caller const& caller)
             : id(call_id), api_case(*target.api_case),
               asking(ActorRef<ApiCall>(address_of_target(target))
-                         .ask(ApiCall{caller, target.message})),
+                         .ask(ApiCall{.caller = caller,
+                                      .message = target.message,
+                                      .arguments = target.arguments})),
               timeout(current_cell(), default_ask_timeout)
         {}
 

@@ -49,6 +49,7 @@ private:
     GrainActivation& grain_;
     ApiCall call_;
     std::optional<ExposedMessage> loaded_;
+    Option<ApiReply> refusal_of_arguments_;
 };
 
 // The front end may have ended together with the grain, so only the client knows of a repetition.
@@ -78,6 +79,11 @@ Envelope* PendingExposedCall::load()
         loaded_->api_case().set_caller(loaded_->envelope().payload(), {});
     } else {
         loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
+        refusal_of_arguments_ =
+            loaded_ ? loaded_->find_refusal(grain_, call_.message, call_.arguments) : none;
+        if (refusal_of_arguments_) {
+            loaded_.reset();
+        }
     }
     return loaded_ ? &loaded_->envelope() : nullptr;
 }
@@ -143,7 +149,8 @@ void PendingExposedCall::refuse(CallRefusal reason)
     case CallRefusal::no_space:
         return reject(ApiOutcome::over_quota);
     case CallRefusal::unreadable:
-        return reject(ApiOutcome::unknown_case);
+        return call_.reply.send(
+            refusal_of_arguments_.unwrap_or(ApiReply{ApiOutcome::unknown_case}));
     case CallRefusal::quarantined:
         return reject(ApiOutcome::panicked);
     }

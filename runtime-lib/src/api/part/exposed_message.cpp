@@ -4,6 +4,7 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/turn_memory.hpp"
+#include "api/decoding.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/countdown.hpp"
 #include "net/network.hpp"
@@ -80,6 +81,22 @@ std::optional<ExposedMessage> ExposedMessage::load(Runtime& runtime, GrainType c
         }
     }
     return std::nullopt;
+}
+
+// Only the JSON tells a field that the client has sent from a default of the front end's version.
+Option<ApiReply> ExposedMessage::find_refusal(GrainActivation const& grain,
+                                              StoredMessage const& sent,
+                                              String const& arguments) const
+try {
+    if (grain.route() != nullptr && !arguments.is_empty() &&
+        store_message(*envelope_, SIZE_MAX).bytes != sent.bytes) {
+        check_arguments(*case_, arguments);
+    }
+    return none;
+} catch (ApiFailure const& failure) {
+    return ApiReply{.outcome = ApiOutcome::bad_arguments, .problem = failure.message};
+} catch (Panic const&) { // this version cannot encode the message
+    return ApiReply{ApiOutcome::unknown_case};
 }
 
 bool ExposedMessage::authorize(GrainActivation& grain, Caller const& caller)

@@ -19,6 +19,10 @@ public:
     static std::optional<ExposedMessage> load(Runtime& runtime, GrainType const& grain,
                                               StoredMessage const& message, bool is_view);
 
+    /// Returns a refusal if this version reads `sent` differently than its front end, and would not
+    /// have accepted the client's `arguments`. Call it before the caller is filled in.
+    Option<ApiReply> find_refusal(GrainActivation const& grain, StoredMessage const& sent,
+                                  String const& arguments) const;
     /// Fills in the caller, and runs `on_authorize` of the active grain. A panic denies.
     bool authorize(GrainActivation& grain, Caller const& caller);
     /// Does the same with a new object in its initial state. The type must have `make_initial`.

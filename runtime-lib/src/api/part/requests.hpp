@@ -21,17 +21,20 @@ enum class ApiOutcome : std::uint8_t {
     too_large,
     unknown_case, ///< The host runs a version that cannot read the message or does not expose it.
     reply_not_stored,
-    forgotten, ///< The grain can no longer tell whether an earlier attempt has run.
+    forgotten,     ///< The grain can no longer tell whether an earlier attempt has run.
+    bad_arguments, ///< The host runs a version that refuses them, such as one without a field.
 };
 
 struct ApiReply {
     ApiOutcome outcome = ApiOutcome::replied;
     TurnOutcome reply = {};
+    String problem = {}; ///< Explains `bad_arguments` to the client.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("outcome", outcome, "#1");
         archive& stored_field("reply", reply, "#2");
+        archive& stored_field("problem", problem, "#3");
     }
 };
 
@@ -56,6 +59,7 @@ struct ApiCall {
     Bytes client_digest = {}; ///< See `StoredReply`. It is empty for a call without a key.
     /// The time from the client's first attempt to this one, or null if that is unknown.
     Option<Duration> age = {};
+    String arguments = {}; ///< The client's JSON. It is empty if an older front end has sent this.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -67,6 +71,7 @@ struct ApiCall {
         archive& stored_field("reply", reply, "#6");
         archive& stored_field("client_digest", client_digest, "#7");
         archive& stored_field("age", age, "#8");
+        archive& stored_field("arguments", arguments, "#9");
     }
 };
 
@@ -109,6 +114,7 @@ struct ApiPoll {
     Reply<PollReply> reply = {};
     bool is_local = false; ///< It is not encoded, so it is true only on the node of the sender.
     WaitingMark waiting = {};
+    String arguments = {}; ///< As in `ApiCall`.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -117,6 +123,7 @@ struct ApiPoll {
         archive& stored_field("version", version, "#3");
         archive& stored_field("is_subscription", is_subscription, "#4");
         archive& stored_field("reply", reply, "#5");
+        archive& stored_field("arguments", arguments, "#6");
     }
 };
 

@@ -41,6 +41,11 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
 {
     Runtime& runtime = grain.runtime();
     auto message = ExposedMessage::load(runtime, grain.type(), poll.message, true);
+    Option<ApiReply> const refusal =
+        message ? message->find_refusal(grain, poll.message, poll.arguments) : none;
+    if (refusal) {
+        message.reset();
+    }
     bool const skips_hook =
         poll.version.activation != 0 && runtime.should_inject(bugs::authorizes_view_once);
     for (std::int64_t i = 0; message && i < poll.callers.len(); ++i) {
@@ -51,7 +56,8 @@ std::optional<ExposedMessage> authorize_poll(GrainActivation& grain, ApiPoll& po
     if (message && reply.denied.len() < poll.callers.len()) {
         return message;
     }
-    reply.result.outcome = message ? ApiOutcome::denied : ApiOutcome::unknown_case;
+    reply.result =
+        refusal.unwrap_or(ApiReply{message ? ApiOutcome::denied : ApiOutcome::unknown_case});
     send_denial(grain, [&] { poll.reply.send(std::move(reply)); });
     return std::nullopt;
 }
