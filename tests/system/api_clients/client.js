@@ -194,6 +194,7 @@ tests({
       return (await table.notes().refresh()).list.Node.children;
     };
     await table.join();
+    follow(table.notes()); // keeps the subscription between the updates
     const before = await update();
     children[5000] = { Pair: [5000, "another text"] };
     children.splice(7000, 1);
