@@ -39,6 +39,19 @@ TEST_CASE("a damaged state is not reported as an outage", "[api]")
     CHECK(view.stale_reason == "StorageFailed");
 }
 
+TEST_CASE("a call that times out while it waits for the store names the store", "[api]")
+{
+    Site site;
+    REQUIRE(site.act("ann", "", 1) == "200 1");
+    site.world.store().cut(0);
+    auto const response = site.request("POST", "Room/ann/Do", "ann", R"({"number":1})");
+    CHECK(Site::summary(response) == "503 Unavailable");
+    CHECK(response.body.contains("the store is failing"));
+    CHECK(response.body.contains(R"("maybeExecuted":true)"));
+    site.world.heal();
+    site.pass(seconds(30));
+}
+
 TEST_CASE("refusals are counted, and logged at a limited rate", "[api]")
 {
     Site site(1, {.rate = 1, .max_subscriptions = 0});
