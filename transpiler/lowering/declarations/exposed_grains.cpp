@@ -3,14 +3,42 @@
 #include "lowering/bodies/value.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
 #include "semantics/declare/exposed_types.hpp"
+#include "semantics/program/containment.hpp"
 
 #include <fmt/format.h>
+
+#include <set>
 
 namespace janus::lowering {
 
 using namespace semantics;
+
+namespace {
+
+/// Returns the instances of generic types that the grain's arms mention.
+std::vector<TypeRef> generic_types_in_arms(Program const& program, Actor const& grain)
+{
+    std::vector<Expr*> code{grain.message_body};
+    std::ranges::transform(grain.arms, std::back_inserter(code), &Arm::body);
+    std::vector<TypeRef> found;
+    std::set<TypeRef> seen;
+    find_reached({program, Reach::named_calls, &grain}, code, [&](ReachedNode reached) {
+        return seen.insert(reached.node->type).second &&
+               any_part(reached.node->type, [&](TypeRef part) {
+                   if (!part->open && !part->arguments.empty() &&
+                       std::ranges::count(found, part) == 0) {
+                       found.push_back(part);
+                   }
+                   return false;
+               });
+    });
+    return found;
+}
+
+} // namespace
 
 std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grain)
 {
@@ -23,7 +51,9 @@ std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor const& grai
         (one.is_view ? made.views : made.calls)
             .push_back(fmt::format("{}.{}", one.protocol->variants->name, one.message->name));
     }
-    for (ShownErrorField const& one : error_fields_for_clients(module.program, grain)) {
+    std::vector<TypeRef> const generic_types = generic_types_in_arms(module.program, grain);
+    for (ShownErrorField const& one :
+         error_fields_for_clients(module.program, grain, generic_types)) {
         std::string const error =
             module.globally([&] { return module.spell(*one.error, one.type_arguments); });
         made.error_fields.push_back(fmt::format("janus::ErrorField<{0}, &{0}::{1}::{2}>", error,

@@ -1,6 +1,5 @@
 #include "semantics/declare/exposed_types.hpp"
 
-#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/json_support.hpp"
 #include "semantics/program/sendable.hpp"
@@ -148,27 +147,6 @@ bool is_own_encodable_error(Variants const* type)
            type->cpp_name.empty() && !why_error_stays_local(*type);
 }
 
-/// Returns the instances of generic errors that the grain's code mentions.
-std::vector<TypeRef> generic_errors_in(Program const& program, Actor const& grain)
-{
-    std::vector<Expr*> code{grain.message_body};
-    std::ranges::transform(grain.arms, std::back_inserter(code), &Arm::body);
-    std::vector<TypeRef> found;
-    std::set<TypeRef> seen;
-    find_reached({program, Reach::named_calls, &grain}, code, [&](ReachedNode reached) {
-        return seen.insert(reached.node->type).second &&
-               any_part(reached.node->type, [&](TypeRef part) {
-                   if (!part->open && !part->arguments.empty() &&
-                       is_own_encodable_error(part->variants) &&
-                       std::ranges::count(found, part) == 0) {
-                       found.push_back(part);
-                   }
-                   return false;
-               });
-    });
-    return found;
-}
-
 } // namespace
 
 void check_exposed_types(Environment& environment, ExposedCase const& exposed)
@@ -214,7 +192,8 @@ void check_exposed_key(Environment& environment, Actor const& grain)
     }
 }
 
-std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain)
+std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain,
+                                                      std::vector<TypeRef> const& generic_types)
 {
     std::vector<ShownErrorField> shown;
     TypeTable scratch;
@@ -238,7 +217,11 @@ std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Ac
             }
         }
     }
-    std::ranges::for_each(generic_errors_in(program, grain), add);
+    for (TypeRef const type : generic_types) {
+        if (is_own_encodable_error(type->variants)) {
+            add(type);
+        }
+    }
     return shown;
 }
 

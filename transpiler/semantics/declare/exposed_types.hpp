@@ -20,7 +20,9 @@ struct ShownErrorField {
 };
 
 /// Returns the fields that a client gets if the grain replies with an error. These are the fields
-/// that a reply could have, in the errors that the grain's module declares or imports.
-std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain);
+/// that a reply could have, in the errors that the grain's module declares or imports, and in the
+/// errors among `generic_types`.
+std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain,
+                                                      std::vector<TypeRef> const& generic_types);
 
 } // namespace janus::semantics
