@@ -154,13 +154,6 @@ bool GrainActivation::settle_former_commits()
     return true;
 }
 
-// Returns true at once if the activation reads no row.
-bool GrainActivation::try_acquire_store_permit()
-{
-    return type().persist == Persist::never || (route() != nullptr && route()->has_row()) ||
-           pass_store_gate(*this, store_permit_, 1);
-}
-
 void GrainActivation::release_store_permit() noexcept
 {
     host().store_gates().release(store_permit_);
@@ -188,7 +181,10 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         return has_activating_message(cell()) || is_activation_requested_ ||
                (alarm_ && alarm_->has_fired());
     };
-    if (is_needed() && !try_acquire_store_permit() && is_needed()) {
+    auto const reads_row = [this] {
+        return type().persist != Persist::never && (route() == nullptr || !route()->has_row());
+    };
+    if (is_needed() && reads_row() && !pass_store_gate(*this, store_permit_, 1) && is_needed()) {
         return Step::wait;
     }
     if (!is_needed()) {

@@ -99,7 +99,6 @@ private:
     friend Incarnation;
 
     bool settle_former_commits();
-    bool try_acquire_store_permit();
     Step begin_incarnation();
     void set_alarm(std::optional<Duration> delay, bool has_failed);
     void leave();
