@@ -214,8 +214,8 @@ http: values json encoding seams actor task transport net
 http: spans message
 regex: values
 passwords: values seams message task wire encoding
-jwt: values scheduler message task wire node net http encoding
-api: values json encoding seams observe message actor task wire node store grain net http
+jwt: values scheduler message actor task wire node net http encoding
+api: values codec json encoding seams observe message actor task wire node store grain net http
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec task wire session roles program spans foreign

@@ -27,7 +27,8 @@ grain Room(name: String) implements RoomMsg do
 end
 JANUS
     local code found=no warned=no
-    code=$("$janusc" emit -Wno-W0009 "$work/room.jan" 2>"$work/log") || { cat "$work/log" && failed=1; }
+    code=$("$janusc" emit -Wno-W0009 "$work/room.jan" 2>"$work/log") ||
+        { cat "$work/log" && failed=1; }
     [[ $(<"$work/log") == *W0090* ]] && warned=yes
     [[ $code == *"authorizes_after_activation = true"* ]] && found=yes
     [[ $found == "$1" && $warned == "$1" ]] || { echo "expected $1 for: $2 ${3:-}" && failed=1; }
@@ -44,8 +45,10 @@ expect yes 'on_activate do owner = name end'
 expect yes 'func load() do owner = name end; on_start do load() end'
 expect yes 'on_activate do let me = self; me.send(.Load) end'
 expect yes 'on_activate do Room(name).post(.Load) end'
-expect yes '@transient var ready := ""; func load() do ready = "a" end; on_activate do _ = async load() end' ready
-expect yes 'var guests: [String]; on_activate do guests.push(name) end' 'name or ["a"].any(|one| guests.contains(one))'
+expect yes '@transient var ready := ""; func load() do ready = "a" end
+    on_activate do _ = async load() end' ready
+expect yes 'var guests: [String]; on_activate do guests.push(name) end' \
+    'name or ["a"].any(|one| guests.contains(one))'
 expect yes 'on_activate do self.send(.Load) end'
 expect yes '@transient let helper = spawn Helper'
 expect yes '' admin

@@ -9,7 +9,10 @@ errors=$("$@" -std=c++20 -DJANUS_HAS_API -fsyntax-only -w -x c++ - 2>&1 <<'CPP'
 
 template <class T> struct Holder {
     T held = {};
-    void serialize(auto& archive, unsigned) { archive& boost::serialization::make_nvp("held", held); }
+    void serialize(auto& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("held", held);
+    }
 };
 struct Caller : Holder<janus::String> {};
 struct Login {
@@ -30,13 +33,17 @@ struct Room {
     bool on_authorize(janus::Caller const&, Msg const&);
     void serialize(auto&, unsigned) {}
 };
-template <> struct janus::type_info<::Caller> { static constexpr std::string_view name = "a.Caller"; };
+template <> struct janus::type_info<::Caller> {
+    static constexpr std::string_view name = "a.Caller";
+};
 template <> struct janus::type_info<Msg> {
     static constexpr std::string_view name = "Msg";
     static constexpr std::array<std::string_view, 4> cases{"Allowed", "Nested", "Read", "Refer"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::reply_field<Msg::Read> { static constexpr auto pointer = &Msg::Read::held; };
+template <> struct janus::reply_field<Msg::Read> {
+    static constexpr auto pointer = &Msg::Read::held;
+};
 template <> struct janus::actor_traits<Room> {
     using message = Msg;
     using key = std::tuple<::Caller>;
@@ -48,7 +55,8 @@ template <> struct janus::actor_traits<Room> {
 template struct janus::api_table<Room>;
 CPP
 )
-for wanted in '2 could pose as any caller' '1 must not have a secret field' '1 must not have a reference'; do
+for wanted in '2 could pose as any caller' '1 must not have a secret field' \
+    '1 must not have a reference'; do
     if [[ $(grep -c "error.*${wanted#* }" <<<"$errors") != "${wanted%% *}" ]]; then
         printf 'expected: %s\n%s\n' "$wanted" "$errors"
         exit 1
