@@ -126,7 +126,10 @@ void FeedActor::continue_polling(Cell& cell)
     }
     if (has_ended(stale_)) {
         stale_.reset();
-        audience_.mark_stale(last_failure_ ? last_failure_ : ApiFailure::of_store_outage());
+        // A poll that waits for the store has not failed, so the last failure may be out of date.
+        Option<ApiFailure> const outage =
+            !last_failure_ || last_failure_->is_transient() ? ApiFailure::of_store_outage() : none;
+        audience_.mark_stale(outage ? outage : last_failure_);
     }
     for (std::optional<Countdown>* const timer : {&pause_, &watchdog_}) {
         if (has_ended(*timer)) {

@@ -158,7 +158,7 @@ TEST_CASE("a view is stale while its grain is unreachable", "[api]")
     CHECK(view.status == "stale");
     site.pass(seconds(2));
     CHECK(view.stale_reason == "Unavailable");
-    CHECK(site.log.has("the grain is unavailable: StorageFailed"));
+    CHECK(site.log.has("the store is failing"));
     site.world.heal();
     site.pass(seconds(2));
     CHECK(std::tuple(view.status, view.last_delta) == std::tuple("live", "{}"));
