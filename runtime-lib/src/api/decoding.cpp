@@ -399,13 +399,12 @@ ApiTarget decode_target(ApiTypes types, frames::Request const& request)
     if (request.refusal) {
         throw *request.refusal;
     }
-    if (request.text_bytes > max_api_bytes &&
-        frame.at(5)->to_text().view().size() > max_api_bytes) {
+    target.arguments = frame.at(5)->to_text();
+    if (request.text_bytes > max_api_bytes && target.arguments.view().size() > max_api_bytes) {
         throw text_too_large("the arguments");
     }
     decode_key(target, *frame.at(3), false);
     decode_arguments(target, *frame.at(5), request.text_bytes);
-    target.arguments = frame.at(5)->to_text();
     return target;
 }
 
