@@ -12,8 +12,7 @@ namespace janus::detail {
 
 namespace {
 
-// An error explains a refusal, and is not a way to return data. The limit is that of a stored
-// reply.
+// An error explains a refusal, and is not a way to return data.
 constexpr std::size_t max_error_fields_bytes = 16 * 1024;
 
 /// Leaves out a field that has no exact JSON or does not fit, so that the error keeps its name.

@@ -27,8 +27,8 @@ public:
         /// Only the runtime's bookkeeping needs the grain. No hook runs, because a hook could renew
         /// the state or bring an erased one back.
         maintenance,
-        /// Is like `maintenance`, but for a request whose caller may have no permission. The
-        /// program does not notice the incarnation, unless a request passes.
+        /// The state is loaded only to authorise a request. The program does not notice the
+        /// incarnation, unless a request passes.
         screening
     };
 

@@ -27,7 +27,7 @@ struct IncarnationEnd {
     State state;
     ExitReason const& reason;
     AskError error;             ///< For the callers that are left without a reply.
-    bool was_screening = false; ///< It has only denied requests, which is no use of the grain.
+    bool was_screening = false; ///< The incarnation has done nothing but deny requests.
 };
 
 /// What a part can need from its grain.

@@ -41,8 +41,8 @@ constexpr Duration keepalive_idle = seconds(60);
 constexpr Duration keepalive_interval = seconds(10);
 // Without a limit, a path that has died holds unacknowledged bytes for a quarter of an hour.
 constexpr Duration retransmission_timeout = seconds(10);
-// The same limit ends a closed connection whose peer has a full receive window. A client on a slow
-// link needs longer than a node to open that window again.
+// This timeout ends a closed connection whose peer has a full receive window. It is longer than
+// `retransmission_timeout`, because a client on a slow link needs longer to open that window.
 constexpr Duration closed_client_timeout = seconds(60);
 
 std::string text_of(tcp::endpoint const& at)

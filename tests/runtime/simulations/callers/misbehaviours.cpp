@@ -53,7 +53,7 @@ int await_all(Offender& bob, std::vector<Pending> const& requests)
 
 // -- What the program does by itself
 
-// Its entries count as unknown, because a send is not acknowledged.
+// The outcomes of these entries are unknown, because a send is not acknowledged.
 std::int64_t program_sends(Offender& bob, BoardName const& board, Duration work = {})
 {
     Entry& entry = bob.entry({.board = board, .outcome = Entry::Outcome::unknown});
@@ -168,7 +168,7 @@ void denied_inactive(Offender& bob)
     pester(bob, board);
 }
 
-// A stranger asks for the very views that Ann follows.
+// A caller without permission asks for the very views that Ann follows.
 void denied_shared(Offender& bob)
 {
     Client& stranger = bob.pose_as("stranger");

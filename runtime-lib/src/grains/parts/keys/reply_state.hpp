@@ -56,7 +56,7 @@ private:
         std::size_t bytes = 0;
         std::int64_t last_use = 0; // a value of `uses_`
 
-        // Of two equal shares, the one that was used less recently is evicted.
+        // If two shares are equal, the less recently used share is evicted.
         std::pair<std::size_t, std::int64_t> eviction_rank() const { return {bytes, -last_use}; }
     };
 
