@@ -36,9 +36,9 @@ bool is_damaged_page(PostgresError const& error)
 // resolves the table's name again when the table has been replaced.
 void DatabaseWatch::prepare(Pipeline& server, Tables tables)
 {
-    std::string const row = fmt::format("FROM janus_grains WHERE type = $1 AND key = ANY "
-                                        "(ARRAY[$2::bytea, {}]) /*+AND bucket = ?*/",
-                                        stored_key_sql("$2::bytea"));
+    std::string const row =
+        fmt::format("FROM janus_grains WHERE type = $1 AND key = {} /*+AND bucket = ?*/",
+                    stored_key_sql("$2::bytea"));
     std::string const read =
         fmt::format("SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner {}", row);
     std::string const guard =

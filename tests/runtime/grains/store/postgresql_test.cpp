@@ -5,7 +5,7 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
-#include "postgresql_server.hpp"
+#include "postgresql_clients.hpp"
 #include "store/member_table.hpp"
 #include "store_calls.hpp"
 
@@ -166,6 +166,25 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
         session.queue((sql + ')').c_str());
         CHECK_THAT(std::string(session.run()[0].bytes(0)), !ContainsSubstring("Join Filter"));
     }
+}
+
+TEST_CASE("the guard of a batch reads one row, although the table has no statistics", "[store]")
+{
+    constexpr std::uint64_t grains = 200;
+    PostgresqlServer const server;
+    postgresql_clients::AwaitedLog log;
+    auto store = janus::open_store(postgresql_clients::url_of_plain_role(server), "test");
+    store->features().diagnosis->exit_when_replaced(log);
+    for (std::uint64_t number = 0; number < grains; ++number) {
+        janus::StoreKey const key{"t", std::to_string(number)};
+        load(*store, key);
+        REQUIRE(commit(*store, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+    }
+    store.reset();
+    postgresql_clients::Person admin(server.url());
+    std::string const tables = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains'";
+    admin.await("sum(n_tup_upd) = " + std::to_string(grains) + tables);
+    CHECK(admin.sql("SELECT sum(seq_tup_read + idx_tup_fetch)::bigint" + tables) < 10 * grains);
 }
 
 TEST_CASE("programs that start together make the tables once", "[store]")
