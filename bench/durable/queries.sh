@@ -70,17 +70,19 @@ turns() { # TITLE WORKLOAD TARGET
 # because a query does not read them. The balances are scattered over the table. The indexes are
 # dropped first, because building them afterwards is much faster.
 fill_sqlite() {
+    local table
+    table=$(sql <<<"SELECT name FROM janus_types WHERE type = 'queries.Account'")
     sql <<<"SELECT 'DROP INDEX ' || name || ';' FROM sqlite_master
-            WHERE type = 'index' AND name GLOB 'janus_*'" >drop.sql
+            WHERE type = 'index' AND name GLOB 'janus_[0-9a-f]*'" >drop.sql
     sql <drop.sql
     sql >/dev/null <<<"PRAGMA journal_mode = OFF;
         WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT $grains - 1)
-        INSERT INTO grains ($copied, key, indexed_fields, plain_fields)
+        INSERT INTO $table ($copied, key, indexed_fields, plain_fields)
         SELECT $copied, CAST(substr(key, 1, length(key) - 8) || printf('%08d', i) AS BLOB),
             json_set(indexed_fields, '\$.\"city:text:1\"', CAST(i % $cities AS TEXT),
                 '\$.\"balance:int:1\"', i * $scatter % $grains),
             json_set(plain_fields, '\$.\"owner:text:1\"', printf('%08d', i))
-        FROM (SELECT * FROM grains WHERE type = 'queries.Account' LIMIT 1) CROSS JOIN n;
+        FROM (SELECT * FROM $table LIMIT 1) CROSS JOIN n;
         PRAGMA journal_mode = WAL"
     create_indexes
 }

@@ -99,6 +99,9 @@ bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
 
 class DumpFile {
 public:
+    // Later formats have changed only the tables, and not the rows that a dump holds.
+    static constexpr std::int64_t oldest_dump_format = 4;
+
     // Validates the whole dump, so that a bad one causes no write.
     explicit DumpFile(std::string path) : path_(std::move(path))
     {
@@ -108,7 +111,7 @@ public:
             read_rows([&](StoreKey const& key, StoreRow row) { rows[key] = std::move(row); });
             converted_ = convert_development_dump(rows);
             size_ = converted_->size();
-        } else if (format != detail::store_format) {
+        } else if (format < oldest_dump_format || format > detail::store_format) {
             throw Problem(
                 fmt::format("'{}' has format {}, but this janusc knows {}; use the janusc "
                             "that has written it",

@@ -30,28 +30,31 @@ bool is_damaged_page(PostgresError const& error)
     return error.sqlstate().starts_with("XX");
 }
 
-} // namespace
-
-// A guard divides by zero, because plain SQL has no other way to fail a transaction. The server
-// resolves the table's name again when the table has been replaced.
-void DatabaseWatch::prepare(Pipeline& server, Tables tables)
+std::string watched_row_source(Tables const& tables)
 {
-    std::string const row =
+    return tables.sql(
         fmt::format("FROM janus_grains WHERE type = $1 AND key = {} /*+AND bucket = ?*/",
-                    stored_key_sql("$2::bytea"));
-    std::string const read =
-        fmt::format("SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner {}", row);
-    std::string const guard =
-        fmt::format("SELECT 1 / count(*) {} AND /*-tableoid::bigint*/ /*+0::bigint*/ = $3"
-                    " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)",
-                    row);
-    auto const prepare = [&](char const* name, std::string_view statement) {
-        server.prepare(tables.name_of(name).c_str(), tables.sql(statement).c_str());
-    };
-    prepare("watched_row", read);
-    prepare("guard_row", guard);
-    prepare("guard_table", "SELECT 1 / ('janus_grains'::regclass::oid::bigint = $1)::int");
+                    stored_key_sql("$2::bytea")));
 }
+
+// The row is read through `janus_grains`, because a failover may have undone its partition too.
+void queue_watched_row(Pipeline& server, Tables const& tables, StoreKey const& key)
+{
+    auto const make_sql = [&] {
+        return "SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner " +
+               watched_row_source(tables);
+    };
+    server.queue_cached(tables.key_of("watched_row"), make_sql, {key.type, key.key});
+}
+
+// The server resolves the name again when the table has been replaced. Citus creates a worker's
+// tables again whenever it repairs its metadata, so their ids mean nothing.
+std::string table_id_sql(Tables const& all)
+{
+    return all.sql("/*-'janus_grains'::regclass::oid::bigint*//*+0::bigint*/");
+}
+
+} // namespace
 
 Tables DatabaseWatch::tables_of(StoreKey const& key) const
 {
@@ -65,15 +68,27 @@ bool DatabaseWatch::is_check_due()
     return writes_.is_check_due(time_since_boot());
 }
 
-bool DatabaseWatch::queue_guard(Pipeline& server)
+// A guard divides by zero, because plain SQL has no other way to fail a transaction.
+bool DatabaseWatch::queue_guard(Pipeline& server, TypeTables const& types)
 {
     LockGuard const guard(lock_);
     if (!writes_.all().empty()) {
         KnownWrites::Write const& write = writes_.all().back();
-        server.queue_prepared(tables_of(write.key).name_of("guard_row").c_str(),
-                              {write.key.type, write.key.key, table_, write.etag, write.write_id});
+        Tables const all = tables_of(write.key);
+        Tables const own = types.narrow(all, write.key.type);
+        auto const make_sql = [&] {
+            return fmt::format("SELECT 1 / count(*) {} AND {} = $3"
+                               " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)",
+                               watched_row_source(own), table_id_sql(all));
+        };
+        server.queue_cached(own.key_of("guard_row"), make_sql,
+                            {write.key.type, write.key.key, table_, write.etag, write.write_id});
     } else if (table_ != 0) {
-        server.queue_prepared("guard_table", {table_});
+        auto const make_sql = [this] {
+            return fmt::format("SELECT 1 / ({} = $1)::int",
+                               table_id_sql(std::get<Tables>(tables_)));
+        };
+        server.queue_cached("guard_table", make_sql, {table_});
     } else {
         return false;
     }
@@ -118,13 +133,11 @@ try {
         exit_for_replaced_store(log, store_, "its server was recovered to a point in time");
     }
     for (KnownWrites::Write const& write : writes_.all()) {
-        server.queue_prepared(tables_of(write.key).name_of("watched_row").c_str(),
-                              {write.key.type, write.key.key});
+        queue_watched_row(server, tables_of(write.key), write.key);
     }
-    // Citus creates a worker's tables again whenever it repairs its metadata.
     Tables const* const only = std::get_if<Tables>(&tables_);
-    server.queue(only != nullptr ? only->sql("SELECT 'janus_grains'::regclass::oid::bigint").c_str()
-                                 : "SELECT 0::bigint");
+    server.queue(
+        ("SELECT " + table_id_sql(only != nullptr ? *only : Tables::all_buckets())).c_str());
     std::vector<Pipeline::Rows> const results = server.run();
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {

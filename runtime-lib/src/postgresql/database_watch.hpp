@@ -9,7 +9,7 @@
 #include <variant>
 
 #include "postgresql/connection/session.hpp"
-#include "postgresql/tables.hpp"
+#include "postgresql/type_tables.hpp"
 #include "store/known_writes.hpp"
 
 namespace janus::detail {
@@ -24,15 +24,13 @@ public:
         : store_(std::move(store)), tables_(std::move(tables))
     {}
 
-    /// Queues the preparation of the watch's statements, as `prepare_statements` does.
-    static void prepare(Pipeline& server, Tables tables);
     /// Checks the database through an open session. Call it before a new session runs any request.
     /// `writes_back` says that a cluster repairs what a failover loses. Throws PostgresError.
     void check(Session& session, Log& log, std::uint64_t owner, bool writes_back);
     bool is_check_due();
     /// Queues one statement that fails its transaction if the database needs a `check`, and returns
     /// true, unless there is nothing to guard.
-    bool queue_guard(Pipeline& server);
+    bool queue_guard(Pipeline& server, TypeTables const& types);
     /// Returns whether the guard may have caused the error.
     static bool may_be_from_guard(PostgresError const& error);
     /// Call it with the requests of each transaction that the session has committed.

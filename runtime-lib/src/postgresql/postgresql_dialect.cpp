@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/stored_keys.hpp"
+#include "postgresql/type_tables.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -12,7 +13,7 @@ namespace {
 SqlPhrases postgresql_phrases()
 {
     return {
-        .table = "janus_grains",
+        .table_prefix = "janus_",
         // PostgreSQL knows nothing about the values in the JSON objects, and would often walk the
         // primary key instead of our index. It does not see that this expression has the same
         // order.
@@ -76,28 +77,33 @@ public:
         return value;
     }
 
-    std::string select_rows(std::string_view columns) const override
+    std::string select_rows(std::string_view table, std::string_view columns) const override
     {
         return fmt::format("SELECT {}, {}, stored_at, next_reminder, $1::text IS NULL,"
-                           " $2::bytea IS NULL FROM janus_grains g",
-                           tables_.sql(whole_key_sql()), columns);
+                           " $2::bytea IS NULL FROM {} g",
+                           tables_.sql(whole_key_sql()), columns, table);
     }
 
     // The order makes PostgreSQL use the index. Until the index is built, the order would make it
     // read all rows, although the first one probably meets the condition.
-    std::string select_any(std::string_view condition, std::string_view index_name) const override
+    std::string select_any(std::string_view table, std::string_view condition,
+                           std::string_view index_name) const override
     {
         if (tables_.has_buckets()) { // Citus would run both branches below on every shard
-            return fmt::format(
-                "SELECT $1::text, $2::bytea FROM janus_grains WHERE {} ORDER BY {} LIMIT 1",
-                condition, phrases.key);
+            return fmt::format("SELECT $1::text, $2::bytea FROM {} WHERE {} ORDER BY {} LIMIT 1",
+                               table, condition, phrases.key);
         }
         return fmt::format(R"(
         SELECT $1::text, $2::bytea WHERE CASE
             WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('{0}'))
-            THEN (SELECT true FROM janus_grains WHERE {1} ORDER BY {2} LIMIT 1)
-            ELSE (SELECT true FROM janus_grains WHERE {1} LIMIT 1) END)",
-                           index_name, condition, phrases.key);
+            THEN (SELECT true FROM {3} WHERE {1} ORDER BY {2} LIMIT 1)
+            ELSE (SELECT true FROM {3} WHERE {1} LIMIT 1) END)",
+                           index_name, condition, phrases.key, table);
+    }
+
+    std::string create_table(std::string_view grain_type) const override
+    {
+        return create_type_table_sql(grain_type);
     }
 
     std::string select_schema_objects(GrainView const& view) const override
@@ -105,13 +111,13 @@ public:
         ViewSql const sql(view, *this);
         return fmt::format(R"(
         SELECT relname::text, false, indisvalid FROM pg_index JOIN pg_class ON oid = indexrelid
-        WHERE indrelid = 'janus_grains'::regclass AND starts_with(relname, '{0}')
+        WHERE indrelid = '{2}'::regclass AND starts_with(relname, '{0}')
         UNION ALL
         SELECT relname::text, true, description = '{1}'
         FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = c.tableoid
         WHERE relkind = 'v' AND pg_table_is_visible(c.oid)
             AND starts_with(description, '{0}'))",
-                           sql.name_prefix(), sql.view_mark());
+                           sql.name_prefix(), sql.view_mark(), sql.table());
     }
 
     std::vector<std::string> record_mark(std::string_view quoted_name,

@@ -225,7 +225,7 @@ private:
     void close_lanes()
     {
         if (shards_ != nullptr) {
-            shards_->stop_following();
+            shards_->stop_threads();
         }
         for (bool has_run = true; has_run;) {
             std::vector<Lane*> const lanes = router_->lanes();

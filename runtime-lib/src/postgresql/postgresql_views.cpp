@@ -7,6 +7,7 @@
 
 #include "postgresql/postgresql_dialect.hpp"
 #include "postgresql/stored_keys.hpp"
+#include "postgresql/type_tables.hpp"
 #include "store/key_hash.hpp"
 #include "store/view/view_sql.hpp"
 
@@ -44,9 +45,11 @@ private:
             wanted != 0 && wanted != session_->timeline()) {
             throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
         }
+        provide_table(request.view.type);
         return std::visit([&](auto const& operation) { return execute(request.view, operation); },
                           request.operation);
     } catch (PostgresError const& error) {
+        types_ = {}; // a failover may have undone the creation of a table
         ViewResult result;
         if (std::holds_alternative<UpdateSchema>(request.operation) &&
             !error.may_have_committed()) {
@@ -56,6 +59,17 @@ private:
         }
         result.failure = {log_line_for(group_->finder.url(), session_->close_after(error))};
         return result;
+    }
+
+    void provide_table(std::string_view type)
+    {
+        if (types_.contains(type)) {
+            return;
+        }
+        if (!find_type_table(server(), type)) {
+            create_type_table(server(), type);
+        }
+        types_.add(std::string(type));
     }
 
     Pipeline& server() { return session_->server(); }
@@ -183,7 +197,7 @@ private:
                 /*+AND g.bucket = ? AND length(l.key) * 0 = 0*/)",
                                                stored_key_sql("f.key"));
         queue_begin("BEGIN");
-        server().queue(tables.sql(update).c_str(),
+        server().queue(types_.narrow(tables, view.type).sql(update).c_str(),
                        {view.type, keys, etags, write_ids, indexed, plain});
         run_and_commit();
     }
@@ -226,6 +240,7 @@ private:
     SharedSession& shared_;
     std::atomic<std::uint64_t> const& wanted_timeline_;
     TimeLeft time_left_;
+    TypeTables types_;
     SharedSession::Loan session_; // null between requests
 };
 

@@ -19,7 +19,8 @@ void queue_row_tables(Pipeline& server, Tables tables);
 void queue_format(Pipeline& server);
 // Creates a store without buckets, unless another program has just created the store.
 void create_tables(Pipeline& server);
-// Throws PostgresError if there is no store, and StoreError if the store has another format.
+// Throws PostgresError if there is no store or a type's table is missing, and StoreError if the
+// store has another format.
 void require_tables(Pipeline& server, std::string_view name);
 // Returns whether the store was created for Citus.
 bool has_bucket_column(Pipeline& server);

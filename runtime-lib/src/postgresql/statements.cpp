@@ -8,13 +8,14 @@ namespace janus::detail {
 
 namespace {
 
+// Collects the text that is to be prepared for each name.
 struct Preparer {
     void operator()(char const* name, std::string_view statement) const
     {
-        server.prepare(tables.name_of(name).c_str(), tables.sql(statement).c_str());
+        texts.emplace(name, tables.sql(statement));
     }
 
-    Pipeline& server;
+    std::map<std::string, std::string>& texts;
     Tables tables;
 };
 
@@ -168,14 +169,23 @@ void prepare_grouped_commits(Preparer const& prepare)
 
 } // namespace
 
-void prepare_statements(Pipeline& server, Tables tables)
+std::map<std::string, std::string> statements_for(Tables const& tables)
 {
-    Preparer const prepare{server, tables};
+    std::map<std::string, std::string> texts;
+    Preparer const prepare{texts, tables};
     prepare_claims(prepare);
     prepare_reads(prepare);
     prepare_listings(prepare);
     prepare_commits(prepare);
     prepare_grouped_commits(prepare);
+    return texts;
+}
+
+void queue_statement(Pipeline& server, Tables const& tables, char const* name,
+                     std::initializer_list<Pipeline::Value> values)
+{
+    server.queue_cached(
+        tables.key_of(name), [&] { return statements_for(tables).at(name); }, values);
 }
 
 } // namespace janus::detail

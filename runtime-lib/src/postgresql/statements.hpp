@@ -3,14 +3,16 @@
 // that has its bucket and involve no other server. A small change can break that, so run
 // `./dev test citus` after any change.
 
+#include <map>
+#include <string>
+
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
 
 namespace janus::detail {
 
-// Queues the preparation of the following statements. Call it once for each connection and set of
-// tables, because a pooler may end a connection that prepares a name twice. Parameters that end in
-// [] are arrays.
+// Returns the texts of the following statements by their names. Parameters that end in [] are
+// arrays.
 //
 //   read              type[], key[], reader[]
 //   adopt             type[], key[], owner, dead owner[]
@@ -34,6 +36,10 @@ namespace janus::detail {
 // `replace`, `append` and `restore` return one row if they have written, and `replace_all` returns
 // the positions that it has written. Positions count from 1.
 // `list` and `due` return whole keys, and all other statements use stored keys (see `StoredKeys`).
-void prepare_statements(Pipeline& server, Tables tables);
+std::map<std::string, std::string> statements_for(Tables const& tables);
+
+// Queues one of those statements. A connection prepares it at its first use for these tables.
+void queue_statement(Pipeline& server, Tables const& tables, char const* name,
+                     std::initializer_list<Pipeline::Value> values);
 
 } // namespace janus::detail

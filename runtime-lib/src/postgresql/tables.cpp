@@ -8,6 +8,14 @@
 
 namespace janus::detail {
 
+Tables Tables::with_partition(std::string partition) const
+{
+    JANUS_ASSERT(kind_ != Kind::catalog);
+    Tables narrowed(kind_, bucket_);
+    narrowed.partition_ = std::move(partition);
+    return narrowed;
+}
+
 std::string Tables::sql(std::string_view statement) const
 {
     String const bucket(kind_ == Kind::all_buckets ? "g.bucket" : std::to_string(bucket_));
@@ -23,6 +31,9 @@ std::string Tables::sql(std::string_view statement) const
         statement.remove_prefix(end + 2);
     }
     adapted += statement;
+    if (!partition_.empty()) {
+        return String(adapted).replace("janus_grains", String(partition_)).to_std();
+    }
     if (kind_ != Kind::catalog) {
         return adapted;
     }
@@ -32,9 +43,9 @@ std::string Tables::sql(std::string_view statement) const
         .to_std();
 }
 
-std::string Tables::name_of(std::string_view statement) const
+std::string Tables::key_of(std::string_view statement) const
 {
-    return has_buckets() ? fmt::format("{}_{}", statement, bucket_) : std::string(statement);
+    return fmt::format("{} {} {} {}", statement, static_cast<int>(kind_), bucket_, partition_);
 }
 
 } // namespace janus::detail

@@ -1,7 +1,8 @@
 #pragma once
-// Tables says which rows a statement works on, so that each statement is written only once. A store
-// on Citus has a column `bucket` in both of its tables, and a second pair of tables without that
-// column for the runtime's own records. See docs/internals/citus.md.
+// Tables says which rows a statement works on, so that each statement is written only once.
+// `janus_grains` has a partition for each type, which a statement can address directly. A store on
+// Citus has a column `bucket` in both of its tables, and a second pair of tables without that
+// column or partitions for the runtime's own records. See docs/internals/citus.md.
 
 #include <compare>
 #include <cstdint>
@@ -20,13 +21,16 @@ public:
     /// All buckets, for a statement in which `janus_grains` has the alias `g`.
     static Tables all_buckets() { return {Kind::all_buckets, 0}; }
 
+    /// Returns the same tables, but with `partition` in the place of `janus_grains`.
+    Tables with_partition(std::string partition) const;
+
     bool has_buckets() const { return kind_ >= Kind::one_bucket; }
     /// Adapts a statement that names `janus_grains` and `janus_changes`. The text of a comment that
     /// begins with `+` applies only with buckets, and that of one with `-` only without them.
     /// A question mark in such a comment stands for the bucket.
     std::string sql(std::string_view statement) const;
-    /// Returns the name under which a statement is prepared for these tables.
-    std::string name_of(std::string_view statement) const;
+    /// Returns the key for `Pipeline::queue_cached` that a statement has for these tables.
+    std::string key_of(std::string_view statement) const;
 
     friend auto operator<=>(Tables const&, Tables const&) = default;
 
@@ -37,6 +41,7 @@ private:
 
     Kind kind_;
     std::uint64_t bucket_;
+    std::string partition_; // empty for all types
 };
 
 } // namespace janus::detail

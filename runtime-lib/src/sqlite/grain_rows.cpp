@@ -11,6 +11,27 @@ namespace {
 
 constexpr std::size_t cached_row_ids = 32'768;
 
+constexpr char const* select_sql =
+    "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
+    " next_reminder, indexed_fields, plain_fields FROM grains WHERE type = ? AND key = ?";
+constexpr char const* insert_sql =
+    "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
+    " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
+    " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14) ON CONFLICT DO NOTHING";
+constexpr char const* update_sql =
+    "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
+    " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
+    " indexed_fields = ?13, plain_fields = ?14"
+    " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3";
+constexpr char const* take_over_sql =
+    "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2";
+constexpr char const* copy_to_piece_sql =
+    "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
+    " WHERE type = ?1 AND key = ?2 AND bytes > x''";
+constexpr char const* empty_row_sql = "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2";
+constexpr char const* move_to_end_sql =
+    "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains) WHERE type = ?1 AND key = ?2";
+
 SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
 {
     statement.reset();
@@ -55,35 +76,12 @@ ListResult keys_of(SqliteStatement& statement)
 
 } // namespace
 
-GrainRows::GrainRows(StoreFile& file)
-    : file_(file), row_ids_(cached_row_ids),
-      find_(file.connection(), "SELECT rowid FROM grains WHERE type = ?1 AND key = ?2"),
-      select_(
-          file.connection(),
-          "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
-          " next_reminder, indexed_fields, plain_fields FROM grains WHERE type = ? AND key = ?"),
-      take_over_(file.connection(),
-                 "UPDATE grains SET owner = ?3, epoch = ?4 WHERE type = ?1 AND key = ?2"),
-      insert_(file.connection(),
-              "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
-              " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
-              " VALUES (?1, ?2, 1, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?13, ?14)"
-              " ON CONFLICT DO NOTHING"),
-      update_(file.connection(),
-              "UPDATE grains SET etag = etag + 1, write_id = ?5, revision = ?6, stored_at = ?7,"
-              " bytes = iif(?12, bytes, ?8), checksum = ?9, next_reminder = ?10,"
-              " indexed_fields = ?13, plain_fields = ?14"
-              " WHERE type = ?1 AND key = ?2 AND owner = ?4 AND etag = ?11 AND epoch = ?3"),
-      update_plain_(file.connection(), fast_update_sql(false).c_str()),
-      update_indexed_(file.connection(), fast_update_sql(true).c_str()),
-      update_with_pieces_(file.connection(), fast_update_sql(false, "bytes = x''").c_str()),
+GrainRows::GrainRows(StoreFile& file, RowTables& tables)
+    : file_(file), tables_(tables), row_ids_(cached_row_ids),
       extend_piece_(file.connection(),
                     "UPDATE OR FAIL pieces SET bytes = CAST(bytes || ?3 AS BLOB) WHERE rowid ="
                     " (SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2"
                     " ORDER BY etag DESC LIMIT 1) AND length(bytes) < ?4"),
-      copy_to_piece_(file.connection(), "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
-                                        " WHERE type = ?1 AND key = ?2 AND bytes > x''"),
-      empty_row_(file.connection(), "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2"),
       claimant_(file.connection(), "SELECT owner, epoch FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(),
              "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
@@ -91,17 +89,13 @@ GrainRows::GrainRows(StoreFile& file)
       pieces_(file.connection(),
               "SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2 ORDER BY etag"),
       add_piece_(file.connection(), "INSERT INTO pieces VALUES (?1, ?2, ?3, ?4)"),
-      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
-      list_(file.connection(),
-            "SELECT type, key, next_reminder, revision, stored_at FROM grains"
-            " WHERE (type, key) >= (?1, ?2) AND bytes IS NOT NULL ORDER BY type, key LIMIT ?3"),
-      due_(file.connection(),
-           "SELECT type, key, next_reminder, 0, 0 FROM grains WHERE next_reminder > 0"
-           " AND next_reminder BETWEEN ?1 AND ?2 ORDER BY next_reminder LIMIT ?3"),
-      move_to_end_(file.connection(),
-                   "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains)"
-                   " WHERE type = ?1 AND key = ?2")
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
 {}
+
+SqliteStatement& GrainRows::for_row(StoreKey const& key, char const* sql)
+{
+    return bind_key(tables_.statement(key.type, sql), key);
+}
 
 LoadResult GrainRows::load(StoreKey const& key)
 {
@@ -126,7 +120,7 @@ LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
         return {StoreStatus::elsewhere, {}, file_.process_id(former)};
     }
     ++row.epoch;
-    run(bind_key(row.etag != 0 ? take_over_ : claim_, claim.key)
+    run((row.etag != 0 ? for_row(claim.key, take_over_sql) : bind_key(claim_, claim.key))
             .bind(3, row.owner)
             .bind(4, row.epoch));
     return {StoreStatus::done,
@@ -135,12 +129,20 @@ LoadResult GrainRows::take_over(StoreClaim const& claim, StoreRow row)
 
 ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
 {
-    return keys_of(bind_key(list_, from).bind(3, limit));
+    SqliteStatement& list =
+        tables_.union_of("SELECT type, key, next_reminder, revision, stored_at FROM grains"
+                         " WHERE (type, key) >= (?1, ?2) AND bytes IS NOT NULL",
+                         "ORDER BY 1, 2 LIMIT ?3");
+    return keys_of(bind_key(list, from).bind(3, limit));
 }
 
 ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t limit)
 {
-    return keys_of(due_.bind(1, from).bind(2, until).bind(3, limit));
+    SqliteStatement& due =
+        tables_.union_of("SELECT type, key, next_reminder, 0, 0 FROM grains"
+                         " WHERE next_reminder > 0 AND next_reminder BETWEEN ?1 AND ?2",
+                         "ORDER BY 3 LIMIT ?3");
+    return keys_of(due.bind(1, from).bind(2, until).bind(3, limit));
 }
 
 bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, bool is_piece)
@@ -156,9 +158,6 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     if (write.expect_etag != 0) {
         statement.bind(11, write.expect_etag);
     }
-    if (&statement == &update_) {
-        statement.bind(12, std::int64_t{write.appends});
-    }
     return run(statement);
 }
 
@@ -169,20 +168,26 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
 
 bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
 {
+    static std::string const plain = fast_update_sql(false);
+    static std::string const indexed = fast_update_sql(true);
+    static std::string const with_pieces = fast_update_sql(false, "bytes = x''");
     std::int64_t& row_id = cached_row_id(write.key);
+    auto const update_by = [&](std::string const& sql) {
+        return write_row(tables_.statement(write.key.type, sql.c_str()).bind(12, row_id), write,
+                         is_piece);
+    };
     auto const update = [&] {
-        if (is_piece) {
-            return write_row(update_with_pieces_.bind(12, row_id), write, true);
-        }
-        return write_row(update_plain_.bind(12, row_id), write, false) ||
-               (!columns_after(write).indexed.empty() &&
-                write_row(update_indexed_.bind(12, row_id), write, false));
+        return is_piece ? update_by(with_pieces)
+                        : update_by(plain) ||
+                              (!columns_after(write).indexed.empty() && update_by(indexed));
     };
     if (row_id != 0 && update()) {
         return true;
     }
-    std::int64_t const found = bind_key(find_, write.key).step() ? find_.number(0) : 0;
-    find_.reset();
+    SqliteStatement& find =
+        for_row(write.key, "SELECT rowid FROM grains WHERE type = ?1 AND key = ?2");
+    std::int64_t const found = find.step() ? find.number(0) : 0;
+    find.reset();
     return std::exchange(row_id, found) != found && update();
 }
 
@@ -196,8 +201,13 @@ CommitResult GrainRows::write(StoreWrite const& write)
         return done;
     }
     // The first write replaces the claim with a row.
-    if (!is_fast && !(first ? release(write.key) && write_row(insert_, write, is_piece)
-                            : write_row(update_, write, is_piece))) {
+    auto const write_slowly = [&] {
+        SqliteStatement& statement =
+            tables_.statement(write.key.type, first ? insert_sql : update_sql);
+        return first ? release(write.key) && write_row(statement, write, is_piece)
+                     : write_row(statement.bind(12, std::int64_t{write.appends}), write, is_piece);
+    };
+    if (!is_fast && !write_slowly()) {
         return {StoreStatus::conflict, write.expect_etag};
     }
     if (write.appends && try_extend_last_piece(write)) {
@@ -205,8 +215,8 @@ CommitResult GrainRows::write(StoreWrite const& write)
     }
     bool had_bytes_in_row = false;
     if (write.appends) {
-        had_bytes_in_row = !is_fast && run(bind_key(copy_to_piece_, write.key)) &&
-                           run(bind_key(empty_row_, write.key));
+        had_bytes_in_row = !is_fast && run(for_row(write.key, copy_to_piece_sql)) &&
+                           run(for_row(write.key, empty_row_sql));
     } else if (!first) {
         bind_key(drop_pieces_, write.key).run();
         had_bytes_in_row = file_.connection().changes() == 0;
@@ -216,7 +226,7 @@ CommitResult GrainRows::write(StoreWrite const& write)
     }
     // SQLite does not merge the pages of rows that have shrunk, so each would need its own write.
     if (is_piece && had_bytes_in_row) {
-        run(bind_key(move_to_end_, write.key));
+        run(for_row(write.key, move_to_end_sql));
     }
     return done;
 }
@@ -248,22 +258,23 @@ StoreRow GrainRows::locate(StoreKey const& key)
 
 StoreRow GrainRows::read_without_pieces(StoreKey const& key)
 {
-    if (!bind_key(select_, key).step()) {
+    SqliteStatement& select = for_row(key, select_sql);
+    if (!select.step()) {
         return read_claim(key);
     }
     StoreRow row;
-    row.etag = static_cast<std::uint64_t>(select_.number(0));
-    row.epoch = static_cast<std::uint64_t>(select_.number(1));
-    row.owner = static_cast<std::uint64_t>(select_.number(2));
-    row.next_reminder = select_.number(8);
-    row.write_id = static_cast<std::uint64_t>(select_.number(3));
-    row.revision = static_cast<std::uint32_t>(select_.number(4));
-    row.stored_at = select_.number(5);
-    row.has_state = !select_.is_null(6);
-    row.bytes = select_.bytes(6);
-    row.checksum = static_cast<std::uint64_t>(select_.number(7));
-    row.columns = {select_.bytes(9), select_.bytes(10)};
-    select_.reset();
+    row.etag = static_cast<std::uint64_t>(select.number(0));
+    row.epoch = static_cast<std::uint64_t>(select.number(1));
+    row.owner = static_cast<std::uint64_t>(select.number(2));
+    row.next_reminder = select.number(8);
+    row.write_id = static_cast<std::uint64_t>(select.number(3));
+    row.revision = static_cast<std::uint32_t>(select.number(4));
+    row.stored_at = select.number(5);
+    row.has_state = !select.is_null(6);
+    row.bytes = select.bytes(6);
+    row.checksum = static_cast<std::uint64_t>(select.number(7));
+    row.columns = {select.bytes(9), select.bytes(10)};
+    select.reset();
     return row;
 }
 
@@ -299,11 +310,10 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&find_, &select_, &take_over_, &insert_, &update_, &update_plain_, &update_indexed_,
-          &copy_to_piece_, &empty_row_, &claimant_, &claim_, &release_, &pieces_, &add_piece_,
-          &drop_pieces_, &list_, &due_}) {
+         {&claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
         statement->reset();
     }
+    tables_.reset();
 }
 
 } // namespace janus::detail

@@ -1,11 +1,11 @@
 #pragma once
 // GrainRows runs the store's operations on single grains, inside the caller's transaction.
 //
-// A grain that has been stored has a row in `grains`, which names its owner. An active grain that
-// was never stored has an entry in the small table `claims` instead, so that activating it does not
-// modify the large table. The bytes of a state are either in its row or in the table `pieces`.
-// Large states and appended changes go there, because SQLite rewrites a whole row whenever one
-// column changes.
+// A grain that has been stored has a row in one of the `RowTables`, which names its owner. An
+// active grain that was never stored has an entry in the small table `claims` instead, so that
+// activating it does not modify a large table. The bytes of a state are either in its row or in the
+// table `pieces`. Large states and appended changes go there, because SQLite rewrites a whole row
+// whenever one column changes.
 
 #include <cstdint>
 #include <optional>
@@ -14,13 +14,14 @@
 
 #include <janus/store.hpp>
 
+#include "sqlite/row_tables.hpp"
 #include "sqlite/store_file.hpp"
 
 namespace janus::detail {
 
 class GrainRows {
 public:
-    explicit GrainRows(StoreFile& file);
+    GrainRows(StoreFile& file, RowTables& tables);
 
     StoreRow read(StoreKey const& key);
     StoreRow locate(StoreKey const& key);
@@ -37,6 +38,8 @@ public:
 
 private:
     std::uint64_t own_number() const { return static_cast<std::uint64_t>(file_.own_number()); }
+    // Returns the statement for the table of the key's type, with the key as its first parameters.
+    SqliteStatement& for_row(StoreKey const& key, char const* sql);
     StoreRow read_without_pieces(StoreKey const& key);
     StoreRow with_pieces(StoreKey const& key, StoreRow row);
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
@@ -53,28 +56,16 @@ private:
     bool run(SqliteStatement& statement);
 
     StoreFile& file_;
+    RowTables& tables_;
     // Caches row ids by the hash of the key, to save the index lookup. An entry may be wrong.
     std::vector<std::int64_t> row_ids_;
-    SqliteStatement find_;
-    SqliteStatement select_;
-    SqliteStatement take_over_;
-    SqliteStatement insert_;
-    SqliteStatement update_;
-    SqliteStatement update_plain_;   // for a row without pieces whose next reminder is unchanged
-    SqliteStatement update_indexed_; // like `update_plain_`, but also sets the indexed fields
-    SqliteStatement update_with_pieces_;
     SqliteStatement extend_piece_;
-    SqliteStatement copy_to_piece_;
-    SqliteStatement empty_row_;
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;
     SqliteStatement pieces_;
     SqliteStatement add_piece_;
     SqliteStatement drop_pieces_;
-    SqliteStatement list_;
-    SqliteStatement due_;
-    SqliteStatement move_to_end_;
 };
 
 } // namespace janus::detail

@@ -9,8 +9,8 @@
 
 namespace janus::detail {
 
-RestoreWatch::RestoreWatch(StoreFile& file, std::string const& path, Log& log)
-    : file_(file), path_(path), log_(log), watch_(file.connection(), path),
+RestoreWatch::RestoreWatch(StoreFile& file, RowTables& tables, std::string const& path, Log& log)
+    : file_(file), tables_(tables), path_(path), log_(log), watch_(file.connection(), path),
       read_schema_version_(file.connection(), "PRAGMA schema_version")
 {}
 
@@ -57,6 +57,7 @@ try {
     schema_version_ = version;
 } catch (SqliteError const& error) {
     read_schema_version_.reset();
+    tables_.reset();
     // A damaged page must fail only the requests that need it.
     if (error.code() != SQLITE_CORRUPT) {
         throw;
@@ -66,11 +67,12 @@ try {
 
 std::vector<StoreRow> RestoreWatch::read_known_rows()
 {
-    SqliteStatement select(file_.connection(),
-                           "SELECT typeof(bytes) <> 'null', etag, write_id, stored_at, revision,"
-                           " owner FROM grains WHERE type = ? AND key = ?");
+    constexpr char const* sql = "SELECT typeof(bytes) <> 'null', etag, write_id, stored_at,"
+                                " revision, owner FROM grains WHERE type = ? AND key = ?";
+    tables_.refresh();
     std::vector<StoreRow> rows;
     for (KnownWrites::Write const& write : writes_.all()) {
+        SqliteStatement& select = tables_.statement(write.key.type, sql);
         StoreRow& row = rows.emplace_back();
         if (select.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key).step()) {
             row.has_state = select.number(0) != 0;

@@ -3,6 +3,7 @@
 // ends the process. See docs/internals/restores.md. Only the store's thread may use it.
 
 #include "sqlite/file_watch.hpp"
+#include "sqlite/row_tables.hpp"
 #include "sqlite/store_file.hpp"
 #include "store/known_writes.hpp"
 
@@ -11,7 +12,7 @@ namespace janus::detail {
 class RestoreWatch {
 public:
     /// `path` must be absolute. The references must outlive this object. Throws SqliteError.
-    RestoreWatch(StoreFile& file, std::string const& path, Log& log);
+    RestoreWatch(StoreFile& file, RowTables& tables, std::string const& path, Log& log);
     /// Keeps the closing connection from writing its log into a file that has been replaced.
     ~RestoreWatch();
 
@@ -32,6 +33,7 @@ private:
     std::vector<StoreRow> read_known_rows();
 
     StoreFile& file_;
+    RowTables& tables_;
     std::string const path_;
     Log& log_;
     FileWatch watch_;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sqlite/error_text.hpp"
+#include "sqlite/row_tables.hpp"
 #include "sqlite/store_file.hpp"
 
 namespace janus::detail {
@@ -13,8 +14,10 @@ namespace {
 
 void visit_sqlite_rows(SqliteConnection& connection, RowVisitor const& visit)
 {
-    SqliteStatement rows(connection, "SELECT type, key, bytes, etag, stored_at, revision, checksum,"
-                                     " next_reminder FROM grains");
+    RowTables tables(connection);
+    tables.refresh();
+    SqliteStatement& rows = tables.union_of(
+        "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains");
     SqliteStatement pieces(connection,
                            "SELECT bytes FROM pieces WHERE type = ? AND key = ? ORDER BY etag");
     while (rows.step()) {

@@ -19,24 +19,8 @@ SqliteStatement& for_row(SqliteStatement& statement, StoreKey const& key)
 
 } // namespace
 
-RowPurging::RowPurging(StoreFile& file)
-    : file_(file), list_(file.connection(), R"(
-          SELECT * FROM (
-              SELECT purge_at, type, key, stored_at, owner FROM grains INDEXED BY purge
-              WHERE (purge_at > 0 OR indexed_fields = '{}') AND purge_at <= ?4
-                  AND (purge_at, type, key) > (?3, ?1, ?2) ORDER BY 1, 2, 3 LIMIT ?5)
-          UNION ALL SELECT * FROM (
-              SELECT 0, type, key, 0, owner FROM claims
-              WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
-          ORDER BY 1, 2, 3 LIMIT ?5)"),
-      schedule_(file.connection(), "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
-                                   " AND purge_at NOT BETWEEN 1 AND ?3"),
-      postpone_(file.connection(), if_unchanged("UPDATE grains SET purge_at = ?7").c_str()),
-      rewrite_(file.connection(),
-               if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
-                            " revision = ?10, stored_at = ?11, etag = etag + 1")
-                   .c_str()),
-      remove_(file.connection(), if_unchanged("DELETE FROM grains").c_str()),
+RowPurging::RowPurging(StoreFile& file, RowTables& tables)
+    : file_(file), tables_(tables),
       remove_claim_(
           file.connection(),
           "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
@@ -45,37 +29,58 @@ RowPurging::RowPurging(StoreFile& file)
 
 std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
 {
-    for_row(list_, query.after.stored_key).bind(3, query.after.purge_at).bind(4, query.until);
-    list_.bind(5, std::uint64_t{query.limit});
+    constexpr char const* rows = R"(
+        SELECT purge_at, type, key, stored_at, owner FROM grains INDEXED BY janus_grains_purge
+        WHERE (purge_at > 0 OR indexed_fields = '{}') AND purge_at <= ?4
+            AND (purge_at, type, key) > (?3, ?1, ?2))";
+    SqliteStatement& list = tables_.union_of(rows, R"(
+        UNION ALL SELECT * FROM (
+            SELECT 0, type, key, 0, owner FROM claims
+            WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
+        ORDER BY 1, 2, 3 LIMIT ?5)");
+    for_row(list, query.after.stored_key).bind(3, query.after.purge_at).bind(4, query.until);
+    list.bind(5, std::uint64_t{query.limit});
     std::vector<PurgeCandidate> found;
     std::map<std::int64_t, bool> is_alive{{0, false}}; // saves a system call for each row
-    while (list_.step()) {
-        StoreKey const key{list_.bytes(1), list_.bytes(2)};
-        std::int64_t const owner = list_.number(4);
+    while (list.step()) {
+        StoreKey const key{list.bytes(1), list.bytes(2)};
+        std::int64_t const owner = list.number(4);
         if (!is_alive.contains(owner)) {
             is_alive[owner] = file_.is_alive(owner);
         }
         found.push_back({key,
-                         {list_.number(0), key},
-                         list_.number(3),
+                         {list.number(0), key},
+                         list.number(3),
                          static_cast<std::uint64_t>(owner),
                          is_alive[owner]});
     }
-    list_.reset();
+    list.reset();
     return found;
 }
 
 SqliteStatement& RowPurging::statement_for(RowEdit const& change)
 {
+    static std::string const remove = if_unchanged("DELETE FROM grains");
+    static std::string const postpone = if_unchanged("UPDATE grains SET purge_at = ?7");
+    static std::string const rewrite =
+        if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
+                     " revision = ?10, stored_at = ?11, etag = etag + 1");
     StoreRow const& row = change.row;
+    auto const prepared = [&](std::string const& sql) -> SqliteStatement& {
+        return tables_.statement(change.key.type, sql.c_str())
+            .bind(5, row.etag)
+            .bind(6, row.write_id);
+    };
     if (change.kind == RowEdit::Kind::remove) {
-        return row.etag == 0 ? remove_claim_ : remove_.bind(5, row.etag).bind(6, row.write_id);
+        return row.etag == 0 ? remove_claim_ : prepared(remove);
     }
     if (change.kind == RowEdit::Kind::postpone) {
-        return postpone_.bind(5, row.etag).bind(6, row.write_id).bind(7, row.purge_at);
+        return prepared(postpone).bind(7, row.purge_at);
     }
-    rewrite_.bind(5, row.etag).bind(6, row.write_id).bind(7, row.purge_at).bind_blob(8, row.bytes);
-    return rewrite_.bind(9, row.checksum)
+    return prepared(rewrite)
+        .bind(7, row.purge_at)
+        .bind_blob(8, row.bytes)
+        .bind(9, row.checksum)
         .bind(10, std::uint64_t{row.revision})
         .bind(11, row.stored_at);
 }
@@ -98,7 +103,9 @@ CommitResult RowPurging::edit(RowEdit const& change)
 
 void RowPurging::schedule(StoreWrite const& write)
 {
-    for_row(schedule_, write.key).bind(3, write.purge_at).run();
+    constexpr char const* sql = "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
+                                " AND purge_at NOT BETWEEN 1 AND ?3";
+    for_row(tables_.statement(write.key.type, sql), write.key).bind(3, write.purge_at).run();
 }
 
 } // namespace janus::detail

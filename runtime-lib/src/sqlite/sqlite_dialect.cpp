@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sqlite/row_tables.hpp"
+#include "store/table_names.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -11,7 +13,7 @@ namespace {
 SqlPhrases sqlite_phrases()
 {
     return {
-        .table = "grains",
+        .table_prefix = "",
         .key = "key",
         .values_parameter = "?1",
         .key_parameter = "?2",
@@ -70,14 +72,22 @@ public:
         return value;
     }
 
-    std::string select_rows(std::string_view columns) const override
+    std::string select_rows(std::string_view table, std::string_view columns) const override
     {
-        return fmt::format("SELECT key, {}, stored_at, next_reminder, ?1, ?2 FROM grains", columns);
+        return fmt::format("SELECT key, {}, stored_at, next_reminder, ?1, ?2 FROM {}", columns,
+                           table);
     }
 
-    std::string select_any(std::string_view condition, std::string_view) const override
+    std::string select_any(std::string_view table, std::string_view condition,
+                           std::string_view) const override
     {
-        return fmt::format("{} WHERE {} LIMIT 1", select_rows("NULL, NULL"), condition);
+        return fmt::format("{} WHERE {} LIMIT 1", select_rows(table, "NULL, NULL"), condition);
+    }
+
+    // The program moves the rows, because the shell of SQLite would continue after an error.
+    std::string create_table(std::string_view grain_type) const override
+    {
+        return create_row_table_sql(table_name_of(grain_type));
     }
 
     std::string select_schema_objects(GrainView const& view) const override

@@ -29,7 +29,7 @@ bool is_permanent(SqliteError const& error)
 } // namespace
 
 SqliteStore::SqliteStore(std::string const& path, StoreFile::Mode mode)
-    : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_)
+    : BatchingStore(path, std::size_t{512} << 20), file_(path, mode), rows_(file_, tables_)
 {}
 
 SqliteStore::~SqliteStore()
@@ -130,6 +130,7 @@ void SqliteStore::run_in_snapshot(Requests requests)
             if (!file_.connection().in_transaction()) {
                 throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
             }
+            tables_.refresh();
             run_one(request);
         } catch (SqliteError const& error) {
             rows_.reset();
@@ -160,7 +161,7 @@ void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 void SqliteStore::begin(Requests requests)
 {
     if (Log* const log = watch_log_; log != nullptr && !watch_) {
-        watch_.emplace(file_, watched_path_, *log);
+        watch_.emplace(file_, tables_, watched_path_, *log);
     }
     if (watch_) {
         watch_->check_file();
@@ -181,6 +182,7 @@ void SqliteStore::begin(Requests requests)
             watch_->before_writes();
         }
     }
+    tables_.refresh();
 }
 
 void SqliteStore::commit_transaction()
@@ -243,9 +245,6 @@ void SqliteStore::roll_back()
     rows_.reset();
     if (watch_) {
         watch_->after_rollback();
-    }
-    if (purging_) {
-        purging_->reset();
     }
     if (file_.connection().in_transaction()) {
         file_.connection().try_run("ROLLBACK");

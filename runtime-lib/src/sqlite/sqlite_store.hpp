@@ -47,9 +47,10 @@ private:
     void commit_transaction();
     void roll_back();
     void wake_watch();
-    RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_); }
+    RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_, tables_); }
 
     StoreFile file_;
+    RowTables tables_{file_.connection()};
     GrainRows rows_;
     std::optional<RowPurging> purging_;
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};

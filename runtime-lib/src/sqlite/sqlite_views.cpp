@@ -1,10 +1,12 @@
 #include "sqlite/sqlite_views.hpp"
 
 #include <new>
+#include <set>
 
 #include <sqlite3.h>
 
 #include "sqlite/error_text.hpp"
+#include "sqlite/row_tables.hpp"
 #include "sqlite/sqlite_dialect.hpp"
 #include "store/view/view_sql.hpp"
 
@@ -21,6 +23,9 @@ public:
         time_left_ = time_left;
         if (!connection_) {
             connect();
+        }
+        if (!provide_table(request.view.type, request.operation)) {
+            return {.refusal = ViewResult::Refusal::not_ready};
         }
         return std::visit([&](auto const& operation) { return execute(request.view, operation); },
                           request.operation);
@@ -52,8 +57,28 @@ private:
         sqlite3_progress_handler(connection_->handle(), steps_between_checks, is_overdue, this);
     }
 
+    // Returns false if the type has no table of its own yet. Only UpdateSchema has the time to move
+    // many rows there.
+    bool provide_table(std::string_view type, auto const& operation)
+    {
+        constexpr std::int64_t max_quick_move = 10'000;
+        if (types_with_table_.contains(type)) {
+            return true;
+        }
+        if (!has_own_table(*connection_, type)) {
+            if (!std::holds_alternative<UpdateSchema>(operation) &&
+                has_more_shared_rows(*connection_, type, max_quick_move)) {
+                return false;
+            }
+            move_to_own_table(*connection_, type);
+        }
+        types_with_table_.emplace(type);
+        return true;
+    }
+
     ViewResult fail(SqliteError const& error)
     {
+        types_with_table_.clear();
         connection_.reset(); // also ends the transaction
         return {.failure = {log_line_for(path_, error)}};
     }
@@ -96,9 +121,10 @@ private:
     ViewResult execute(GrainView const& view, FillColumns const& fill)
     {
         connection_->run("BEGIN IMMEDIATE");
-        SqliteStatement update(*connection_,
-                               "UPDATE grains SET indexed_fields = ?, plain_fields = nullif(?, '')"
-                               " WHERE type = ? AND key = ? AND etag = ? AND write_id = ?");
+        std::string const sql = "UPDATE " + ViewSql(view, sqlite_dialect()).table() +
+                                " SET indexed_fields = ?, plain_fields = nullif(?, '')"
+                                " WHERE type = ? AND key = ? AND etag = ? AND write_id = ?";
+        SqliteStatement update(*connection_, sql.c_str());
         for (FillColumns::Row const& row : fill.rows) {
             update.bind(1, std::string_view(row.columns.indexed));
             update.bind(2, std::string_view(row.columns.plain));
@@ -126,6 +152,7 @@ private:
 
     std::string const path_;
     TimeLeft time_left_;
+    std::set<std::string, std::less<>> types_with_table_;
     std::optional<SqliteConnection> connection_;
 };
 

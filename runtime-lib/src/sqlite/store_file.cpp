@@ -14,6 +14,7 @@
 
 #include "platform/platform.hpp"
 #include "sqlite/error_text.hpp"
+#include "sqlite/row_tables.hpp"
 #include "store/store_format.hpp"
 
 namespace janus::detail {
@@ -158,30 +159,22 @@ void StoreFile::use_write_ahead_log()
     }
 }
 
-// The index `purge` uses no column that a plain write assigns. FileWatch uses the table `stamp`.
+// FileWatch uses the table `stamp`.
 void StoreFile::create_tables()
 {
+    create_shared_table(connection_);
     connection_.run(R"(
         CREATE TABLE janus_format (version INTEGER NOT NULL);
         CREATE TABLE processes (
             number INTEGER PRIMARY KEY AUTOINCREMENT, program TEXT, types TEXT, first INTEGER,
             process_id INTEGER NOT NULL);
-        CREATE TABLE grains (
-            type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, epoch INTEGER NOT NULL,
-            owner INTEGER NOT NULL, write_id INTEGER NOT NULL, revision INTEGER NOT NULL,
-            stored_at INTEGER NOT NULL, bytes BLOB, checksum INTEGER NOT NULL DEFAULT 0,
-            next_reminder INTEGER NOT NULL DEFAULT 0, indexed_fields TEXT, plain_fields TEXT,
-            purge_at INTEGER NOT NULL DEFAULT 0, PRIMARY KEY (type, key));
         CREATE TABLE claims (
             type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,
             epoch INTEGER NOT NULL DEFAULT 1, PRIMARY KEY (type, key)) WITHOUT ROWID;
         CREATE TABLE pieces (
             type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
             UNIQUE (type, key, etag));
-        CREATE TABLE stamp (value BLOB);
-        CREATE INDEX reminders ON grains (next_reminder) WHERE next_reminder > 0;
-        CREATE INDEX purge ON grains (purge_at, type, key)
-            WHERE purge_at > 0 OR indexed_fields = '{}')");
+        CREATE TABLE stamp (value BLOB))");
     connection_.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
 }
 

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <set>
 
+#include "sqlite/row_tables.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -74,7 +76,7 @@ std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile co
 
 // Samples both ends of the key range, because old and new keys sort to different ends if the key's
 // type has changed. A type counts as gone if all sampled rows are erased.
-std::vector<std::string> some_keys(SqliteConnection& connection, std::string const& type)
+std::vector<std::string> some_keys(RowTables& tables, std::string const& type)
 {
     std::vector<std::string> keys;
     for (char const* const query :
@@ -82,10 +84,11 @@ std::vector<std::string> some_keys(SqliteConnection& connection, std::string con
           " ORDER BY key LIMIT 16) WHERE kind <> 'null' LIMIT 1",
           "SELECT key FROM (SELECT key, typeof(bytes) AS kind FROM grains WHERE type = ?"
           " ORDER BY key DESC LIMIT 16) WHERE kind <> 'null' LIMIT 1"}) {
-        SqliteStatement statement(connection, query);
+        SqliteStatement& statement = tables.statement(type, query);
         if (statement.bind(1, std::string_view(type)).step()) {
             keys.push_back(statement.bytes(0));
         }
+        statement.reset();
     }
     return keys;
 }
@@ -102,13 +105,16 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
     std::set<std::string> const others = types_of_others(connection, file, user);
     connection.run("COMMIT");
     std::vector<StoredType> types;
-    SqliteStatement next(connection,
-                         "SELECT type FROM grains WHERE type > ? ORDER BY type LIMIT 1");
+    connection.run("BEGIN");
+    RowTables tables(connection);
+    tables.refresh();
+    SqliteStatement& next =
+        tables.union_of("SELECT type FROM grains WHERE type > ?1", "ORDER BY 1 LIMIT 1");
     std::string name;
     while (next.bind(1, std::string_view(name)).step()) {
         name = next.bytes(0);
         next.reset();
-        std::vector<std::string> keys = some_keys(connection, name);
+        std::vector<std::string> keys = some_keys(tables, name);
         if (!keys.empty()) {
             types.push_back({name, std::move(keys), others.contains(name)});
         }

@@ -163,7 +163,7 @@ def distributed_by_hand(lab):
     plain = postgresql.Server("plain_by_hand").create().start()
     with Service(lab, "counters", count=1, url=plain.url()):
         pass
-    tables = run("pg_dump", "--no-owner", "--no-comments", "-t", "janus_*", plain.url())
+    tables = run("pg_dump", "--no-owner", "--no-comments", plain.url())
     run(*schema.psql(), input=tables.replace("public.", schema.name + "."))
     plain.kill()
     with Service(lab, "counters", count=1, url=schema.url()) as service:
@@ -226,6 +226,22 @@ def dead_worker(lab):
         wait_until(lambda: fired() >= set(living), "the other workers' reminders have fired")
         worker.process.resume()
         wait_until(lambda: fired() >= set(COUNTERS), "all reminders have fired")
+
+
+def new_type(lab):
+    """The creation of another type's table delays no grain."""
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS)
+        adder.add(0)
+        creator = Process(service.schema.psql(), "creator.log", reads_input=True)
+        creation = "INSERT INTO janus_types VALUES ('other', 'janus_grains_other');"
+        creator.send("BEGIN;", creation, r"\warn created")
+        creator.await_log("created")
+        for number in range(40):
+            adder.add(number)
+        expect(not creator.logged("ERROR"), "the table was not created")
+        creator.kill()
+        adder.check_store()
 
 
 def forwarded_write(lab):
@@ -328,7 +344,9 @@ def lookups(lab):
     """A batch reads only its own rows, although new and moved shards have no statistics."""
     lab.citus.sql("ALTER ROLE app SET citus.shard_count = 3")
     with Service(lab, "counters", count=1) as service:
-        service.schema.sql("ALTER TABLE janus_grains SET (autovacuum_enabled = off)")
+        service.await_view("counters")
+        table = service.schema.sql("SELECT name FROM janus_types")
+        service.schema.sql(f"ALTER TABLE {table} SET (autovacuum_enabled = off)")
         service.fetch("fill?n=1&amount=6000")
         read = rows_read(lab, service)
         expect(read < 60_000, f"6,000 new grains have read {read} rows")
@@ -448,7 +466,7 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
-SCENARIOS += [failover, restore, paging, lookups, dump, dump_in_deadlock]
+SCENARIOS += [new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
 SCENARIOS += [features, wallet, rebalance, upgrade]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)

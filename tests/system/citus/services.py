@@ -61,6 +61,10 @@ class Service:
         expect(status == 200, f"{path} has responded with {status}: {text}")
         return text
 
+    def await_view(self, name):
+        """Waits for the view, which a node creates after the type's table and indexes."""
+        wait_until(lambda: self.schema.sql(f"SELECT to_regclass('{name}')"), f"{name} exists")
+
     def expect_no_eviction(self):
         for node in self.nodes.values():
             expect(node.is_running(), f"{node.name} has ended")
@@ -125,6 +129,7 @@ class Adder:
             self.slowest = max(self.slowest, time.monotonic() - start)
 
     def check_store(self):
+        self._service.await_view("counters")
         rows = self._service.schema.sql("SELECT number, count FROM counters").splitlines()
         stored = dict(map(int, row.split("|")) for row in rows)
         wrong = {n: (stored.get(n), c) for n, c in self.added.items() if stored.get(n) != c}

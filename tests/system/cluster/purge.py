@@ -13,6 +13,7 @@ from pathlib import Path
 from nodes import ANY_PORT, Node, configure, join
 from postgresql import Server
 from processes import attempt, expect, expect_equal, expect_output, run, wait_until
+from sqlite_store import on_grains
 
 SOURCE = Path(__file__).with_name("purge.jan")
 SHORT_PERIOD = {"JANUS_PURGE_AFTER": "1s"}
@@ -29,6 +30,8 @@ class Store:
     def sql(self, statement):
         if self.server:
             return self.server.sql(statement.replace(" grains", " janus_grains"))
+        if " grains" in statement:
+            return on_grains(self.file, statement)
         with closing(sqlite3.connect(self.file, timeout=60, isolation_level=None)) as database:
             return (database.execute(statement).fetchone() or [None])[0]
 
@@ -47,7 +50,8 @@ class Store:
     def used_kib(self):
         if self.server:
             self.sql("VACUUM FULL grains")
-            return int(self.sql("SELECT pg_total_relation_size('janus_grains')")) // 1024
+            size = "SELECT sum(pg_total_relation_size(name::regclass)) FROM janus_types"
+            return int(self.sql(size)) // 1024
         pages = self.sql("PRAGMA page_count") - self.sql("PRAGMA freelist_count")
         return pages * self.sql("PRAGMA page_size") // 1024
 
@@ -69,7 +73,7 @@ def check_queries(store):
 def check_default_period(store):
     """Replies and plain remains need no short period."""
     node = start_alone("300", "users")
-    node.await_log("waiting")
+    node.await_log("^waiting")
     written = store.sql("SELECT min(stored_at) FROM grains WHERE type = 'purge.User'"
                         " AND revision > 0")
     store.await_rows("Visit", 3)
@@ -87,7 +91,7 @@ def check_cluster(store):
     first = join("a", *options, "--serve", env=SHORT_PERIOD)
     for _ in range(2):
         second = join("b", *options, "pay", "50", "wait", env=SHORT_PERIOD)
-        second.await_log("waiting")
+        second.await_log("^waiting")
         store.await_rows("Visit", 3)
         second.drain()
     store.await_rows("User", 3)
@@ -108,7 +112,7 @@ def check_churn(engine, count):
     start = time.monotonic()
     node = start_alone("remind", str(count))
     limits = {"seconds": 120 + count / 200, "interval": 1}
-    wait_until(lambda: node.logged("waiting") or not node.is_running(), "all are made", **limits)
+    wait_until(lambda: node.logged("^waiting") or not node.is_running(), "all are made", **limits)
     store.await_rows("Visit", 3, **limits)
     node.drain()
     size = store.used_kib()

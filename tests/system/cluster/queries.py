@@ -136,7 +136,8 @@ check_schema_commands()
 
 sqlite = ["sqlite3", "-bail", "-cmd", ".timeout 10000", "shop.db"]
 check_results(sqlite)
-check_tools(sqlite, "sqlite", "grains", "text")
+accounts = run(*sqlite, "SELECT name FROM janus_types WHERE type = 'queries.Account'")
+check_tools(sqlite, "sqlite", accounts, "text")
 check_upgrade(sqlite, "SELECT name FROM sqlite_master")
 
 server = Server().create().start()

@@ -3,15 +3,15 @@
 The optional argument is an engine, which is `sqlite` or `postgresql`.
 """
 
-import sqlite3
 import sys
 import threading
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, request
 from postgresql import Server
 from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from sqlite_store import on_grains
 
 STATE = "janusc", "state"
 COUNTER = "operated.Counter"
@@ -107,13 +107,8 @@ def check(store, execute):
         node.drain()
 
 
-def execute_in_file(statement):
-    with closing(sqlite3.connect("shop.db", timeout=60, isolation_level=None)) as database:
-        database.execute(statement)
-
-
 if sys.argv[1:] != ["postgresql"]:
-    check("shop.db", execute_in_file)
+    check("shop.db", lambda statement: on_grains("shop.db", statement))
 if sys.argv[1:] != ["sqlite"]:
     server = Server().create().start()
     check(server.url(), lambda statement: server.sql(statement.replace("grains", "janus_grains")))

@@ -117,7 +117,8 @@ for mode, options in ("alone", []), ("member", IN_CLUSTER):
     for kind, prelude in ("clean", ""), ("data-only", "DELETE FROM janus_grains;"):
         name = mode + kind[:4]
         shop = start_with_database(name, *options)
-        dump = run(find_programs() / "pg_dump", "--" + kind, "-t", "janus_grains", server.url(name))
+        selection = "--" + kind, "-t", "janus_grains*"
+        dump = run(find_programs() / "pg_dump", *selection, server.url(name))
         add(shop, "bob", "figs")
         run(*server.psql(name), "--single-transaction", "-f", "-", input=f"{prelude}\n{dump}\n")
         expect_noticed(shop)

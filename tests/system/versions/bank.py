@@ -9,6 +9,7 @@ from pathlib import Path
 from nodes import Node, configure
 from postgresql import Server, find_programs
 from processes import expect, expect_equal, run, wait_until
+from sqlite_store import on_grains
 
 FOLDER = Path(__file__).parent
 
@@ -36,8 +37,7 @@ class Store:
         query = f"SELECT count(*) FROM {table} WHERE {condition}"
         if self.server:
             return int(self.server.sql(query.replace(" grains", " janus_grains")))
-        with self.connect() as database:
-            return database.execute(query).fetchone()[0]
+        return on_grains(self.file, query)
 
     def contents(self):
         if not self.server:

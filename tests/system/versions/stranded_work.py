@@ -4,6 +4,7 @@ import re
 
 from bank import FOLDER, Store, build, expect_report, start, write_version
 from processes import expect_equal, expect_output, run, wait_until
+from sqlite_store import on_grains
 
 NO_POSTS = (r"\.post\(", ".send(")
 NO_KEYS = (r'key: (step|\$".*?"), |@idempotency.*', "")
@@ -38,11 +39,12 @@ def check_missing_receiver():
     """Two of the posts have been handled, but their acknowledgements are lost."""
     store = Store("sqlite", "missing")
     run(old, "closed", "first")
-    store.execute("CREATE TABLE saved AS SELECT * FROM grains WHERE type = 'bank.Account'"
-                  " ORDER BY key LIMIT 2; DELETE FROM grains WHERE type = 'bank.Account';"
-                  " INSERT INTO grains SELECT * FROM saved")
+    table = on_grains(store.file, "SELECT name FROM janus_types WHERE type = 'bank.Account'")
+    store.execute(f"CREATE TABLE saved AS SELECT * FROM {table} WHERE type = 'bank.Account'"
+                  f" ORDER BY key LIMIT 2; DELETE FROM {table} WHERE type = 'bank.Account';"
+                  f" INSERT INTO {table} SELECT * FROM saved")
     store.finish_work(old)
-    store.execute("REPLACE INTO grains SELECT * FROM saved")
+    store.execute(f"REPLACE INTO {table} SELECT * FROM saved")
     handled = posts_in("outbox")
     expect_equal(len(handled), 2)
     run(old, "closed", "second")

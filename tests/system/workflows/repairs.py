@@ -1,11 +1,10 @@
 """Repairing rows with `janusc state` leaves no workflow waiting forever."""
 
-import sqlite3
-from contextlib import closing
 from pathlib import Path
 
 from nodes import configure
 from processes import Process, attempt, expect, run, shifted_clock, wait_until
+from sqlite_store import on_grains
 
 configure(store="flows.db")
 PROGRAM = ["janusc", "run", Path(__file__).with_name("repairs.jan")]
@@ -25,9 +24,9 @@ def expect_outcomes(program, **outcomes):
 
 
 def damage(name):
-    with closing(sqlite3.connect("flows.db")) as store, store:
-        change = "UPDATE grains SET bytes = substr(bytes, 2) WHERE instr(key, ?) > 0"
-        expect(store.execute(change, [name.encode()]).rowcount == 1, f"{name} has no single row")
+    key = f"x'{name.encode().hex()}'"
+    change = f"UPDATE grains SET bytes = substr(bytes, 2) WHERE instr(key, {key}) > 0"
+    expect(on_grains("flows.db", change) == 1, f"{name} has no single row")
 
 
 first = Process(PROGRAM, "first.log", reads_input=True)

@@ -9,7 +9,7 @@ namespace janus::detail {
 namespace {
 
 constexpr std::string_view tested_citus = "Citus 14.0.";
-// Each bucket has its own prepared statements in a session, and its own part of every listing.
+// Each bucket has its own statements in a batch, and its own part of every listing.
 constexpr std::uint64_t max_buckets = 1'024;
 
 // A bucket is the smallest number that belongs to its shard. With 64 numbers for each shard, the
@@ -127,8 +127,8 @@ void refuse_distributed_tables(Pipeline& server)
 {
     server.queue(R"(
         SELECT logicalrelid::text FROM pg_dist_partition
-        WHERE logicalrelid::text ~ '^janus_(grains|changes|members|heartbeats|format)$'
-        ORDER BY 1 DESC)");
+        WHERE logicalrelid::text ~ '^janus_(grains.*|changes|types|members|heartbeats|format)$'
+        ORDER BY logicalrelid::text <> 'janus_grains')");
     if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
         throw PostgresError(
             fmt::format("its table {} was distributed by hand, which Janus cannot use safely",

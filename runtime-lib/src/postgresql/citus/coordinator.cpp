@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "postgresql/type_tables.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -18,12 +20,13 @@ constexpr char const* shard_map_query = R"(
     ORDER BY b.shard)";
 
 // Exactly two tables of the store must be distributed: by `bucket`, and with their shards together.
+// The partitions of `janus_grains` always follow that table.
 constexpr char const* layout_query = R"(
     SELECT count(*) = 2 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
         logicalrelid::text IN ('janus_grains', 'janus_changes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|members|heartbeats|format|buckets|catalog|catalog_changes)$')";
+        ~ '^janus_(grains|changes|types|members|heartbeats|format|buckets|catalog(_changes)?)$')";
 
 ShardMap read_shard_map(Pipeline& server)
 {
@@ -140,6 +143,11 @@ std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& ow
         dead.insert(rows.number(0, row));
     }
     return dead;
+}
+
+bool Coordinator::find_table_of(std::string_view type)
+{
+    return with_session([type](Pipeline& server) { return find_type_table(server, type); });
 }
 
 // The server's timeouts end the pause even if this process freezes. The COMMIT fails if the lock

@@ -36,6 +36,8 @@ public:
     ShardMap read_map();
     /// Returns those of the processes whose advisory locks are free.
     std::set<std::uint64_t> find_dead(std::set<std::uint64_t> const& owners);
+    /// Calls `find_type_table`.
+    bool find_table_of(std::string_view type);
     /// Calls `take_snapshots` while no worker has a write in progress.
     /// The function must be quick, because all writes wait for it.
     void pause_writes(std::function<void()> const& take_snapshots);

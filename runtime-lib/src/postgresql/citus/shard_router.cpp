@@ -26,6 +26,7 @@ bool is_catalog_type(std::string_view type)
 ShardRouter::ShardRouter(LaneContext& context, Lane& main,
                          std::shared_ptr<SessionGroup> const& group)
     : context_(context), main_(main), coordinator_(group),
+      table_creator_(group, [this] { std::ranges::for_each(lanes(), &Lane::retry_now); }),
       refresh_alarm_([] { return time_since_boot().nanoseconds(); },
                      [this] {
                          try {
@@ -83,6 +84,12 @@ std::vector<StoreFailure> ShardRouter::ping_all()
         }
     }
     return failures;
+}
+
+void ShardRouter::stop_threads()
+{
+    refresh_alarm_.stop();
+    table_creator_.stop();
 }
 
 void ShardRouter::set_log(Log& log)

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "postgresql/citus/coordinator.hpp"
+#include "postgresql/citus/table_creator.hpp"
 #include "postgresql/lanes/lane.hpp"
 
 namespace janus::detail {
@@ -30,7 +31,8 @@ public:
     /// Makes one attempt to connect to each worker, and begins to follow the map. Returns a warning
     /// for each worker that cannot be reached. Throws StoreError if a worker is not fit for use.
     std::vector<std::string> connect();
-    void stop_following() { refresh_alarm_.stop(); }
+    /// Ends the threads that follow the map and create tables.
+    void stop_threads();
     void set_log(Log& log);
 
     /// A listing without a `route` covers the catalog and all shards.
@@ -43,6 +45,7 @@ public:
 
     // -- For the lanes.
     Coordinator& coordinator() { return coordinator_; }
+    TableCreator& table_creator() { return table_creator_; }
     std::shared_ptr<ShardMap const> map();
     ShardMap const& map_of_snapshot() const { return snapshot_map_; }
     /// Reads the map again, and begins to follow the moves in it. Throws PostgresError.
@@ -75,6 +78,7 @@ private:
     std::vector<Shard> shards_;
     std::map<std::uint64_t, std::unique_ptr<WorkerLane>> workers_; // by group
     std::atomic<std::uint64_t> move_count_{0};
+    TableCreator table_creator_;
     AlarmThread refresh_alarm_;
 };
 

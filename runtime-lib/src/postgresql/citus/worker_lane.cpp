@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/citus_schema.hpp"
+#include "postgresql/statements.hpp"
 #include "store/key_hash.hpp"
 
 namespace janus::detail {
@@ -56,11 +57,6 @@ bool WorkerLane::wants_session()
 void WorkerLane::on_opened()
 {
     check_server();
-    for (std::size_t shard = 0; shard < map_->shards.size(); ++shard) {
-        if (map_->shards[shard].group == group_) {
-            prepare(tables_of_shard(*map_, shard));
-        }
-    }
 }
 
 PostgresError WorkerLane::explain(PostgresError const& error)
@@ -101,22 +97,25 @@ Lane::Requests WorkerLane::admit(Requests requests)
     return router_.take_back_moved(requests);
 }
 
-// A shard may have moved here since the session was opened.
-void WorkerLane::prepare_buckets(Requests requests)
-try {
-    for_each_group(requests, [this](Tables tables, Requests) {
-        if (tables != Tables::all_buckets()) {
-            prepare(tables);
+// Only the coordinator can create a table, and tell a new type from one whose table is missing. A
+// worker learns of a new table a little later than the coordinator.
+bool WorkerLane::provide_table(std::string const& type, bool is_needed)
+{
+    if (has_type_table(session_.server(), type)) {
+        return true;
+    }
+    if (!router_.coordinator().find_table_of(type)) {
+        if (!is_needed) {
+            return false;
         }
-    });
-} catch (PostgresError const& error) {
-    throw error.as(PostgresError::Kind::refused);
+        router_.table_creator().request(type);
+    }
+    throw PostgresError("the table of a type is being created", PostgresError::Kind::locked);
 }
 
 // Without BEGIN, Citus would commit a forwarded write at once.
 void WorkerLane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
 try {
-    prepare_buckets(requests);
     std::set<std::uint64_t> dead_owners = find_dead_owners(requests, keys);
     Batch batch = begin_batch(keys, locks, "BEGIN");
     batch.set_dead_owners(std::move(dead_owners));
@@ -144,7 +143,6 @@ void WorkerLane::run_in_snapshot(Requests requests, StoredKeys const& keys)
         std::ssize(requests)) {
         return Lane::run_in_snapshot(requests, keys); // the coordinator may be pausing writes
     }
-    prepare_buckets(requests);
     Lane::run_in_snapshot(requests, keys);
     router_.coordinator().require_unmoved(router_.map_of_snapshot());
 }
@@ -177,20 +175,20 @@ std::set<std::uint64_t> WorkerLane::find_dead_owners(Requests requests, StoredKe
     std::set<std::uint64_t> owners;
     bool has_loads = false;
     for_each_group(requests, [&](Tables tables, Requests group) {
-        std::vector<Request*> loads;
+        std::map<std::string_view, std::vector<Request*>> loads; // by type
         for (Request& request : group) {
             if (request.call == BatchingStore::Call::load) {
-                loads.push_back(&request);
+                loads[request.write.key.type].push_back(&request);
             } else if (request.only_if_owner_dead) {
                 owners.insert(request.from);
             } else if (request.purge != nullptr && request.purge->edit.only_if_owner_dead) {
                 owners.insert(request.purge->edit.row.owner);
             }
         }
-        if (!loads.empty()) {
-            KeyArrays const rows(keys, loads);
-            session_.server().queue_prepared(tables.name_of("owners").c_str(),
-                                             {rows.types, rows.keys});
+        for (auto const& [type, of_type] : loads) {
+            KeyArrays const rows(keys, of_type);
+            queue_statement(session_.server(), types_.narrow(tables, type), "owners",
+                            {rows.types, rows.keys});
             has_loads = true;
         }
     });

@@ -25,6 +25,7 @@ private:
     PostgresError explain(PostgresError const& error) override;
     void check_server() override;
     Tables tables_of(Request const& request) override;
+    bool provide_table(std::string const& type, bool is_needed) override;
     Requests admit(Requests requests) override;
     void run_transaction(Requests requests, StoredKeys const& keys, Locks locks) override;
     void run_in_snapshot(Requests requests, StoredKeys const& keys) override;
@@ -33,7 +34,6 @@ private:
     void wait_for_standbys() override;
 
     void follow_map();
-    void prepare_buckets(Requests requests);
     std::set<std::uint64_t> find_dead_owners(Requests requests, StoredKeys const& keys);
     void mark_dead_candidates(Requests requests);
     void queue_wait_for_standby(Requests requests);

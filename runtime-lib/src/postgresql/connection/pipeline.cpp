@@ -11,6 +11,8 @@ namespace janus::detail {
 namespace {
 
 constexpr int binary = 1;
+// Each prepared statement occupies memory in the server. Further ones are parsed for every use.
+constexpr std::size_t max_cached_statements = 1'024;
 
 struct Parameters {
     explicit Parameters(std::initializer_list<Pipeline::Value> given)
@@ -131,6 +133,12 @@ void Pipeline::check(bool succeeded) const
     }
 }
 
+void Pipeline::count_queued(int libpq_result)
+{
+    check(libpq_result == 1);
+    ++queued_count_;
+}
+
 void Pipeline::connect()
 {
     do {
@@ -164,22 +172,39 @@ std::uint64_t Pipeline::announced_backend() const
 
 void Pipeline::prepare(char const* name, char const* sql, std::span<std::uint32_t const> types)
 {
-    check(pq().sendPrepare(connection_.get(), name, sql, static_cast<int>(types.size()),
-                           types.data()) == 1);
+    count_queued(pq().sendPrepare(connection_.get(), name, sql, static_cast<int>(types.size()),
+                                  types.data()));
 }
 
 void Pipeline::queue(char const* sql, std::initializer_list<Value> values)
 {
     Parameters const all(values);
-    check(pq().sendQueryParams(connection_.get(), sql, all.count, nullptr, all.values.data(),
-                               all.lengths.data(), all.formats.data(), binary) == 1);
+    count_queued(pq().sendQueryParams(connection_.get(), sql, all.count, nullptr, all.values.data(),
+                                      all.lengths.data(), all.formats.data(), binary));
 }
 
 void Pipeline::queue_prepared(char const* name, std::initializer_list<Value> values)
 {
     Parameters const all(values);
-    check(pq().sendQueryPrepared(connection_.get(), name, all.count, all.values.data(),
-                                 all.lengths.data(), all.formats.data(), binary) == 1);
+    count_queued(pq().sendQueryPrepared(connection_.get(), name, all.count, all.values.data(),
+                                        all.lengths.data(), all.formats.data(), binary));
+}
+
+// Each attempt has a new name, because a pooler may end a connection that prepares a name twice.
+void Pipeline::queue_cached(std::string const& key, std::function<std::string()> const& make_sql,
+                            std::initializer_list<Value> values)
+{
+    auto found = cached_names_.find(key);
+    if (found == cached_names_.end()) {
+        if (cached_names_.size() >= max_cached_statements) {
+            return queue(make_sql().c_str(), values);
+        }
+        std::string name = fmt::format("cached_{}", queued_count_);
+        prepare(name.c_str(), make_sql().c_str());
+        keys_in_preparation_.emplace(queued_count_, key);
+        found = cached_names_.emplace(key, std::move(name)).first;
+    }
+    queue_prepared(found->second.c_str(), values);
 }
 
 void Pipeline::queue_prepared_as_text(char const* name,
@@ -190,8 +215,8 @@ void Pipeline::queue_prepared_as_text(char const* name,
     for (std::optional<std::string> const& value : values) {
         texts.push_back(value ? value->c_str() : nullptr);
     }
-    check(pq().sendQueryPrepared(connection_.get(), name, static_cast<int>(texts.size()),
-                                 texts.data(), nullptr, nullptr, 0) == 1);
+    count_queued(pq().sendQueryPrepared(connection_.get(), name, static_cast<int>(texts.size()),
+                                        texts.data(), nullptr, nullptr, 0));
 }
 
 void Pipeline::send()
@@ -313,6 +338,13 @@ void Pipeline::add_result(pg_result* result)
         char const* const sqlstate = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
         check(text != nullptr && sqlstate != nullptr);
         first_error_.emplace(text, sqlstate);
+    }
+    // A statement stays prepared after a rollback, but an earlier error skips its preparation.
+    if (auto const preparation = keys_in_preparation_.extract(++result_count_)) {
+        if (status != PGRES_COMMAND_OK) {
+            cached_names_.erase(preparation.mapped());
+        }
+        return;
     }
     results_.push_back(std::move(rows));
 }

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include <poll.h>
@@ -99,6 +101,10 @@ public:
     void prepare(char const* name, char const* sql, std::span<std::uint32_t const> types = {});
     void queue(char const* sql, std::initializer_list<Value> values = {});
     void queue_prepared(char const* name, std::initializer_list<Value> values);
+    /// Queues the statement that `key` identifies, and prepares it in the same round trip if this
+    /// connection has not done so yet. Only then is `make_sql` called. It yields one result.
+    void queue_cached(std::string const& key, std::function<std::string()> const& make_sql,
+                      std::initializer_list<Value> values);
     /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
     void queue_prepared_as_text(char const* name,
                                 std::vector<std::optional<std::string>> const& values);
@@ -127,12 +133,17 @@ public:
 private:
     static void on_notice(void* pipeline, pg_result const* notice);
     void check(bool succeeded) const;
+    void count_queued(int libpq_result);
     void wait() const;
     void add_result(pg_result* result);
 
     Limits limits_;
     short awaited_ = POLLOUT;
     int transactions_in_flight_ = 0;
+    std::uint64_t queued_count_ = 0; // statements and preparations, since the login
+    std::uint64_t result_count_ = 0;
+    std::unordered_map<std::string, std::string> cached_names_; // by the key of `queue_cached`
+    std::map<std::uint64_t, std::string> keys_in_preparation_;  // by the number of their result
     std::vector<Rows> results_;
     std::optional<PostgresError> first_error_;
     std::optional<std::string> warning_;

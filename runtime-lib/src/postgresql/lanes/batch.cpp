@@ -5,6 +5,7 @@
 
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
+#include "postgresql/statements.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -65,14 +66,14 @@ void Batch::expect_locks()
 
 void Batch::add(Tables tables, BatchingStore::Requests requests)
 {
-    tables_ = tables;
+    all_types_ = tables_ = tables;
     added_.push_back(requests);
     for (Request& request : requests) {
         if (keys_.queue_whole_key(server_, tables_, request)) {
             result_handlers_.emplace_back();
         }
         if (request.listed || gathered_.contains(keys_.of(request))) {
-            queue_gathered();
+            queue_each_type();
         }
         if (request.listed) {
             queue_alone(request);
@@ -80,7 +81,7 @@ void Batch::add(Tables tables, BatchingStore::Requests requests)
             gathered_[keys_.of(request)] = &request;
         }
     }
-    queue_gathered();
+    queue_each_type();
 }
 
 void Batch::run()
@@ -101,8 +102,21 @@ void Batch::run()
 void Batch::queue(char const* statement, std::initializer_list<Pipeline::Value> values,
                   std::function<void(Rows const&)> take)
 {
-    server_.queue_prepared(tables_.name_of(statement).c_str(), values);
+    queue_statement(server_, tables_, statement, values);
     result_handlers_.push_back(std::move(take));
+}
+
+void Batch::queue_each_type()
+{
+    for (auto rest = std::exchange(gathered_, {}); !rest.empty();) {
+        std::string_view const type = rest.begin()->first.first;
+        while (!rest.empty() && rest.begin()->first.first == type) {
+            gathered_.insert(gathered_.end(), rest.extract(rest.begin()));
+        }
+        tables_ = types_.narrow(all_types_, type);
+        queue_gathered();
+    }
+    tables_ = all_types_;
 }
 
 void Batch::queue_gathered()
@@ -226,9 +240,8 @@ void Batch::queue_reads(Group const& reads)
 
 void Batch::queue_commits(Group const& commits)
 {
-    // Citus plans every statement again, which costs far more than the arrays do.
-    std::size_t const min_grouped = tables_.has_buckets() ? 2 : 8;
-    if (commits.size() < min_grouped) {
+    // From two rows on, the arrays cost the server no more than a statement for each row.
+    if (commits.size() < 2) {
         std::ranges::for_each(commits, [this](Request* one) { queue_alone(*one); });
         return;
     }

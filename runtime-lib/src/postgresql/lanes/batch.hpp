@@ -1,7 +1,7 @@
 #pragma once
-// Batch turns requests into the statements of one transaction. Requests of one kind share a
-// statement where their order does not matter, which costs the server far less than one statement
-// each.
+// Batch turns requests into the statements of one transaction. Requests of one kind and one grain
+// type share a statement where their order does not matter, which costs the server far less than
+// one statement each.
 
 #include <functional>
 #include <map>
@@ -10,14 +10,15 @@
 
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/stored_keys.hpp"
+#include "postgresql/type_tables.hpp"
 #include "store/batching_store.hpp"
 
 namespace janus::detail {
 
 class Batch {
 public:
-    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys)
-        : server_(server), owner_(owner), keys_(keys)
+    Batch(Pipeline& server, std::uint64_t owner, StoredKeys const& keys, TypeTables const& types)
+        : server_(server), owner_(owner), keys_(keys), types_(types)
     {}
 
     // Makes the transaction fail almost at once if it meets a lock. Call it before `add`.
@@ -41,6 +42,7 @@ private:
 
     void queue(char const* statement, std::initializer_list<Pipeline::Value> values,
                std::function<void(Rows const&)> take = {});
+    void queue_each_type();
     void queue_gathered();
     // Returns the request of `group` whose type and key are in one row of a result.
     Request& request_for(Group const& group, Rows const& rows, int row) const;
@@ -55,8 +57,9 @@ private:
     void refuse_if_elsewhere(Request& request) const;
 
     // -- These are in batch_purging.cpp.
-    void queue_unprepared(std::string_view sql, std::initializer_list<Pipeline::Value> values,
-                          std::function<void(Rows const&)> take = {});
+    void queue_text(Tables const& tables, std::string_view sql,
+                    std::initializer_list<Pipeline::Value> values,
+                    std::function<void(Rows const&)> take = {});
     void queue_candidates(Request& request);
     void queue_edits(Group edits);
     void queue_edits_with(std::string_view sql, Group const& edits);
@@ -66,8 +69,10 @@ private:
     Pipeline& server_;
     std::uint64_t const owner_;
     StoredKeys const& keys_;
+    TypeTables const& types_;
     std::set<std::uint64_t> dead_owners_;
-    Tables tables_ = Tables::plain(); // of the requests that are being added
+    Tables all_types_ = Tables::plain(); // the tables of the requests that are being added
+    Tables tables_ = Tables::plain();    // the same, or the partition whose requests are queued
     std::vector<BatchingStore::Requests> added_;
     std::map<StoredKey, Request*> gathered_;
     std::vector<std::function<void(Rows const&)>> result_handlers_; // one for each statement

@@ -1,5 +1,4 @@
-// Implements the requests of StorePurging in a Batch. The statements are not prepared, because
-// their column may be added while the session is open.
+// Implements the requests of StorePurging in a Batch.
 
 #include <fmt/format.h>
 
@@ -70,10 +69,11 @@ std::string bucket_edit_sql(RowEdit::Kind kind)
 
 } // namespace
 
-void Batch::queue_unprepared(std::string_view sql, std::initializer_list<Pipeline::Value> values,
-                             std::function<void(Rows const&)> take)
+void Batch::queue_text(Tables const& tables, std::string_view sql,
+                       std::initializer_list<Pipeline::Value> values,
+                       std::function<void(Rows const&)> take)
 {
-    server_.queue(tables_.sql(sql).c_str(), values);
+    server_.queue_cached(tables.key_of(sql), [&] { return tables.sql(sql); }, values);
     result_handlers_.push_back(std::move(take));
 }
 
@@ -103,13 +103,13 @@ void Batch::queue_candidates(Request& request)
     };
     auto const& [after, until, limit] = request.purge->query;
     // A plan that sorts would read all candidates for each page.
-    queue_unprepared("SELECT set_config('enable_sort', 'off', true)", {});
-    queue_unprepared(sql,
-                     {after.stored_key.type, after.stored_key.key,
-                      static_cast<std::uint64_t>(after.purge_at), static_cast<std::uint64_t>(until),
-                      std::uint64_t{limit}},
-                     take);
-    queue_unprepared("SELECT set_config('enable_sort', 'on', true)", {});
+    queue_text(tables_, "SELECT set_config('enable_sort', 'off', true)", {});
+    queue_text(tables_, sql,
+               {after.stored_key.type, after.stored_key.key,
+                static_cast<std::uint64_t>(after.purge_at), static_cast<std::uint64_t>(until),
+                std::uint64_t{limit}},
+               take);
+    queue_text(tables_, "SELECT set_config('enable_sort', 'on', true)", {});
 }
 
 void Batch::queue_edits(Group edits)
@@ -161,24 +161,24 @@ void Batch::queue_edits_with(std::string_view sql, Group const& edits)
         revisions.add(edit.row.revision);
         times.add(static_cast<std::uint64_t>(edit.row.stored_at));
     }
-    queue_unprepared(sql,
-                     {rows.types, rows.keys, kinds, owners, epochs, etags, ids, spares, due, bytes,
-                      checksums, revisions, times},
-                     [edits](Rows const& found) {
-                         for (int row = 0; row < found.count(); ++row) {
-                             edits[found.number(0, row) - 1]->commit_result = {StoreStatus::done};
-                         }
-                     });
+    queue_text(tables_, sql,
+               {rows.types, rows.keys, kinds, owners, epochs, etags, ids, spares, due, bytes,
+                checksums, revisions, times},
+               [edits](Rows const& found) {
+                   for (int row = 0; row < found.count(); ++row) {
+                       edits[found.number(0, row) - 1]->commit_result = {StoreStatus::done};
+                   }
+               });
 }
 
 // Grains of several types share a whole key. The UPDATE makes the first write of such a grain wait,
 // so that the DELETE either sees its claim, or the write stores the key again.
 void Batch::queue_whole_key_removal(std::string_view stored_key)
 {
-    queue_unprepared(
-        "UPDATE janus_changes SET etag = 0 WHERE type = '' AND key = $1 /*+AND bucket = ?*/",
-        {stored_key});
-    queue_unprepared(R"(
+    queue_text(tables_,
+               "UPDATE janus_changes SET etag = 0 WHERE type = '' AND key = $1 /*+AND bucket = ?*/",
+               {stored_key});
+    queue_text(all_types_, R"(
         WITH RECURSIVE types(name) AS (
             SELECT min(type) FROM janus_grains /*+WHERE bucket = ?*/
             UNION ALL SELECT (SELECT min(type) FROM janus_grains
@@ -187,7 +187,7 @@ void Batch::queue_whole_key_removal(std::string_view stored_key)
         DELETE FROM janus_changes WHERE type = '' AND key = $1 /*+AND bucket = ?*/ AND NOT EXISTS (
             SELECT FROM janus_grains
             WHERE type = ANY (ARRAY(SELECT name FROM types)) AND key = $1 /*+AND bucket = ?*/))",
-                     {stored_key});
+               {stored_key});
 }
 
 void Batch::queue_purge_times(Group const& commits)
@@ -201,13 +201,13 @@ void Batch::queue_purge_times(Group const& commits)
         times.add(static_cast<std::uint64_t>(one->write.purge_at));
         ids.add(one->write.write_id);
     }
-    queue_unprepared(R"(
+    queue_text(tables_, R"(
         UPDATE janus_grains g SET purge_at = w.due
         FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[]) w(type, key, due, write_id)
         WHERE g.type = ANY (ARRAY[w.type]) AND g.key = w.key AND g.write_id = w.write_id
             /*+AND g.bucket = ? AND length(w.key) * 0 = 0*/
             AND g.purge_at NOT BETWEEN 1 AND w.due)",
-                     {rows.types, rows.keys, times, ids});
+               {rows.types, rows.keys, times, ids});
 }
 
 } // namespace janus::detail

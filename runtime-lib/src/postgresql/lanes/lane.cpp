@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "postgresql/schema.hpp"
-#include "postgresql/statements.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +16,13 @@ constexpr Duration session_check_interval = seconds(1);
 constexpr Duration reopen_interval = milliseconds(250);
 // A refusal is much faster than this, and `connect_timeout` cannot be shorter.
 constexpr Duration slow_attempt = seconds(1);
+
+StoredKeys look_up_keys(Pipeline& server, BatchingStore::Requests requests)
+{
+    StoredKeys keys;
+    keys.look_up(server, requests);
+    return keys;
+}
 
 } // namespace
 
@@ -48,6 +54,12 @@ void Lane::ping(Store::Listed done)
     add({.call = BatchingStore::Call::ping, .write = {}, .listed = std::move(done)});
 }
 
+void Lane::retry_now()
+{
+    wants_retry_ = true;
+    ping();
+}
+
 void Lane::stop()
 {
     alarm_.stop();
@@ -66,7 +78,8 @@ void Lane::run(Requests requests)
         return report(requests);
     }
     maintain_session();
-    if (auto const due = locked_.next_retry(); due && time_since_boot() >= *due) {
+    bool const wants_retry = wants_retry_.exchange(false);
+    if (auto const due = locked_.next_retry(); due && (wants_retry || time_since_boot() >= *due)) {
         retry_waiting();
     }
     execute(requests, Locks::unexpected);
@@ -94,7 +107,13 @@ void Lane::read_snapshot(Requests requests)
             session_.server().queue("SELECT 1"); // the first query takes the snapshot
             session_.server().run();
         }
-        run_in_snapshot(requests, look_up_keys(requests));
+        for (auto const& [type, is_needed] :
+             types_.find_unknown(tables_of(requests[0]), requests)) {
+            if (has_type_table(session_.server(), type)) {
+                types_.add(type);
+            }
+        }
+        run_in_snapshot(requests, look_up_keys(session_.server(), requests));
     } catch (PostgresError const& error) {
         close_session(error);
         BatchingStore::fail(requests, session_failure(), false);
@@ -103,7 +122,7 @@ void Lane::read_snapshot(Requests requests)
 
 void Lane::run_in_snapshot(Requests requests, StoredKeys const& keys)
 {
-    Batch batch(session_.server(), owner_, keys);
+    Batch batch(session_.server(), owner_, keys, types_);
     for_each_group(requests, [&](Tables tables, Requests group) { batch.add(tables, group); });
     batch.run();
 }
@@ -161,7 +180,7 @@ void Lane::reopen_session()
 void Lane::begin_session()
 {
     owner_ = context_.owner;
-    prepared_.clear();
+    types_ = {};
     session_number_ = new_owner(session_.server());
     session_.server().queue("SELECT pg_advisory_lock($1)", {session_number_});
     session_.server().run();
@@ -169,14 +188,45 @@ void Lane::begin_session()
     on_opened();
 }
 
-void Lane::prepare(Tables tables)
+bool Lane::provide_table(std::string const& type, bool is_needed)
 {
-    if (!prepared_.insert(tables).second) {
-        return;
+    bool const exists = find_type_table(session_.server(), type);
+    if (!exists && is_needed) {
+        create_type_table(session_.server(), type);
     }
-    prepare_statements(session_.server(), tables);
-    DatabaseWatch::prepare(session_.server(), tables);
-    session_.server().run();
+    return exists || is_needed;
+}
+
+// Returns the requests that can run now. An error delays or fails only the requests of its type.
+Lane::Requests Lane::provide_tables(Requests requests)
+{
+    bool const may_create = server_->group->schema_changes == SchemaChanges::allowed;
+    for (auto const& unknown : types_.find_unknown(tables_of(requests[0]), requests)) {
+        std::string const& type = unknown.first;
+        try {
+            if (provide_table(type, unknown.second && may_create)) {
+                types_.add(type);
+            }
+        } catch (PostgresError const& error) {
+            using Kind = PostgresError::Kind;
+            if (error.may_have_committed() || error.kind() == Kind::read_only) {
+                close_session(error);
+                break;
+            }
+            Requests const affected =
+                std::ranges::stable_partition(requests, [&](Request const& request) {
+                    return request.listed || request.write.key.type != type;
+                });
+            requests = requests.first(requests.size() - affected.size());
+            if (error.kind() == Kind::locked) {
+                locked_.hold_all(affected);
+            } else {
+                std::string const line = log_line_for(server_->group->finder.url(), error);
+                BatchingStore::fail(affected, {line, error.kind() == Kind::bad_row}, false);
+            }
+        }
+    }
+    return requests;
 }
 
 void Lane::close_session(PostgresError const& error)
@@ -220,9 +270,9 @@ void Lane::wait_for_standbys()
 void Lane::queue_empty_write(Tables tables)
 {
     for (char const* const statement :
-         {"INSERT INTO janus_grains (type, key, owner/*+, bucket*/) VALUES ('', int8send($1), "
-          "$1/*+, ?*/)",
-          "DELETE FROM janus_grains WHERE type = '' AND key = int8send($1) /*+AND bucket = ?*/"}) {
+         {"INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)"
+          " VALUES ('', int8send($1), 0, ''/*+, ?*/)",
+          "DELETE FROM janus_changes WHERE type = '' AND key = int8send($1) /*+AND bucket = ?*/"}) {
         session_.server().queue(tables.sql(statement).c_str(), {session_number_});
     }
 }
@@ -248,18 +298,19 @@ void Lane::execute(Requests requests, Locks locks)
     try {
         if (session_.is_open()) {
             settle_doubts();
+            requests = provide_tables(requests);
         }
     } catch (PostgresError const& error) {
         close_session(error);
     }
-    if (!session_.is_open()) {
+    if (!session_.is_open() || requests.empty()) {
         return BatchingStore::fail(requests, session_failure(), false);
     }
     bool is_in_doubt = false;
     try {
         StoredKeys keys;
         try {
-            keys = look_up_keys(requests);
+            keys = look_up_keys(session_.server(), requests);
             may_have_written_ |= !std::ranges::all_of(requests, &Request::only_reads);
             run_transaction(requests, keys, locks);
             server_->watch.note(session_, requests);
@@ -290,16 +341,9 @@ void Lane::for_each_group(Requests requests, std::function<void(Tables, Requests
     }
 }
 
-StoredKeys Lane::look_up_keys(Requests requests)
-{
-    StoredKeys keys;
-    keys.look_up(session_.server(), requests);
-    return keys;
-}
-
 Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
 {
-    Batch batch(session_.server(), owner_, keys);
+    Batch batch(session_.server(), owner_, keys, types_);
     if (first != nullptr) {
         session_.server().queue(first);
         batch.skip_result();
@@ -307,7 +351,7 @@ Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
     if (locks == Locks::expected) {
         batch.expect_locks();
     }
-    if (needs_guard() && server_->watch.queue_guard(session_.server())) {
+    if (needs_guard() && server_->watch.queue_guard(session_.server(), types_)) {
         batch.skip_result();
     }
     return batch;

@@ -78,6 +78,8 @@ public:
     void add(Request&& request) { queue_.add(std::move(request)); }
     /// Adds an empty request, which also makes the lane look after its session.
     void ping(Store::Listed done = [](ListResult const&) {});
+    /// Makes the lane retry its waiting requests at once. Any thread may call it.
+    void retry_now();
     /// Ends the lane's threads, after they have run what is queued.
     void stop();
     /// Runs the requests that were added after `stop`, and fails those that wait for a lock.
@@ -104,6 +106,9 @@ protected:
     virtual void check_server() {}
     /// Returns the tables with the request's row.
     virtual Tables tables_of(Request const& request) = 0;
+    /// Returns whether the type has a partition, which it first creates if `is_needed`. Throws
+    /// PostgresError, whose kind is `locked` if the type's requests should wait.
+    virtual bool provide_table(std::string const& type, bool is_needed);
     /// Returns the requests that this lane is to run now, and gives the others away or fails them.
     virtual Requests admit(Requests requests);
     /// Runs the requests as one transaction. Throws PostgresError.
@@ -124,9 +129,6 @@ protected:
     StoreFailure session_failure() const { return {session_failure_}; }
     /// Gives each request its result, or leaves it with `locked_`.
     void execute(Requests requests, Locks locks);
-    /// Prepares the statements for the tables, unless the session has them. Throws PostgresError,
-    /// after which the session must be closed.
-    void prepare(Tables tables);
     /// Calls `visit` for each sequence of requests whose rows are in the same tables.
     void for_each_group(Requests requests, std::function<void(Tables, Requests)> const& visit);
     /// Returns a batch that begins with `first`, if given, the lock timeout and the watch's guard.
@@ -139,6 +141,7 @@ protected:
     std::shared_ptr<RowServer> const server_;
     Session session_;
     LockedRows locked_;
+    TypeTables types_; ///< The partitions that the present session has seen.
 
 private:
     void run(Requests requests);
@@ -148,7 +151,7 @@ private:
     void check_watch();
     bool needs_guard() const { return context_.watch_log != nullptr && !has_just_checked_; }
     void settle_doubts();
-    StoredKeys look_up_keys(Requests requests);
+    Requests provide_tables(Requests requests);
     void execute_halves(Requests requests, Locks locks);
     void retry_waiting();
     bool fail_waiting(std::string_view cause);
@@ -158,7 +161,7 @@ private:
     std::string session_failure_;
     std::uint64_t owner_ = 0;
     std::uint64_t session_number_ = 0;
-    std::set<Tables> prepared_;
+    std::atomic<bool> wants_retry_{false};
     Duration next_check_;
     Duration next_attempt_;         // to open a session
     bool may_have_written_ = false; // in the present session

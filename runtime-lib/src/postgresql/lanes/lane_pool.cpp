@@ -42,7 +42,6 @@ private:
         if (session_.server().run().back().count() == 0) {
             throw PostgresError("it has too few free connections", PostgresError::Kind::refused);
         }
-        prepare(Tables::plain());
     }
     void on_reopened() override
     {

@@ -86,7 +86,9 @@ void MainLane::on_opened()
     has_citus_ = has_citus(server);
     check_server();
     session_.queue_takeover(owner());
-    prepare(tables_);
+    // This statement never runs, but preparing it reveals a table that is locked against writes.
+    server.prepare("", tables_.sql("DELETE FROM janus_grains WHERE false").c_str());
+    server.run();
     proof_.check_standbys(session_);
     is_pooled_ = session_.is_pooled();
     server_->group->rows_wait_for_standby = session_.waits_for_standby();

@@ -20,7 +20,6 @@ namespace {
 // Both clients return the first column of each row as text, followed by a line break.
 struct SqliteClient {
     SqlDialect const& dialect = sqlite_dialect();
-    static constexpr char const* table = "grains";
 
     std::unique_ptr<Store> open() { return janus::open_store(path, "test"); }
     std::string sql(std::string const& text) { return run({text}, 0, false); }
@@ -32,7 +31,7 @@ struct SqliteClient {
     std::string indexes()
     {
         return sql("SELECT name FROM sqlite_master WHERE type = 'index'"
-                   " AND name GLOB 'janus_*' ORDER BY 1");
+                   " AND name GLOB 'janus_[0-9a-f]*' ORDER BY 1");
     }
     std::string run(ViewStatement const& query, int column, bool has_parameters)
     {
@@ -55,7 +54,6 @@ struct SqliteClient {
 
 struct PostgresqlClient {
     SqlDialect const& dialect = postgresql_dialect();
-    static constexpr char const* table = "janus_grains";
 
     PostgresqlClient()
     {
@@ -135,7 +133,8 @@ TEMPLATE_TEST_CASE("every page is read from an index, without sorting or filteri
         " indexed_fields, plain_fields) SELECT type, CAST(CAST(i AS text) AS {1}), 1, 1, 1, 1, 1, "
         "1,"
         " bytes, indexed_fields, plain_fields FROM {0}, n",
-        client.table, std::is_same_v<TestType, SqliteClient> ? "blob" : "bytea"));
+        ViewSql(accounts, client.dialect).table(),
+        std::is_same_v<TestType, SqliteClient> ? "blob" : "bytea"));
     bool const has_statistics = GENERATE(false, true);
     ViewSql const sql(accounts, client.dialect);
     auto const check = [&](ViewStatement const& statement, std::string_view label, bool seeks_key) {
@@ -269,7 +268,8 @@ TEST_CASE("PostgreSQL builds indexes beside commits, and replaces an invalid one
     auto const store = client.open();
     Person person(client.server.url());
     Person observer(client.server.url());
-    person.begin("INSERT INTO janus_grains (type, key, owner) VALUES ('t', 'k', 1)");
+    store_calls::load(*store, row_key("ann"));
+    person.begin("INSERT INTO janus_grains (type, key, owner) VALUES ('bank.Account', 'k', 1)");
     std::future<ViewResult> building = start_request(*store, {accounts, UpdateSchema{}});
     constexpr char const* builder =
         "FROM pg_stat_activity WHERE query LIKE 'CREATE INDEX%' AND wait_event_type = 'Lock'";
@@ -309,10 +309,9 @@ TEST_CASE("PostgreSQL writes no index entry unless an indexed field changes", "[
     postgresql_clients::Person observer(client.server.url());
     store->renew_owner(); // the session ends, and reports its statistics
     store_calls::result_of<janus::LoadResult>(*store, &Store::read, row_key("ann"));
-    observer.await("n_tup_upd = 11 FROM pg_stat_user_tables WHERE relname = 'janus_grains'");
-    CHECK(observer.sql(
-              "SELECT n_tup_hot_upd FROM pg_stat_user_tables WHERE relname = 'janus_grains'") ==
-          10);
+    std::string const table = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains_'";
+    observer.await("n_tup_upd = 11" + table);
+    CHECK(observer.sql("SELECT n_tup_hot_upd" + table) == 10);
 }
 
 TEST_CASE("queries that the store holds up time out, and further ones are refused",
@@ -351,6 +350,7 @@ TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[s
     std::string const count = fmt::format(
         "SELECT count(*)::text FROM ({} FROM janus_grains) v WHERE NOT v IS NULL", columns);
     CHECK(client.sql(count) == "1\n");
+    store_calls::load(*store, {"Other", "k"});
     client.sql("UPDATE janus_grains SET type = 'Other'");
     CHECK(client.sql(count) == "0\n");
 }

@@ -129,6 +129,7 @@ TEMPLATE_TEST_CASE("writes to one row keep their order in a flood, and all are r
     unsigned written = 0; // needs no lock, because callbacks never overlap
     auto store = provider.open();
     Store& closing = *store;
+    load(*store, {"t", "first"}); // closing does not wait for the creation of a table
     for (unsigned row = 0; row < rows; ++row) {
         StoreKey const key{"t", std::to_string(row)};
         store->load(key, [&, key](LoadResult const&) {
@@ -151,7 +152,9 @@ struct TwoServers {
     TwoServers()
     {
         pretend_to_be_citus(coordinator);
-        coordinator.open();
+        // Unlike Citus, the stand-in does not pass a new table on to the worker.
+        load(*coordinator.open(), {"t", ""});
+        coordinator.tell("sql", "DELETE FROM janus_grains");
         worker.emplace(&coordinator);
         worker->tell("sql", "UPDATE pg_dist_local_group SET groupid = 1");
         coordinator.tell("sql", "UPDATE pg_dist_node SET nodename = '" + worker->host() +
@@ -261,7 +264,7 @@ void dead_worker_fails_only_its_own_shards(TwoServers const& s)
           StoreStatus::unavailable);
     CHECK(exchange_with(*store->open_members(), {.heartbeat_node = 1}).failure == "");
     s.worker->tell("start");
-    CHECK(load(*store, s.key_in(2, "new")).status == StoreStatus::done);
+    CHECK(load(*store, s.key_in(1)).status == StoreStatus::done);
 }
 
 TEST_CASE("a store on two PostgreSQL servers follows their map, and outlives a worker", "[store]")

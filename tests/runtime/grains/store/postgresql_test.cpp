@@ -5,6 +5,7 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
+#include "postgresql/type_tables.hpp"
 #include "postgresql_clients.hpp"
 #include "store/member_table.hpp"
 #include "store_calls.hpp"
@@ -151,20 +152,22 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     verified.open();
     janus::detail::Pipeline& session = verified.server();
     janus::detail::create_tables(session);
+    janus::detail::create_type_table(session, "t");
     session.queue("INSERT INTO janus_grains (type, key, owner) VALUES ('t', 'k', 1)");
     session.queue("INSERT INTO janus_changes VALUES ('t', 'k', 1, '')");
     session.queue("ANALYZE janus_grains, janus_changes");
     session.run();
-    janus::detail::prepare_statements(session, janus::detail::Tables::plain());
-    session.run();
+    auto const statements = janus::detail::statements_for(
+        janus::detail::Tables::plain().with_partition(janus::detail::table_of_type("t")));
     for (auto const& [name, parameters] :
          {std::pair{"read", 3}, {"claim", 6}, {"replace_all", 13}, {"append_all", 13}}) {
+        session.prepare(name, statements.at(name).c_str());
         std::string sql = std::string("EXPLAIN (FORMAT YAML) EXECUTE ") + name + "(NULL";
         for (int i = 1; i < parameters; ++i) {
             sql += ", NULL";
         }
         session.queue((sql + ')').c_str());
-        CHECK_THAT(std::string(session.run()[0].bytes(0)), !ContainsSubstring("Join Filter"));
+        CHECK_THAT(std::string(session.run()[1].bytes(0)), !ContainsSubstring("Join Filter"));
     }
 }
 

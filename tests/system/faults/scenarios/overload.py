@@ -40,7 +40,7 @@ def successes(bursts):
 
 def inserted_rows(lab):
     sleep(11)  # PostgreSQL publishes its statistics within ten seconds
-    query = "SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = 'janus_grains'"
+    query = "SELECT sum(n_tup_ins) FROM pg_stat_user_tables WHERE relname ~ '^janus_grains'"
     return int(lab.database.sql(query))
 
 

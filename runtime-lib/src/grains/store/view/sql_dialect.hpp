@@ -13,7 +13,7 @@ namespace janus::detail {
 
 /// Holds the pieces of a dialect that do not depend on a view.
 struct SqlPhrases {
-    std::string table;               ///< The table of grains.
+    std::string table_prefix;        ///< Precedes `table_name_of` in the name of a type's table.
     std::string key;                 ///< The expression by which indexes order keys.
     std::string values_parameter;    ///< `ViewStatement::values`, as a JSON object.
     std::string key_parameter;       ///< `ViewStatement::key`, comparable with `key`.
@@ -40,11 +40,13 @@ public:
     virtual std::string shown(ColumnType type, std::string const& value) const = 0;
     /// Returns `SELECT … FROM …` for the key and `columns`. It mentions both parameters, so that
     /// they can always be bound.
-    virtual std::string select_rows(std::string_view columns) const = 0;
+    virtual std::string select_rows(std::string_view table, std::string_view columns) const = 0;
     /// Returns a query that yields a row if some grain meets `condition`. The partial index for
     /// that condition may not be built yet.
-    virtual std::string select_any(std::string_view condition,
+    virtual std::string select_any(std::string_view table, std::string_view condition,
                                    std::string_view index_name) const = 0;
+    /// Returns a statement that creates the table of a grain type, unless it exists.
+    virtual std::string create_table(std::string_view grain_type) const = 0;
     /// Returns a query that yields the fields of one `SchemaObject` in each row.
     virtual std::string select_schema_objects(GrainView const& view) const = 0;
     /// Returns the statements that record the mark of a new view, if the database drops the comment

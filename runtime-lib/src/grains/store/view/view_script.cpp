@@ -101,6 +101,7 @@ Statements view_script(GrainView const& view, SqlDialect const& dialect)
     // The view counts as present here, because its statements need a guard.
     SchemaObject const present{std::string(view.name), true, true};
     Statements script = schema_changes(view, dialect, {present}, false);
+    script.insert(script.begin(), dialect.create_table(view.type));
     if (!view.name.empty()) {
         std::ranges::copy(dialect.create_view_guarded(view), std::back_inserter(script));
     }

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "store/checksum.hpp"
+#include "store/table_names.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -114,7 +115,7 @@ ViewStatement ViewSql::find_unready(std::size_t column) const
 {
     ViewColumn const& indexed = view_.columns[column];
     std::string const name = indexed_name(view_, indexed);
-    return {dialect_.select_any(lacks(name), index_of_lacking(indexed.name, name).name)};
+    return {dialect_.select_any(table(), lacks(name), index_of_lacking(indexed.name, name).name)};
 }
 
 ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
@@ -122,7 +123,7 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
     std::string const condition =
         search.lists_failed ? has_failed() : lacks(completeness_mark(view_));
     return {.sql = fmt::format("{} WHERE {} AND {} {} {} ORDER BY {} LIMIT {}",
-                               dialect_.select_rows("NULL, NULL"), condition, key(),
+                               dialect_.select_rows(table(), "NULL, NULL"), condition, key(),
                                search.after ? ">" : ">=", dialect_.phrases.key_parameter, key(),
                                search.limit),
             .key = search.after.value_or("")};
@@ -169,8 +170,8 @@ ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& v
                                   ? fmt::format("{}{}, ", indexed_value_of(column), direction)
                                   : "";
     return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}",
-                        dialect_.select_rows(both_objects), is_shown(), condition, order, key(),
-                        direction, page.limit),
+                        dialect_.select_rows(table(), both_objects), is_shown(), condition, order,
+                        key(), direction, page.limit),
             fmt::format(R"({{"value":{}}})", indexed_json(value)),
             after_key != nullptr ? *after_key : std::string()};
 }
@@ -191,12 +192,17 @@ ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* a
             fmt::format(" AND {} {} {}", value, skips_max ? "<" : "<=", bound_for(column, "max"));
     }
     return {fmt::format("{0} WHERE {1} AND {2} ORDER BY {3}{5}, {4}{5} LIMIT {6}",
-                        dialect_.select_rows(both_objects), is_shown(), condition, value, key(),
-                        page.descending ? " DESC" : "", page.limit),
+                        dialect_.select_rows(table(), both_objects), is_shown(), condition, value,
+                        key(), page.descending ? " DESC" : "", page.limit),
             fmt::format(R"({{"min":{},"max":{}}})", indexed_json(min), indexed_json(max))};
 }
 
 // -- the schema
+
+std::string ViewSql::table() const
+{
+    return dialect_.phrases.table_prefix + table_name_of(view_.type);
+}
 
 std::string ViewSql::name_prefix() const
 {
@@ -208,7 +214,7 @@ ViewIndex ViewSql::index(std::string_view label, std::string const& columns,
                          std::string const& condition) const
 {
     constexpr std::size_t max_label = 32; // PostgreSQL cuts a name after 63 bytes
-    std::string const definition = fmt::format("ON {} ({}{}) WHERE {}", dialect_.phrases.table,
+    std::string const definition = fmt::format("ON {} ({}{}) WHERE {}", table(),
                                                dialect_.phrases.index_prefix, columns, condition);
     std::string name = name_prefix();
     for (char const byte : label.substr(0, max_label)) {
@@ -249,8 +255,8 @@ std::string ViewSql::view_definition() const
     }
     return fmt::format(
         "SELECT {}\nFROM (SELECT type, indexed_fields, plain_fields FROM {} WHERE {}) g",
-        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")),
-        dialect_.phrases.table, is_shown());
+        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")), table(),
+        is_shown());
 }
 
 std::string ViewSql::view_mark() const

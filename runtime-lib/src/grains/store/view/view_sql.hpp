@@ -37,6 +37,8 @@ public:
     /// Returns a statement that yields keys.
     ViewStatement find_incomplete(FindIncomplete const& search) const;
 
+    /// Returns the name of the table that has the rows of the grain type.
+    std::string table() const;
     /// Returns how the names of the grain type's indexes begin, in every version of the program.
     std::string name_prefix() const;
     std::vector<ViewIndex> indexes() const;

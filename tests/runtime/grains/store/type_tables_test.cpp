@@ -1,0 +1,190 @@
+// Tests the tables in which the databases keep the rows of single grain types.
+
+#include <fmt/format.h>
+
+#include "../query/sample_view.hpp"
+#include "postgresql/type_tables.hpp"
+#include "postgresql_buckets.hpp"
+#include "sqlite/sqlite_connection.hpp"
+#include "store/table_names.hpp"
+
+namespace type_tables_test {
+
+using Catch::Matchers::ContainsSubstring;
+using janus::CommitResult;
+using janus::ListResult;
+using janus::LoadResult;
+using janus::Store;
+using janus::StoreKey;
+using janus::StoreStatus;
+using janus::detail::table_of_type;
+using namespace postgresql_clients;
+using namespace store_calls;
+
+LoadResult read_row(Store& store, StoreKey const& key)
+{
+    return result_of<LoadResult>(store, &Store::read, key);
+}
+
+void write_row(Store& store, StoreKey const& key, std::int64_t due = 0)
+{
+    LoadResult const loaded = load(store, key);
+    INFO(loaded.failure.text);
+    REQUIRE(loaded.status == StoreStatus::done);
+    janus::StoreWrite write = write_of(key, loaded.row.etag, loaded.row.epoch, "a");
+    write.next_reminder = write.purge_at = due;
+    REQUIRE(commit(store, write).status == StoreStatus::done);
+}
+
+std::string keys_in(ListResult const& listing)
+{
+    std::string keys;
+    for (StoreKey const& key : listing.keys) {
+        keys += key.key;
+    }
+    return keys;
+}
+
+TEST_CASE("the name of a type's table never changes", "[store]")
+{
+    CHECK(janus::detail::table_name_of("bank.Account") == "grains_bank_account_fce59698");
+    CHECK(janus::detail::table_name_of(std::string(99, '\'')).size() == 40);
+}
+
+// A statement cannot open an index without locking its table.
+TEMPLATE_TEST_CASE("the statements of a type touch nothing that belongs to another type", "[store]",
+                   PostgresqlServer, PostgresqlBuckets)
+{
+    TestType provider;
+    auto const store = provider.open();
+    janus::GrainView const other{"Other", "", 1, sample_view::old_accounts.columns};
+    sample_view::update_schema(*store, other);
+    sample_view::update_schema(*store, sample_view::old_accounts);
+    Person person(provider.url());
+    CHECK(person.sql(fmt::format("SELECT count(*) FROM pg_index WHERE indrelid = '{}'::regclass"
+                                 " AND pg_get_indexdef(indexrelid) ~ 'Other'",
+                                 table_of_type(sample_view::accounts.type))) == 0);
+    person.begin("LOCK " + table_of_type(other.type));
+
+    constexpr int rows = 40; // enough for the statements that take arrays
+    std::vector<std::future<CommitResult>> writes;
+    for (int number = 0; number < rows; ++number) {
+        write_row(*store, sample_view::row_key(std::to_string(number)), 5);
+    }
+    for (int number = 0; number < rows; ++number) {
+        janus::StoreWrite write = write_of(sample_view::row_key(std::to_string(number)), 1, 1, "b");
+        write.appends = number % 2 == 0;
+        write.columns = sample_view::columns_with("k", {}, sample_view::old_accounts);
+        writes.push_back(start_commit(*store, write));
+    }
+    for (std::future<CommitResult>& write : writes) {
+        CHECK(wait_for(std::move(write)).status == StoreStatus::done);
+    }
+    janus::detail::SelectPage const page{
+        sample_view::city, janus::detail::ColumnValue(), {}, {}, false, 1};
+    CHECK(sample_view::keys_from(*store, {sample_view::old_accounts, page}) == "0 ");
+}
+
+void only_a_claim_creates_a_table(PostgresqlServer const& server, Person& admin)
+{
+    auto const store = server.open();
+    CHECK(read_row(*store, {"named by a caller", "k"}).status == StoreStatus::done);
+    CHECK(commit(*store, write_of({"unclaimed", "k"}, 0, 1, "a")).status == StoreStatus::conflict);
+    CHECK(load(*store, {"not \xFF UTF-8", "k"}).failure.is_row_specific);
+    CHECK(admin.sql("SELECT count(*) FROM janus_types") == 0);
+    write_row(*server.open(), {"named by a caller", "k"});
+    CHECK(read_row(*store, {"named by a caller", "k"}).row.bytes == "a");
+}
+
+void new_type_needs_no_right_to_create_tables(PostgresqlServer const& server, Person& admin)
+{
+    server.tell("sql", "CREATE ROLE writer LOGIN; CREATE ROLE reader LOGIN;"
+                       " GRANT SELECT ON ALL TABLES IN SCHEMA public TO writer, reader;"
+                       " GRANT INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO writer");
+    StoreKey const key{R"(it's "new\)", "k"};
+    auto const reader = janus::open_store(server.url() + "&user=reader", "test");
+    CHECK_THAT(load(*reader, key).failure.text, ContainsSubstring("permission denied"));
+    write_row(*janus::open_store(server.url() + "&user=writer", "test"), key);
+    CHECK(read_row(*reader, key).row.bytes == "a");
+    CHECK(admin.sql("SELECT has_function_privilege('writer', 'janus_create_type_table()',"
+                    " 'EXECUTE')") == 0);
+}
+
+void creation_waits_alone(PostgresqlServer const& server, Person& admin)
+{
+    auto const store = server.open();
+    admin.begin(janus::detail::create_type_table_sql("slow"));
+    write_row(*store, {"named by a caller", "beside"});
+    std::promise<LoadResult> loaded;
+    store->load({"slow", "k"}, [&](LoadResult result) { loaded.set_value(std::move(result)); });
+    auto written = start_commit(*store, write_of({"slow", "k"}, 0, 1, "a"));
+    write_row(*store, {"named by a caller", "beside"});
+    CHECK(is_pending(written));
+    admin.sql("COMMIT");
+    CHECK(wait_for(loaded.get_future()).status == StoreStatus::done);
+    CHECK(wait_for(std::move(written)).status == StoreStatus::done);
+}
+
+// Dropping the table together with its row in janus_types is what a lossy failover does.
+void missing_table_is_not_taken_for_an_empty_one(PostgresqlServer const& server, Person& admin)
+{
+    auto const store = server.open();
+    StoreKey const key{"dropped", "k"};
+    write_row(*store, key);
+    admin.sql("DROP TABLE " + table_of_type(key.type));
+    CHECK(load(*store, key).status == StoreStatus::unavailable);
+    CHECK_THAT(load(*store, key).failure.text, ContainsSubstring("is missing"));
+    CHECK_THAT(read_row(*store, key).failure.text, ContainsSubstring("is missing"));
+    write_row(*store, {"named by a caller", "k"});
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("grains of dropped is missing"));
+
+    admin.sql("DELETE FROM janus_types WHERE type = 'dropped'");
+    janus::StoreWrite write_back = write_of(key, 0, 1, "b");
+    write_back.restores = true;
+    CHECK(commit(*store, write_back).status == StoreStatus::done);
+    CHECK(read_row(*store, key).row.bytes == "b");
+}
+
+TEST_CASE("PostgreSQL gets a table for a type when a grain needs it", "[store]")
+{
+    PostgresqlServer const server;
+    Person admin(server.url());
+    only_a_claim_creates_a_table(server, admin);
+    new_type_needs_no_right_to_create_tables(server, admin);
+    creation_waits_alone(server, admin);
+    missing_table_is_not_taken_for_an_empty_one(server, admin);
+}
+
+TEST_CASE("SQLite moves a type that exposes fields away from the others", "[store]")
+{
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    auto const store = janus::open_store(path, "test");
+    write_row(*store, {"a.First", "1"}, 30);
+    write_row(*store, sample_view::row_key("2"), 10);
+    write_row(*store, {"z.Last", "4"}, 20);
+    janus::detail::SqliteConnection person(path);
+    constexpr char const* shared_indexes = "SELECT count(*) FROM pragma_index_list('grains')";
+    std::int64_t const before = person.number(shared_indexes);
+
+    sample_view::update_schema(*janus::open_store(path, "other"));
+    CHECK(person.number(shared_indexes) == before);
+    CHECK(read_row(*store, sample_view::row_key("2")).row.bytes == "a");
+    write_row(*store, sample_view::row_key("2"), 10);
+    write_row(*store, sample_view::row_key("3"), 40);
+    CHECK(person.number("SELECT count(*) FROM grains") == 2);
+    CHECK(keys_in(result_of<ListResult>(*store, &Store::list, StoreKey{}, 9U)) == "1234");
+    CHECK(keys_in(result_of<ListResult>(*store, &Store::list, sample_view::row_key("3"), 1U)) ==
+          "3");
+    CHECK(keys_in(result_of<ListResult>(*store, &Store::due, 1, 99, 3U)) == "241");
+    CHECK(store->features().diagnosis->types({}).size() == 3);
+    std::promise<janus::detail::CandidatePage> candidates;
+    store->features().purging->list_candidates(
+        {{}, 99, 9}, [&](auto page) { candidates.set_value(std::move(page)); });
+    CHECK(wait_for(candidates.get_future()).rows.size() == 4);
+
+    person.run(("DROP TABLE " + janus::detail::table_name_of(sample_view::accounts.type)).c_str());
+    CHECK(load(*store, sample_view::row_key("2")).status == StoreStatus::unavailable);
+}
+
+} // namespace type_tables_test
