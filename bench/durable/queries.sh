@@ -80,8 +80,9 @@ fill_sqlite() {
         INSERT INTO $table ($copied, key, indexed_fields, plain_fields)
         SELECT $copied, CAST(substr(key, 1, length(key) - 8) || printf('%08d', i) AS BLOB),
             json_set(indexed_fields, '\$.\"city:text:1\"', CAST(i % $cities AS TEXT),
-                '\$.\"balance:int:1\"', i * $scatter % $grains),
-            json_set(plain_fields, '\$.\"owner:text:1\"', printf('%08d', i))
+                '\$.\"balance:int:1\"', i * $scatter % $grains,
+                '\$.\"owner:text:1\"', printf('%08d', i)),
+            plain_fields
         FROM (SELECT * FROM $table LIMIT 1) CROSS JOIN n;
         PRAGMA journal_mode = WAL"
     create_indexes
@@ -94,8 +95,8 @@ fill_postgresql() {
     sql <<<"INSERT INTO janus_grains ($copied, key, indexed_fields, plain_fields)
         SELECT $copied, substr(key, 1, length(key) - 8) || lpad(i::text, 8, '0')::bytea,
             indexed_fields || jsonb_build_object('city:text:1', (i % $cities)::text,
-                'balance:int:1', i * $scatter % $grains),
-            plain_fields || jsonb_build_object('owner:text:1', lpad(i::text, 8, '0'))
+                'balance:int:1', i * $scatter % $grains, 'owner:text:1', lpad(i::text, 8, '0')),
+            plain_fields
         FROM janus_grains, generate_series(1::bigint, $grains - 1) i WHERE type = 'queries.Account'"
     create_indexes
     sql <<<'VACUUM ANALYZE janus_grains; CHECKPOINT'

@@ -14,10 +14,6 @@ SqlPhrases postgresql_phrases()
 {
     return {
         .table_prefix = "janus_",
-        // PostgreSQL knows nothing about the values in the JSON objects, and would often walk the
-        // primary key instead of our index. It does not see that this expression has the same
-        // order.
-        .key = "substr(key, 1)",
         .values_parameter = "$1::text::jsonb",
         .key_parameter = stored_key_sql("$2::bytea"),
         .index_manner = " CONCURRENTLY",
@@ -60,21 +56,29 @@ public:
         return cast("bigint");
     }
 
-    // PostgreSQL may evaluate the conditions of a view's reader before those of the view, so each
-    // value has its own check of the type. With `security_barrier`, fewer conditions could use an
-    // index.
-    std::string only_for_type(std::string_view grain_type, std::string const& value) const override
-    {
-        return fmt::format("CASE WHEN type = {} THEN {} END", quote_sql(grain_type, '\''), value);
-    }
-
+    // An index cannot add an interval to a time that has a zone. The seconds are added separately,
+    // because an interval is multiplied by a double.
     std::string shown(ColumnType type, std::string const& value) const override
     {
-        if (type == ColumnType::timestamp) {
-            return fmt::format("to_timestamp({0} / 1000000) + {0} % 1000000 * interval '1 us'",
-                               value);
+        if (type != ColumnType::timestamp) {
+            return value;
         }
-        return value;
+        return fmt::format(
+            "CASE WHEN {0} IS NOT NULL THEN (timestamp '1970-01-01'"
+            " + {1} / 1000000 * interval '1 s' + {1} % 1000000 * interval '1 us')"
+            " AT TIME ZONE interval '0' END",
+            value,
+            fmt::format("greatest(least({}, {}), {})", value, max_shown_time, min_shown_time));
+    }
+
+    // `exponent` is one less than the field of that name, except in a subnormal number.
+    std::string real_from_bits(std::string const& bits) const override
+    {
+        std::string const magnitude = fmt::format("greatest({0}, ~{0})", bits);
+        std::string const exponent = fmt::format("greatest(({} >> 52) - 1, 0)", magnitude);
+        return fmt::format("(sign({0}::float8) * ({1} - ({2} << 52)) / (1::bigint << 52)"
+                           " * power(2::float8, {2} - 1022))",
+                           bits, magnitude, exponent);
     }
 
     std::string select_rows(std::string_view table, std::string_view columns) const override
@@ -87,18 +91,18 @@ public:
     // The order makes PostgreSQL use the index. Until the index is built, the order would make it
     // read all rows, although the first one probably meets the condition.
     std::string select_any(std::string_view table, std::string_view condition,
-                           std::string_view index_name) const override
+                           std::string_view order, std::string_view index_name) const override
     {
         if (tables_.has_buckets()) { // Citus would run both branches below on every shard
             return fmt::format("SELECT $1::text, $2::bytea FROM {} WHERE {} ORDER BY {} LIMIT 1",
-                               table, condition, phrases.key);
+                               table, condition, order);
         }
         return fmt::format(R"(
         SELECT $1::text, $2::bytea WHERE CASE
             WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('{0}'))
             THEN (SELECT true FROM {3} WHERE {1} ORDER BY {2} LIMIT 1)
             ELSE (SELECT true FROM {3} WHERE {1} LIMIT 1) END)",
-                           index_name, condition, phrases.key, table);
+                           index_name, condition, order, table);
     }
 
     std::string create_table(std::string_view grain_type) const override

@@ -1,5 +1,8 @@
 #include "sqlite/sqlite_dialect.hpp"
 
+#include <algorithm>
+#include <cstdlib>
+
 #include <fmt/format.h>
 
 #include "sqlite/row_tables.hpp"
@@ -14,15 +17,51 @@ SqlPhrases sqlite_phrases()
 {
     return {
         .table_prefix = "",
-        .key = "key",
         .values_parameter = "?1",
         .key_parameter = "?2",
-        // SQLite prefers an index to the primary key only if that index also begins with the type.
-        .index_prefix = "type, ",
         // SQLite sorts if the order includes an expression that is constant.
         .orders_by_constant = false,
         .begin_writing = "BEGIN IMMEDIATE",
     };
+}
+
+// Spells a power of two without a decimal exponent, which SQLite might round.
+std::string power_of_two(int exponent)
+{
+    constexpr int max_shift = 62;
+    std::string product = "1.0";
+    for (int left = std::abs(exponent); left > 0; left -= max_shift) {
+        product +=
+            fmt::format(" {} (1 << {})", exponent < 0 ? '/' : '*', std::min(left, max_shift));
+    }
+    return product;
+}
+
+// Spells the branches of a CASE that maps each n from 0 to 7 to 2 ^ (first + n * step).
+std::string eight_powers_of_two(int first, int step)
+{
+    std::string branches;
+    for (int n = 0; n < 8; ++n) {
+        branches += fmt::format(" WHEN {} THEN {}", n, power_of_two(first + n * step));
+    }
+    return branches;
+}
+
+// The text must equal that of `sql_time_text`, and `strftime` has only milliseconds. `datetime`
+// gets the same day of the years 2001 to 2400, because some versions of SQLite miscount an earlier
+// one.
+std::string time_text(std::string const& microseconds)
+{
+    constexpr std::int64_t seconds_of_400_years = 146'097LL * 86'400;
+    constexpr std::int64_t start_of_2001 = 978'307'200;
+    std::string const since_year_1 = fmt::format("(max(min({}, {}), {}) + {})", microseconds,
+                                                 max_shown_time, min_shown_time, -min_shown_time);
+    std::string const shifted = fmt::format("datetime({} / 1000000 % {} + {}, 'unixepoch')",
+                                            since_year_1, seconds_of_400_years, start_of_2001);
+    return fmt::format("CAST(printf('%04d', substr({1}, 1, 4) - 2000 + {0} / 1000000 / {2} * 400)"
+                       " || substr({1}, 5) || substr(printf('.%06d', {0} % 1000000), 1,"
+                       " CASE {0} % 1000 WHEN 0 THEN 4 ELSE 7 END) AS TEXT)",
+                       since_year_1, shifted, seconds_of_400_years);
 }
 
 class SqliteDialect final : public SqlDialect {
@@ -51,19 +90,10 @@ public:
                                                       : "INTEGER");
     }
 
-    std::string only_for_type(std::string_view, std::string const& value) const override
-    {
-        return value;
-    }
-
     std::string shown(ColumnType type, std::string const& value) const override
     {
         if (type == ColumnType::timestamp) {
-            // The text must equal that of `sql_time_text`, and `strftime` has only milliseconds.
-            return fmt::format("CAST(datetime(({0} - {1}) / 1000000, 'unixepoch') || "
-                               "substr(printf('.%06d', {1}), 1, CASE {0} % 1000 WHEN 0 THEN 4 ELSE "
-                               "7 END) AS TEXT)",
-                               value, fmt::format("(({} % 1000000 + 1000000) % 1000000)", value));
+            return time_text(value);
         }
         if (type == ColumnType::u64) {
             return fmt::format("CAST(substr({0}, min(20, 21 - length(ltrim({0}, '0')))) AS TEXT)",
@@ -72,13 +102,26 @@ public:
         return value;
     }
 
+    // `exponent` is one less than the field of that name, except in a subnormal number. Three
+    // factors apply its bits, because not every build of SQLite has `pow`.
+    std::string real_from_bits(std::string const& bits) const override
+    {
+        static std::string const middle = eight_powers_of_two(-52, 32);
+        static std::string const high = eight_powers_of_two(-1022, 256);
+        std::string const magnitude = fmt::format("max({0}, ~{0})", bits);
+        std::string const exponent = fmt::format("max(({} >> 52) - 1, 0)", magnitude);
+        return fmt::format("CAST(1.0 * sign({0}) * ({1} - ({2} << 52)) * (1 << ({2} & 31))"
+                           " * CASE ({2} >> 5) & 7{3} END * CASE {2} >> 8{4} END AS REAL)",
+                           bits, magnitude, exponent, middle, high);
+    }
+
     std::string select_rows(std::string_view table, std::string_view columns) const override
     {
         return fmt::format("SELECT key, {}, stored_at, next_reminder, ?1, ?2 FROM {}", columns,
                            table);
     }
 
-    std::string select_any(std::string_view table, std::string_view condition,
+    std::string select_any(std::string_view table, std::string_view condition, std::string_view,
                            std::string_view) const override
     {
         return fmt::format("{} WHERE {} LIMIT 1", select_rows(table, "NULL, NULL"), condition);

@@ -32,11 +32,11 @@ def numbers_on(service, worker):
     """Returns the counters whose rows the worker has."""
     shards = ", ".join(service.schema.shards_of(worker))
     rows = service.schema.sql(
-        "SELECT plain_fields, get_shard_id_for_distribution_column('janus_grains', bucket)"
+        "SELECT indexed_fields, get_shard_id_for_distribution_column('janus_grains', bucket)"
         f" IN ({shards}) FROM janus_grains WHERE type = 'counters.Counter'"
     )
     return {
-        next(iter(json.loads(fields).values()))
+        json.loads(fields)["number:int:1"]
         for fields, is_there in (row.split("|") for row in rows.splitlines())
         if is_there == "t"
     }

@@ -2,6 +2,7 @@
 // A view with a column of each type, and blocking calls that use it in a store.
 
 #include <array>
+#include <random>
 
 #include "../store/store_calls.hpp"
 #include "store/view/columns.hpp"
@@ -29,6 +30,17 @@ inline constexpr janus::GrainView accounts{"bank.Account", "accounts", 1, accoun
 // An earlier version, which exposes only the city and the balance.
 inline constexpr janus::GrainView old_accounts{
     "bank.Account", "accounts", 1, {account_columns.data(), 3}};
+
+// Returns `size` bytes that no database can compress.
+inline std::string noise(std::size_t size, std::uint32_t seed)
+{
+    std::minstd_rand random(seed);
+    std::string text;
+    while (text.size() < size) {
+        text += static_cast<char>('#' + random() % 90);
+    }
+    return text;
+}
 
 inline janus::StoreKey row_key(std::string const& key)
 {

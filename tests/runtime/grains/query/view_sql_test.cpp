@@ -2,10 +2,14 @@
 
 #include <catch2.hpp>
 
+#include <bit>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sqlite3.h>
 
 #include "../store/postgresql_clients.hpp"
+#include "postgresql/connection/shared_session.hpp"
 #include "postgresql/postgresql_dialect.hpp"
 #include "sample_view.hpp"
 #include "sqlite/sqlite_connection.hpp"
@@ -22,31 +26,66 @@ struct SqliteClient {
     SqlDialect const& dialect = sqlite_dialect();
 
     std::unique_ptr<Store> open() { return janus::open_store(path, "test"); }
-    std::string sql(std::string const& text) { return run({text}, 0, false); }
-    std::string plan_of(ViewStatement statement)
+    std::string sql(std::string const& text)
     {
-        statement.sql = "EXPLAIN QUERY PLAN " + statement.sql;
-        return run(statement, 3, statement.sql.find("?2") != std::string::npos);
+        SqliteConnection connection(path);
+        connection.wait_when_busy();
+        SqliteStatement statement(connection, text.c_str());
+        std::string rows;
+        while (statement.step()) {
+            rows += statement.bytes(0) + '\n';
+        }
+        return rows;
+    }
+    std::vector<double> reals(char const* text)
+    {
+        SqliteConnection connection(path);
+        SqliteStatement statement(connection, text);
+        std::vector<double> found;
+        while (statement.step()) {
+            found.push_back(
+                sqlite3_column_double(sqlite3_next_stmt(connection.handle(), nullptr), 0));
+        }
+        return found;
     }
     std::string indexes()
     {
         return sql("SELECT name FROM sqlite_master WHERE type = 'index'"
                    " AND name GLOB 'janus_[0-9a-f]*' ORDER BY 1");
     }
-    std::string run(ViewStatement const& query, int column, bool has_parameters)
-    {
-        SqliteConnection connection(path);
-        connection.wait_when_busy();
-        SqliteStatement statement(connection, query.sql.c_str());
-        if (has_parameters) {
-            statement.bind(1, std::string_view(query.values)).bind_blob(2, query.key);
+
+    // Checks that a statement needs few steps. Reading 1,000 rows takes at least 3,000.
+    struct Meter {
+        explicit Meter(SqliteClient const& client) : connection(client.path)
+        {
+            auto const count = [](void* counter) { return ++*static_cast<int*>(counter) * 0; };
+            sqlite3_progress_handler(connection.handle(), 1, count, &steps);
         }
-        std::string rows;
-        while (statement.step()) {
-            rows += statement.bytes(column) + '\n';
+        void check_report(std::string const& text) { check_steps(prepare(text), text); }
+        void check_statement(ViewStatement const& query)
+        {
+            check_steps(
+                prepare(query.sql).bind(1, std::string_view(query.values)).bind_blob(2, query.key),
+                query.sql);
         }
-        return rows;
-    }
+        SqliteStatement& prepare(std::string const& text)
+        {
+            connection.run("SELECT 1 FROM grains LIMIT 1"); // notices a change of the schema
+            return prepared.try_emplace(text, connection, text.c_str()).first->second;
+        }
+        void check_steps(SqliteStatement& statement, std::string const& text)
+        {
+            for (steps = 0; statement.step();) {
+            }
+            statement.reset();
+            CAPTURE(text);
+            CHECK(steps < 1'000);
+        }
+
+        int steps = 0;
+        SqliteConnection connection;
+        std::map<std::string, SqliteStatement> prepared;
+    };
 
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
@@ -66,19 +105,15 @@ struct PostgresqlClient {
         connection.queue(text.c_str());
         return receive();
     }
-    // The settings are those of the store's sessions for views.
-    std::string plan_of(ViewStatement const& statement)
+    std::vector<double> reals(char const* text)
     {
-        for (char const* const plan : {"seqscan", "sort", "bitmapscan"}) {
-            connection.queue("SELECT set_config($1, 'off', true)",
-                             {fmt::format("enable_{}", plan)});
+        connection.queue(text);
+        Pipeline::Rows const rows = connection.run().back();
+        std::vector<double> found;
+        for (int row = 0; row < rows.count(); ++row) {
+            found.push_back(std::bit_cast<double>(rows.number(0, row)));
         }
-        std::string const explain = "EXPLAIN (ANALYZE) " + statement.sql;
-        if (explain.find("$2") == std::string::npos) {
-            return sql(explain);
-        }
-        connection.queue(explain.c_str(), {statement.values, statement.key});
-        return receive();
+        return found;
     }
     std::string indexes()
     {
@@ -95,6 +130,48 @@ struct PostgresqlClient {
         return rows;
     }
 
+    // Checks that a statement reads few rows and few blocks of indexes. A report has the server's
+    // default settings, and a statement of the store has a session like the store's.
+    struct Meter {
+        explicit Meter(PostgresqlClient& client)
+            : reporter(client.connection),
+              shared(std::make_shared<SessionGroup>(client.server.url()))
+        {}
+        void check_report(std::string const& text)
+        {
+            check_reads(reporter, text,
+                        [&] { reporter.queue_cached(text, [&] { return text; }, {}); });
+        }
+        void check_statement(ViewStatement const& query)
+        {
+            SharedSession::Loan const session = shared.borrow([] { return janus::seconds(60); });
+            check_reads(session->server(), query.sql, [&] {
+                session->server().queue_cached(query.sql, [&] { return query.sql; },
+                                               {query.values, query.key});
+            });
+        }
+        // The statement first runs unmeasured, because the planner reads indexes too.
+        static void check_reads(Pipeline& server, std::string const& text,
+                                std::function<void()> const& queue)
+        {
+            for (int pass = 0; pass < 2; ++pass) {
+                queue();
+                server.queue(R"(
+                    SELECT sum(pg_stat_get_xact_tuples_returned(oid))::bigint,
+                        sum(pg_stat_get_xact_blocks_fetched(oid))
+                            FILTER (WHERE relkind = 'i')::bigint
+                    FROM pg_class WHERE relname >= 'janus_' AND relname < 'janusa')");
+            }
+            std::vector<Pipeline::Rows> const results = server.run();
+            CAPTURE(text);
+            CHECK(results[3].number(0) - results[1].number(0) <= 12);
+            CHECK(results[3].number(1) - results[1].number(1) <= 5);
+        }
+
+        Pipeline& reporter;
+        SharedSession shared;
+    };
+
     PostgresqlServer const server;
     Pipeline connection{server.url(), endpoints_of(server.url()).at(0), {janus::seconds(60)}};
 };
@@ -108,6 +185,57 @@ std::string index_names(janus::GrainView const& view, SqlDialect const& dialect)
     return fmt::to_string(fmt::join(names, ""));
 }
 
+constexpr std::int64_t common_number = 5;
+
+std::vector<std::pair<Column, ColumnValue>> fields_with(std::int64_t number)
+{
+    return {{city, fmt::format("c{}", number)},           {balance, number},
+            {serial, static_cast<std::uint64_t>(number)}, {ratio, static_cast<double>(number) / 8},
+            {is_open, number == common_number},           {since, number * 1'000'000}};
+}
+
+// Returns every form of the statements with which the store reads rows.
+std::vector<ViewStatement> statements_of_store(SqlDialect const& dialect)
+{
+    ViewSql const sql(accounts, dialect);
+    std::vector all{sql.find_incomplete({{}, 10}), sql.find_incomplete({"k1500", 10}),
+                    sql.find_incomplete({"k1500", 10, true})};
+    for (auto const& [column, value] : fields_with(common_number)) {
+        all.push_back(sql.find_unready(column));
+        for (bool const descending : {false, true}) {
+            SelectPage::Position const deep{value, descending ? "k1010" : "k1990"};
+            for (SelectPage const& page :
+                 {SelectPage{column, {}, {}, {}, descending, 10},
+                  SelectPage{column, {}, {}, {}, descending, 10, deep},
+                  SelectPage{column, value, {}, {}, descending, 10},
+                  SelectPage{column, {}, value, value, descending, 10},
+                  SelectPage{column, {}, value, value, descending, 10, deep},
+                  SelectPage{column, ColumnValue(), {}, {}, descending, 10},
+                  SelectPage{column, ColumnValue(), {}, {}, descending, 10, {{{}, "k1500"}}}}) {
+                std::ranges::copy(sql.select(page), std::back_inserter(all));
+            }
+        }
+    }
+    return all;
+}
+
+// This is much faster than a commit for each row.
+template <class Client>
+void insert_rows(Client& client, janus::GrainView const& view,
+                 std::vector<std::pair<std::string, janus::StoreColumns>> const& rows)
+{
+    std::vector<std::string> values;
+    for (auto const& [key, columns] : rows) {
+        values.push_back(
+            fmt::format("('{}', CAST('{}' AS {}), 1, 1, 1, 1, 1, 1, {}, {})", view.type, key,
+                        std::is_same_v<Client, SqliteClient> ? "blob" : "bytea",
+                        quote_sql(columns.indexed, '\''), quote_sql(columns.plain, '\'')));
+    }
+    client.sql(fmt::format("INSERT INTO {} (type, key, etag, epoch, owner, write_id, revision,"
+                           " stored_at, indexed_fields, plain_fields) VALUES {}",
+                           ViewSql(view, client.dialect).table(), fmt::join(values, ", ")));
+}
+
 bool has(std::string const& text, std::string_view part)
 {
     return text.find(part) != std::string::npos;
@@ -115,61 +243,129 @@ bool has(std::string const& text, std::string_view part)
 
 } // namespace
 
-TEMPLATE_TEST_CASE("every page is read from an index, without sorting or filtering",
-                   "[store][query]", SqliteClient, PostgresqlClient)
+// The SQL view and the statements of the store are prepared while the table is empty. One half of
+// the rows has the same values, and the other half has different ones.
+TEMPLATE_TEST_CASE("queries and reports read only the rows that they need", "[store][query]",
+                   SqliteClient, PostgresqlClient)
+{
+    TestType client;
+    auto const store = client.open();
+    keys_from(*store, all_by(balance)); // creates the table
+    typename TestType::Meter meter(client);
+    std::vector<ViewStatement> const statements = statements_of_store(client.dialect);
+    auto const check_store = [&] {
+        for (ViewStatement const& statement : statements) {
+            meter.check_statement(statement);
+        }
+    };
+    auto const check_reports = [&] {
+        for (char const* const rest :
+             {"WHERE owner = 'k2900'", "WHERE owner >= 'k2' ORDER BY owner LIMIT 10",
+              "WHERE city = 'c2900'", "WHERE balance = 2900", "WHERE serial = '2900'",
+              "WHERE ratio = 362.5", "WHERE ratio > 374", "ORDER BY ratio DESC LIMIT 10",
+              "ORDER BY open DESC LIMIT 10", "WHERE since = '1970-01-01 00:48:20.000'",
+              "WHERE since BETWEEN '1970-01-01 00:48:20' AND '1970-01-01 00:48:25'",
+              "ORDER BY since DESC LIMIT 10"}) {
+            meter.check_report(fmt::format("SELECT visits FROM accounts {}", rest));
+        }
+    };
+    check_store(); // without the indexes
+    update_schema(*store);
+    check_store();
+    check_reports();
+    std::vector<std::pair<std::string, janus::StoreColumns>> rows;
+    for (std::int64_t i = 1'000; i < 3'000; ++i) {
+        std::string const key = fmt::format("k{}", i);
+        rows.emplace_back(key, columns_with(key, fields_with(i < 2'000 ? common_number : i)));
+    }
+    insert_rows(client, accounts, rows);
+    for (bool const has_statistics : {false, true}) {
+        CAPTURE(has_statistics);
+        check_store();
+        check_reports();
+        client.sql("ANALYZE");
+    }
+}
+
+TEMPLATE_TEST_CASE("a report finds a grain by every kind of key", "[store][query]", SqliteClient,
+                   PostgresqlClient)
+{
+    static constexpr std::array<janus::ViewColumn, 7> columns{
+        {{"spot", ColumnType::opaque, ColumnRole::key},
+         {"seller", ColumnType::text, ColumnRole::key},
+         {"name", ColumnType::text, ColumnRole::key},
+         {"serial", ColumnType::u64, ColumnRole::key},
+         {"made", ColumnType::timestamp, ColumnRole::key},
+         {"size", ColumnType::real, ColumnRole::key},
+         {"stock", ColumnType::integer, ColumnRole::plain}}};
+    static constexpr janus::GrainView products{"shop.Product", "products", 1, columns};
+    TestType client;
+    auto const store = client.open();
+    update_schema(*store, products);
+    std::vector<std::pair<std::string, janus::StoreColumns>> rows;
+    auto const add = [&](std::string const& seller, std::string const& name, std::int64_t number) {
+        rows.emplace_back(
+            std::to_string(rows.size()),
+            encode_columns(products, {ColumnValue(), seller, name,
+                                      static_cast<std::uint64_t>(number), number, 0.5, number}));
+    };
+    for (std::int64_t i = 0; i < 2'000; ++i) {
+        add(i < 1'000 ? "large" : std::to_string(i), "tea", i);
+    }
+    std::string const longest = noise(max_indexed_key_text - 1, 1);
+    add("a", longest, 1);
+    add("b", longest + "x", 2);
+    add("b", longest + noise(10'000, 2), 3);
+    insert_rows(client, products, rows);
+
+    typename TestType::Meter meter(client);
+    auto const stock = [&](std::string const& condition) {
+        std::string const report = "SELECT CAST(stock AS text) FROM products WHERE " + condition;
+        meter.check_report(report);
+        return client.sql(report + " ORDER BY stock");
+    };
+    CHECK(stock("seller = '1500'") == "1500\n");
+    CHECK(stock("seller = 'large' AND name = 'tea' AND serial = '900'") == "900\n");
+    CHECK(stock("seller = 'a' AND name = " + quote_sql(longest, '\'')) == "1\n");
+    CHECK(stock("seller = 'b' AND name >= " + quote_sql(longest.substr(0, 256), '\'')) == "2\n3\n");
+    CHECK(client.sql("SELECT CAST(count(DISTINCT name) AS text) FROM products") == "4\n");
+    CHECK(decode_columns(products, rows.back().second)[2] ==
+          ColumnValue(longest + noise(10'000, 2)));
+}
+
+TEMPLATE_TEST_CASE("a report gets exact floats and times", "[store][query]", SqliteClient,
+                   PostgresqlClient)
 {
     TestType client;
     auto const store = client.open();
     update_schema(*store);
-    std::vector<std::pair<Column, ColumnValue>> const fields{{city, std::string("Oslo")},
-                                                             {balance, std::int64_t{5}},
-                                                             {serial, std::uint64_t{5}},
-                                                             {ratio, 0.5},
-                                                             {is_open, true}};
-    put(*store, "a", fields);
-    client.sql(fmt::format(
-        "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000)"
-        " INSERT INTO {0} (type, key, etag, epoch, owner, write_id, revision, stored_at, bytes,"
-        " indexed_fields, plain_fields) SELECT type, CAST(CAST(i AS text) AS {1}), 1, 1, 1, 1, 1, "
-        "1,"
-        " bytes, indexed_fields, plain_fields FROM {0}, n",
-        ViewSql(accounts, client.dialect).table(),
-        std::is_same_v<TestType, SqliteClient> ? "blob" : "bytea"));
-    bool const has_statistics = GENERATE(false, true);
-    ViewSql const sql(accounts, client.dialect);
-    auto const check = [&](ViewStatement const& statement, std::string_view label, bool seeks_key) {
-        std::string const plan = client.plan_of(statement);
-        CAPTURE(statement.sql, plan);
-        CHECK(has(plan, fmt::format("{}{}_", sql.name_prefix(), label)));
-        CHECK_FALSE((has(plan, "Sort") || has(plan, "TEMP B-TREE") || has(plan, "Rows Removed")));
-        CHECK((!seeks_key || has(plan, "key>?") || has(plan, "key<?") ||
-               has(plan, "(substr(key, 1) ")));
-    };
-    check({"SELECT owner FROM accounts WHERE city = 'Bergen'"}, "city", false);
-    check({"SELECT owner FROM accounts WHERE balance = 7"}, "balance", false);
-    // All rows have the same values, so the statistics make each index look useless.
-    if (has_statistics) {
-        client.sql("ANALYZE");
+    // There is a float with each exponent, and SQLite 3.45 would parse the first one wrongly.
+    std::vector<double> reals{88.6764444228616, 0.0, std::numeric_limits<double>::denorm_min(),
+                              std::numeric_limits<double>::lowest()};
+    for (std::uint64_t exponent = 0; exponent < 2'047; ++exponent) {
+        std::uint64_t const fraction = (exponent + 1) * 0x9E37'79B9'7F4A'7C15 >> 12;
+        reals.push_back(std::bit_cast<double>(exponent % 2 << 63 | exponent << 52 | fraction));
     }
-    check(sql.find_incomplete({"2", 10}), "lacks_columns", true);
-    check(sql.find_incomplete({"2", 10, true}), "failed", true);
-    for (auto const& [column, value] : fields) {
-        std::string const name(account_columns[column].name);
-        check(sql.find_unready(column), "lacks_" + name, false);
-        for (bool const descending : {false, true}) {
-            SelectPage::Position const deep{value, "2"};
-            for (SelectPage const& page :
-                 {SelectPage{column, {}, {}, {}, descending, 10},
-                  SelectPage{column, value, {}, {}, descending, 10},
-                  SelectPage{column, value, {}, {}, descending, 10, deep},
-                  SelectPage{column, {}, value, value, descending, 10, deep},
-                  SelectPage{column, ColumnValue(), {}, {}, descending, 10, {{{}, "2"}}}}) {
-                std::vector<ViewStatement> const ranges = sql.select(page);
-                for (ViewStatement const& range : ranges) {
-                    check(range, name, page.after && &range == &ranges[0]);
-                }
-            }
-        }
+    std::vector<std::pair<std::int64_t, std::string>> const times{
+        {INT64_MIN, "0001-01-01 00:00:00.000"},
+        {min_shown_time + 1, "0001-01-01 00:00:00.000001"},
+        {-52'695'014'400'000'000, "0300-03-01 00:00:00.000"},
+        {-1, "1969-12-31 23:59:59.999999"},
+        {951'782'400'250'000, "2000-02-29 00:00:00.250"},
+        {978'307'200'000'000, "2001-01-01 00:00:00.000"},
+        {max_shown_time - 1, "9999-12-31 23:59:59.999998"},
+        {INT64_MAX, "9999-12-31 23:59:59.999999"}};
+    std::vector<std::pair<std::string, janus::StoreColumns>> rows;
+    for (std::size_t i = 0; i < reals.size(); ++i) {
+        std::string const key = fmt::format("{:04}", i);
+        ColumnValue const time = i < times.size() ? ColumnValue(times[i].first) : ColumnValue();
+        rows.emplace_back(key, columns_with(key, {{ratio, reals[i]}, {since, time}}));
+    }
+    insert_rows(client, accounts, rows);
+    CHECK((client.reals("SELECT ratio FROM accounts ORDER BY owner") == reals));
+    for (std::size_t i = 0; i < times.size(); ++i) {
+        CHECK(client.sql(fmt::format("SELECT owner FROM accounts WHERE since = '{}'",
+                                     times[i].second)) == fmt::format("{:04}\n", i));
     }
 }
 
@@ -187,7 +383,7 @@ TEMPLATE_TEST_CASE("a view shows exact values, and only for reading", "[store][q
          {is_open, true},
          {since, std::int64_t{86'400'123'456}},
          {visits, std::int64_t{5}}});
-    put(*store, "bob", {{serial, std::uint64_t{0}}, {since, std::int64_t{INT64_MAX}}});
+    put(*store, "bob", {{serial, std::uint64_t{0}}});
     janus::StoreWrite erasure = next_write(*store, "erased", columns_with("erased", {}));
     erasure.erase = true;
     put(*store, erasure);
@@ -333,26 +529,6 @@ TEST_CASE("queries that the store holds up time out, and further ones are refuse
     CHECK(refusals[ViewResult::Refusal::timed_out] >= ViewThreads::max_waiting);
     person.sql("ROLLBACK");
     CHECK(keys_from(*store, all_by(balance)) == "");
-}
-
-TEST_CASE("the columns of a PostgreSQL view are null for other grain types", "[store][query]")
-{
-    PostgresqlClient client;
-    auto const store = client.open();
-    put(*store, "ann",
-        {{city, std::string("Oslo")},
-         {ratio, 0.5},
-         {since, std::int64_t{1}},
-         {visits, std::int64_t{5}}});
-    // The columns of the view are computed for the whole table, without the view's condition.
-    std::string columns = ViewSql(accounts, client.dialect).view_definition();
-    columns.resize(columns.find("\nFROM"));
-    std::string const count = fmt::format(
-        "SELECT count(*)::text FROM ({} FROM janus_grains) v WHERE NOT v IS NULL", columns);
-    CHECK(client.sql(count) == "1\n");
-    store_calls::load(*store, {"Other", "k"});
-    client.sql("UPDATE janus_grains SET type = 'Other'");
-    CHECK(client.sql(count) == "0\n");
 }
 
 TEST_CASE("the client encoding of a role does not change exposed text", "[store][query]")

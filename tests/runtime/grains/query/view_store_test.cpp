@@ -3,12 +3,10 @@
 #include <catch2.hpp>
 
 #include <limits>
-#include <random>
 
 #include "../store/providers.hpp"
 #include "sample_view.hpp"
-#include "sqlite/sqlite_dialect.hpp"
-#include "store/view/view_sql.hpp"
+#include "store/view/sql_dialect.hpp"
 
 namespace sample_view {
 
@@ -44,6 +42,12 @@ std::vector<ColumnValue> ordered_values(Column column)
             Limits<double>::max()};
     case ColumnType::boolean:
         return {false, true};
+    case ColumnType::timestamp: // the SQL view does not tell the first three or the last three
+                                // apart
+        return {
+            Limits<std::int64_t>::min(), min_shown_time - 1,  min_shown_time, std::int64_t{-1},
+            std::int64_t{1'000},         std::int64_t{1'001}, max_shown_time, max_shown_time + 1,
+            Limits<std::int64_t>::max()};
     default:
         return {Limits<std::int64_t>::min(),
                 std::int64_t{-1},
@@ -52,17 +56,6 @@ std::vector<ColumnValue> ordered_values(Column column)
                 Limits<std::int64_t>::max() - 1,
                 Limits<std::int64_t>::max()};
     }
-}
-
-// Returns `size` bytes that no database can compress.
-std::string noise(std::size_t size, std::uint32_t seed)
-{
-    std::minstd_rand random(seed);
-    std::string text;
-    while (text.size() < size) {
-        text += static_cast<char>('#' + random() % 90);
-    }
-    return text;
 }
 
 // Returns the keys of all pages, as a program would read them.
@@ -311,11 +304,7 @@ TEST_CASE("no index makes a database parse a decimal number", "[query]")
     for (double const real : {88.6764444228616, -88.6764444228616}) {
         janus::StoreColumns const stored = columns_with("a", {{ratio, real}});
         CHECK(stored.indexed.find('.') == std::string::npos);
-        CHECK(stored.plain.find("88.6764444228616") != std::string::npos);
         CHECK(decode_columns(accounts, {stored.indexed})[ratio] == ColumnValue(real));
-    }
-    for (ViewIndex const& index : ViewSql(accounts, sqlite_dialect()).indexes()) {
-        CHECK(index.definition.find("REAL") == std::string::npos);
     }
 }
 

@@ -108,6 +108,19 @@ std::optional<ColumnValue> parse_ordered_bits(std::string_view json)
     return value;
 }
 
+std::size_t text_size(ColumnValue const& value)
+{
+    auto const* const text = std::get_if<std::string>(&value);
+    return text != nullptr ? text->size() : 0;
+}
+
+// The checksum keeps the keys of different grains apart in a join.
+ColumnValue shortened_key_part(std::string const& text)
+{
+    return fmt::format("{}...{:08x}", std::get<std::string>(as_indexed(text)),
+                       checksum_of(text) & 0xFFFF'FFFF);
+}
+
 void merge_object(std::string& object, std::string const& other)
 {
     std::string merged = object.empty() ? "{}" : object;
@@ -135,7 +148,7 @@ std::string json_name(GrainView const& view, ViewColumn const& column)
 
 bool is_indexed_by_bits(ViewColumn const& column)
 {
-    return column.role == ColumnRole::indexed && column.type == ColumnType::real;
+    return column.role != ColumnRole::plain && column.type == ColumnType::real;
 }
 
 std::string indexed_name(GrainView const& view, ViewColumn const& column)
@@ -147,12 +160,11 @@ std::string indexed_name(GrainView const& view, ViewColumn const& column)
 
 std::string completeness_mark(GrainView const& view)
 {
-    std::string layout = std::to_string(view.revision);
+    std::string layout = fmt::format("revision {}", view.revision);
     for (ViewColumn const& column : view.columns) {
         layout.append(1, ' ').append(column.name);
         layout += static_cast<char>(column.type);
         layout += static_cast<char>(column.role);
-        layout += is_indexed_by_bits(column) ? "bits" : "";
         if (revision_of_column(view, column) != view.revision) {
             layout += std::to_string(column.since);
         }
@@ -211,8 +223,7 @@ ColumnEncoder::ColumnEncoder(GrainView const& view, std::string_view mark_value)
     }
 }
 
-// A text that is cut for its index is also stored whole, among the plain fields. So is the decimal
-// form of an indexed float.
+// A text that is cut for its index is also stored whole, among the plain fields.
 StoreColumns ColumnEncoder::encode(ColumnValues values) const
 {
     JANUS_ASSERT(values.size() == columns_.size());
@@ -223,23 +234,29 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
         object.append(head);
         object.append(json);
     };
+    std::size_t key_size = 0;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        make_storable(values[i]);
+        key_size += columns_[i].column.role == ColumnRole::key ? text_size(values[i]) : 0;
+    }
     indexed.append(mark_);
     for (std::size_t i = 0; i < values.size(); ++i) {
         auto const& [column, plain_head, indexed_head] = columns_[i];
         if (column.type == ColumnType::opaque) {
             continue;
         }
-        ColumnValue& value = values[i];
-        make_storable(value);
-        auto const* const text = std::get_if<std::string>(&value);
-        if (column.role != ColumnRole::indexed) {
+        ColumnValue const& value = values[i];
+        bool const is_key = column.role == ColumnRole::key;
+        if (column.role == ColumnRole::plain) {
             add(plain, plain_head, column_json(value));
-        } else if (is_indexed_by_bits(column) ||
-                   (text != nullptr && text->size() > max_indexed_text)) {
-            add(plain, plain_head, column_json(value));
-            add(indexed, indexed_head, indexed_json(as_indexed(std::move(value))));
-        } else {
+        } else if (text_size(value) <= max_indexed_text ||
+                   (is_key && key_size <= max_indexed_key_text)) {
             add(indexed, indexed_head, indexed_json(value));
+        } else {
+            add(plain, plain_head, column_json(value));
+            add(indexed, indexed_head,
+                indexed_json(is_key ? shortened_key_part(std::get<std::string>(value))
+                                    : as_indexed(value)));
         }
     }
     plain.resize(std::max<std::size_t>(plain.size(), 1));
@@ -292,10 +309,12 @@ std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnVa
 {
     auto const plain = decode_columns(view, {.plain = stored.plain});
     auto const indexed = decode_columns(view, {.indexed = stored.indexed});
+    auto const wanted = decode_columns(view, {.indexed = encode_columns(view, values).indexed});
     std::vector<std::string_view> stale;
     for (std::size_t i = 0; i < values.size(); ++i) {
-        bool const differs = (plain[i] && *plain[i] != as_storable(values[i])) ||
-                             (indexed[i] && *indexed[i] != as_indexed(values[i]));
+        bool const differs =
+            (plain[i] && *plain[i] != as_storable(values[i])) ||
+            (indexed[i] && *indexed[i] != wanted[i].value_or(as_indexed(values[i])));
         if (differs && view.columns[i].type != ColumnType::opaque) {
             stale.push_back(view.columns[i].name);
         }

@@ -18,6 +18,10 @@ inline constexpr std::string_view hidden_row = "{}";
 /// The length in bytes to which indexed text is cut. Together with the longest stored key, it fills
 /// an entry of a PostgreSQL index.
 inline constexpr std::size_t max_indexed_text = 256;
+/// The total length in bytes up to which the strings of a key are indexed whole. In a longer key,
+/// each long string is shortened, so that `max_indexed_key_parts` parts fit into such an entry.
+inline constexpr std::size_t max_indexed_key_text = 2'400;
+inline constexpr std::size_t max_indexed_key_parts = 8;
 
 /// Returns the columns that a row has after `write`. With revision 0, the row has only hidden
 /// fields.
@@ -33,10 +37,10 @@ std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column
 /// column's type and revision, so that a value is never read with another meaning than it was
 /// written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
-/// Returns whether the column is an indexed float. Its index holds an integer that is made of the
-/// float's bits, because versions of SQLite round some decimal numbers differently.
+/// Returns whether the column is a float in an index. It is stored as an integer that is made of
+/// the float's bits, because versions of SQLite round some decimal numbers differently.
 bool is_indexed_by_bits(ViewColumn const& column);
-/// Returns the name of an indexed column in `StoreColumns::indexed`.
+/// Returns the name of an indexed column, or of a part of the key, in `StoreColumns::indexed`.
 std::string indexed_name(GrainView const& view, ViewColumn const& column);
 /// Returns the JSON name that marks a row as having all columns of `view`.
 std::string completeness_mark(GrainView const& view);

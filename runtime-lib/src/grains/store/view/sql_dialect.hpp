@@ -2,6 +2,7 @@
 // What an engine contributes to the SQL of views. The name of an index depends on the text of its
 // definition, so any change to that text makes existing stores rebuild the index.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,13 +12,15 @@
 
 namespace janus::detail {
 
+/// The first and the last microsecond of the years 1 to 9999, which every client of SQL can read.
+inline constexpr std::int64_t min_shown_time = -62'135'596'800'000'000;
+inline constexpr std::int64_t max_shown_time = 253'402'300'799'999'999;
+
 /// Holds the pieces of a dialect that do not depend on a view.
 struct SqlPhrases {
     std::string table_prefix;        ///< Precedes `table_name_of` in the name of a type's table.
-    std::string key;                 ///< The expression by which indexes order keys.
     std::string values_parameter;    ///< `ViewStatement::values`, as a JSON object.
-    std::string key_parameter;       ///< `ViewStatement::key`, comparable with `key`.
-    std::string index_prefix = {};   ///< Precedes the columns of every index.
+    std::string key_parameter;       ///< `ViewStatement::key`, comparable with the column `key`.
     std::string index_manner = {};   ///< Follows CREATE INDEX and DROP INDEX.
     bool orders_by_constant = false; ///< ORDER BY must include a column that WHERE has fixed.
     std::string begin_writing;       ///< Begins a transaction that changes the schema.
@@ -30,21 +33,22 @@ public:
     virtual std::string member(std::string_view object, std::string_view arrow,
                                std::string_view name) const = 0;
     /// Returns that member in a form that sorts as values of `type` do. A cast cannot fail, not
-    /// even on a row of another grain type, because a JSON name includes the type of its value.
+    /// even on a row of another version, because a JSON name includes the type of its value.
     virtual std::string comparable(ColumnType type, std::string_view object,
                                    std::string_view name) const = 0;
-    /// Keeps the readers of a view from seeing `value` in rows of other grain types.
-    virtual std::string only_for_type(std::string_view grain_type,
-                                      std::string const& value) const = 0;
-    /// Converts a result of `comparable` into what the SQL view shows.
+    /// Converts a result of `comparable` into what the SQL view shows. A timestamp keeps its order,
+    /// and is clamped to the range from `min_shown_time` to `max_shown_time`. Indexes hold the
+    /// result, so it must be the same in every version of the database.
     virtual std::string shown(ColumnType type, std::string const& value) const = 0;
+    /// Converts an integer from `indexed_json` back into its float, without any rounding.
+    virtual std::string real_from_bits(std::string const& bits) const = 0;
     /// Returns `SELECT … FROM …` for the key and `columns`. It mentions both parameters, so that
     /// they can always be bound.
     virtual std::string select_rows(std::string_view table, std::string_view columns) const = 0;
-    /// Returns a query that yields a row if some grain meets `condition`. The partial index for
-    /// that condition may not be built yet.
+    /// Returns a query that yields a row if some grain meets `condition`. The index `index_name`
+    /// finds such grains in the given `order`, but may not be built yet.
     virtual std::string select_any(std::string_view table, std::string_view condition,
-                                   std::string_view index_name) const = 0;
+                                   std::string_view order, std::string_view index_name) const = 0;
     /// Returns a statement that creates the table of a grain type, unless it exists.
     virtual std::string create_table(std::string_view grain_type) const = 0;
     /// Returns a query that yields the fields of one `SchemaObject` in each row.

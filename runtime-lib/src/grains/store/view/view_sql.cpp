@@ -36,9 +36,14 @@ ColumnValue min_value_of(ColumnType type)
     return std::numeric_limits<std::int64_t>::min();
 }
 
-ColumnType type_in_index(ViewColumn const& column)
+std::string is_not_hidden()
 {
-    return is_indexed_by_bits(column) ? ColumnType::integer : column.type;
+    return fmt::format("coalesce(indexed_fields <> '{}', true)", hidden_row);
+}
+
+std::string are_null(std::vector<std::string> const& terms)
+{
+    return fmt::format("{} IS NULL", fmt::join(terms, " IS NULL AND "));
 }
 
 } // namespace
@@ -59,74 +64,106 @@ std::string fingerprint_of(std::string_view text)
 
 // -- expressions
 
-std::string ViewSql::indexed_value_of(ViewColumn const& column) const
+// Returns the expressions by which an index orders the column. The first one is what the SQL view
+// shows, if that has the right order, so that one index serves both the view and the queries. The
+// second one of a timestamp orders the times that the view has clamped.
+ViewSql::Terms ViewSql::terms_of(ViewColumn const& column, std::string_view object,
+                                 std::string_view name) const
 {
-    return dialect_.only_for_type(
-        view_.type,
-        dialect_.comparable(type_in_index(column), "indexed_fields", indexed_name(view_, column)));
+    if (is_indexed_by_bits(column)) {
+        return {dialect_.real_from_bits(dialect_.comparable(ColumnType::integer, object, name))};
+    }
+    std::string const value = dialect_.comparable(column.type, object, name);
+    if (column.type == ColumnType::timestamp) {
+        return {dialect_.shown(column.type, value), value};
+    }
+    return {value};
 }
 
-std::string ViewSql::bound_for(ViewColumn const& column, std::string_view name) const
+ViewSql::Terms ViewSql::indexed_terms_of(ViewColumn const& column) const
 {
-    return dialect_.comparable(type_in_index(column), dialect_.phrases.values_parameter, name);
+    return terms_of(column, "indexed_fields", indexed_name(view_, column));
 }
 
-// A timestamp outside the years 1 to 9999 is shown as null, because PostgreSQL would fail the whole
-// query for a value that is out of its range.
+// Compares each term of the column with that of a member of `ViewStatement::values`.
+std::string ViewSql::compare(ViewColumn const& column, std::string_view relation,
+                             std::string_view parameter) const
+{
+    Terms terms = indexed_terms_of(column);
+    Terms const bounds = terms_of(column, dialect_.phrases.values_parameter, parameter);
+    for (std::size_t i = 0; i < terms.size(); ++i) {
+        terms[i] += fmt::format(" {} {}", relation, bounds[i]);
+    }
+    return fmt::to_string(fmt::join(terms, " AND "));
+}
+
 std::string ViewSql::shown_value_of(ViewColumn const& column) const
 {
-    std::string const value =
-        column.role == ColumnRole::indexed && !is_indexed_by_bits(column)
-            ? indexed_value_of(column)
-            : dialect_.only_for_type(view_.type, dialect_.comparable(column.type, "plain_fields",
-                                                                     json_name(view_, column)));
-    std::string shown = dialect_.shown(column.type, value);
-    if (column.type == ColumnType::timestamp) {
-        return fmt::format(
-            "CASE WHEN {} BETWEEN -62135596800000000 AND 253402300799999999 THEN {} END", value,
-            shown);
+    if (is_indexed_by_bits(column)) {
+        return indexed_terms_of(column).front();
     }
-    return shown;
+    char const* const object = column.role == ColumnRole::plain ? "plain_fields" : "indexed_fields";
+    return dialect_.shown(column.type,
+                          dialect_.comparable(column.type, object, json_name(view_, column)));
 }
 
-std::string ViewSql::is_shown() const
+// The index of a column ends with this expression. It is null for a row that lacks the column, so
+// the same index finds those rows.
+std::string ViewSql::key_if_row_has(ViewColumn const& column) const
 {
-    return fmt::format("type = {} AND indexed_fields <> '{}'", quote_sql(view_.type, '\''),
-                       hidden_row);
+    return fmt::format("CASE WHEN {} IS NOT NULL THEN key END",
+                       dialect_.member("indexed_fields", "->", indexed_name(view_, column)));
 }
 
-std::string ViewSql::lacks(std::string_view name) const
+std::string ViewSql::mark() const
 {
-    return fmt::format("type = {} AND coalesce(indexed_fields <> '{}', true) AND {} IS NULL",
-                       quote_sql(view_.type, '\''), hidden_row,
-                       dialect_.member("indexed_fields", "->", name));
+    return dialect_.member("indexed_fields", "->", completeness_mark(view_));
 }
 
-std::string ViewSql::has_failed() const
+// This holds for the rows that lack the mark, and for those whose backfill has failed.
+std::string ViewSql::is_incomplete() const
 {
-    return fmt::format("type = {} AND {} = '{}'", quote_sql(view_.type, '\''),
-                       dialect_.member("indexed_fields", "->", completeness_mark(view_)),
-                       failed_mark_value);
+    return fmt::format("{} AND coalesce({} <> '0', true)", is_not_hidden(), mark());
+}
+
+// `fixed` has the first terms of an index, to each of which the condition gives a single value.
+std::string ViewSql::order_of(Terms fixed, Terms const& others, bool descending) const
+{
+    Terms terms = dialect_.phrases.orders_by_constant ? std::move(fixed) : Terms();
+    terms.insert(terms.end(), others.begin(), others.end());
+    return fmt::format("{}{}", fmt::join(terms, descending ? " DESC, " : ", "),
+                       descending ? " DESC" : "");
 }
 
 // -- statements
 
+std::string ViewSql::select_where(std::string_view columns, std::string const& condition,
+                                  std::string const& order) const
+{
+    return fmt::format(
+        "{} WHERE {} ORDER BY {} LIMIT {}", dialect_.select_rows(table(), columns), condition,
+        order,
+        dialect_.comparable(ColumnType::integer, dialect_.phrases.values_parameter, "limit"));
+}
+
 ViewStatement ViewSql::find_unready(std::size_t column) const
 {
     ViewColumn const& indexed = view_.columns[column];
-    std::string const name = indexed_name(view_, indexed);
-    return {dialect_.select_any(table(), lacks(name), index_of_lacking(indexed.name, name).name)};
+    Terms terms = indexed_terms_of(indexed);
+    terms.push_back(key_if_row_has(indexed));
+    return {dialect_.select_any(table(), fmt::format("{} AND {}", is_not_hidden(), are_null(terms)),
+                                order_of(terms, {}, false), index_of(indexed).name)};
 }
 
 ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
 {
     std::string const condition =
-        search.lists_failed ? has_failed() : lacks(completeness_mark(view_));
-    return {.sql = fmt::format("{} WHERE {} AND {} {} {} ORDER BY {} LIMIT {}",
-                               dialect_.select_rows(table(), "NULL, NULL"), condition, key(),
-                               search.after ? ">" : ">=", dialect_.phrases.key_parameter, key(),
-                               search.limit),
-            .key = search.after.value_or("")};
+        fmt::format("{} AND {} AND key {} {}", is_incomplete(),
+                    search.lists_failed ? fmt::format("{} = '{}'", mark(), failed_mark_value)
+                                        : are_null({mark()}),
+                    search.after ? ">" : ">=", dialect_.phrases.key_parameter);
+    return {select_where("NULL, NULL", condition, order_of({mark()}, {"key"}, false)),
+            fmt::format(R"({{"limit":{}}})", search.limit), search.after.value_or("")};
 }
 
 // A page first completes the value at which the previous one has ended, and then continues with
@@ -145,8 +182,20 @@ std::vector<ViewStatement> ViewSql::select(SelectPage const& page) const
         return {page.equals ? select_equal(page, min, nullptr) : select_range(page, nullptr)};
     }
     std::vector statements{select_equal(page, page.after->value, &page.after->key)};
-    if (!page.equals) {
+    if (page.equals) {
+        return statements;
+    }
+    if (view_.columns[page.column].type != ColumnType::timestamp) {
         statements.push_back(select_range(page, &page.after->value));
+        return statements;
+    }
+    // The first term of a timestamp can be equal for different times, so its bounds are inclusive.
+    using Limits = std::numeric_limits<std::int64_t>;
+    if (std::int64_t const time = std::get<std::int64_t>(page.after->value);
+        time != (page.descending ? Limits::min() : Limits::max())) {
+        SelectPage rest = page;
+        (page.descending ? rest.to : rest.from) = page.descending ? time - 1 : time + 1;
+        statements.push_back(select_range(rest, nullptr));
     }
     return statements;
 }
@@ -155,46 +204,38 @@ ViewStatement ViewSql::select_equal(SelectPage const& page, ColumnValue const& v
                                     std::string const* after_key) const
 {
     ViewColumn const& column = view_.columns[page.column];
-    std::string_view const direction = page.descending ? " DESC" : "";
-    std::string condition = indexed_value_of(column);
-    if (value == ColumnValue()) {
-        condition += " IS NULL";
-    } else {
-        condition += " = " + bound_for(column, "value");
-    }
+    Terms const terms = indexed_terms_of(column);
+    std::string const key = key_if_row_has(column);
+    std::string condition =
+        fmt::format("{} AND {}", is_not_hidden(),
+                    value == ColumnValue() ? are_null(terms) : compare(column, "=", "value"));
     if (after_key != nullptr) {
-        condition += fmt::format(" AND {} {} {}", key(), page.descending ? '<' : '>',
+        condition += fmt::format(" AND {} {} {}", key, page.descending ? '<' : '>',
                                  dialect_.phrases.key_parameter);
     }
-    std::string const order = dialect_.phrases.orders_by_constant
-                                  ? fmt::format("{}{}, ", indexed_value_of(column), direction)
-                                  : "";
-    return {fmt::format("{} WHERE {} AND {} ORDER BY {}{}{} LIMIT {}",
-                        dialect_.select_rows(table(), both_objects), is_shown(), condition, order,
-                        key(), direction, page.limit),
-            fmt::format(R"({{"value":{}}})", indexed_json(value)),
+    return {select_where(both_objects, condition, order_of(terms, {key}, page.descending)),
+            fmt::format(R"({{"limit":{},"value":{}}})", page.limit, indexed_json(value)),
             after_key != nullptr ? *after_key : std::string()};
 }
 
 ViewStatement ViewSql::select_range(SelectPage const& page, ColumnValue const* after_value) const
 {
     ViewColumn const& column = view_.columns[page.column];
-    std::string const value = indexed_value_of(column);
     bool const skips_min = after_value != nullptr && !page.descending;
     bool const skips_max = after_value != nullptr && page.descending;
     ColumnValue const min =
         skips_min ? *after_value : page.from.value_or(min_value_of(column.type));
     ColumnValue const max = skips_max ? *after_value : page.to.value_or(ColumnValue());
     std::string condition =
-        fmt::format("{} {} {}", value, skips_min ? ">" : ">=", bound_for(column, "min"));
+        fmt::format("{} AND {}", is_not_hidden(), compare(column, skips_min ? ">" : ">=", "min"));
     if (max != ColumnValue()) {
-        condition +=
-            fmt::format(" AND {} {} {}", value, skips_max ? "<" : "<=", bound_for(column, "max"));
+        condition += " AND " + compare(column, skips_max ? "<" : "<=", "max");
     }
-    return {fmt::format("{0} WHERE {1} AND {2} ORDER BY {3}{5}, {4}{5} LIMIT {6}",
-                        dialect_.select_rows(table(), both_objects), is_shown(), condition, value,
-                        key(), page.descending ? " DESC" : "", page.limit),
-            fmt::format(R"({{"min":{},"max":{}}})", indexed_json(min), indexed_json(max))};
+    Terms terms = indexed_terms_of(column);
+    terms.push_back(key_if_row_has(column));
+    return {select_where(both_objects, condition, order_of({}, terms, page.descending)),
+            fmt::format(R"({{"limit":{},"min":{},"max":{}}})", page.limit, indexed_json(min),
+                        indexed_json(max))};
 }
 
 // -- the schema
@@ -210,12 +251,12 @@ std::string ViewSql::name_prefix() const
 }
 
 // The name depends on the definition, so an index with the right name is the right index.
-ViewIndex ViewSql::index(std::string_view label, std::string const& columns,
+ViewIndex ViewSql::index(std::string_view label, Terms const& terms,
                          std::string const& condition) const
 {
     constexpr std::size_t max_label = 32; // PostgreSQL cuts a name after 63 bytes
-    std::string const definition = fmt::format("ON {} ({}{}) WHERE {}", table(),
-                                               dialect_.phrases.index_prefix, columns, condition);
+    std::string const definition =
+        fmt::format("ON {} (({})) WHERE {}", table(), fmt::join(terms, "), ("), condition);
     std::string name = name_prefix();
     for (char const byte : label.substr(0, max_label)) {
         name += (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') ? byte : '_';
@@ -223,23 +264,35 @@ ViewIndex ViewSql::index(std::string_view label, std::string const& columns,
     return {fmt::format("{}_{}", name, fingerprint_of(definition)), definition};
 }
 
-ViewIndex ViewSql::index_of_lacking(std::string_view label, std::string_view name) const
+ViewIndex ViewSql::index_of(ViewColumn const& column) const
 {
-    return index(fmt::format("lacks_{}", label), key(), lacks(name));
+    Terms terms = indexed_terms_of(column);
+    terms.push_back(key_if_row_has(column));
+    return index(column.name, terms, is_not_hidden());
 }
 
+// The primary key cannot serve the SQL view, because the database cannot decode it.
 std::vector<ViewIndex> ViewSql::indexes() const
 {
+    bool const has_view = !view_.name.empty();
     std::vector<ViewIndex> all;
+    Terms key_parts;
     for (ViewColumn const& column : view_.columns) {
         if (column.role == ColumnRole::indexed) {
-            all.push_back(index_of_lacking(column.name, indexed_name(view_, column)));
-            all.push_back(index(
-                column.name, fmt::format("({}), {}", indexed_value_of(column), key()), is_shown()));
+            all.push_back(index_of(column));
+            if (std::string const shown = shown_value_of(column);
+                has_view && shown != indexed_terms_of(column).front()) {
+                all.push_back(index(column.name, {shown}, is_not_hidden()));
+            }
+        } else if (column.role == ColumnRole::key && column.type != ColumnType::opaque &&
+                   key_parts.size() < max_indexed_key_parts) {
+            key_parts.push_back(shown_value_of(column));
         }
     }
-    all.push_back(index_of_lacking("columns", completeness_mark(view_)));
-    all.push_back(index("failed", key(), has_failed()));
+    all.push_back(index("incomplete", {mark(), "key"}, is_incomplete()));
+    if (has_view && !key_parts.empty()) {
+        all.push_back(index("key", key_parts, is_not_hidden()));
+    }
     return all;
 }
 
@@ -253,10 +306,11 @@ std::string ViewSql::view_definition() const
                 fmt::format("{} AS {}", shown_value_of(column), quote_sql(column.name, '"')));
         }
     }
-    return fmt::format(
-        "SELECT {}\nFROM (SELECT type, indexed_fields, plain_fields FROM {} WHERE {}) g",
-        columns.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(columns, ",\n    ")), table(),
-        is_shown());
+    return fmt::format("SELECT {}\nFROM (SELECT indexed_fields, plain_fields FROM {}\n"
+                       "    WHERE {} AND indexed_fields IS NOT NULL) g",
+                       columns.empty() ? "NULL AS grain"
+                                       : fmt::to_string(fmt::join(columns, ",\n    ")),
+                       table(), is_not_hidden());
 }
 
 std::string ViewSql::view_mark() const

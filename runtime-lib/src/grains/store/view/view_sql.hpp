@@ -13,7 +13,8 @@
 namespace janus::detail {
 
 /// A statement with two parameters, either of which it may leave unused. The first is a JSON object
-/// with the values to compare, and the second is a key.
+/// with the limit and the values to compare, and the second is a key. The text contains no
+/// such argument, so a prepared statement serves all requests of one form.
 struct ViewStatement {
     std::string sql;
     std::string values = "{}";
@@ -34,7 +35,7 @@ public:
     /// Returns statements that each read one range of an index, and yield the key and both JSON
     /// objects. Their rows, in this order and cut to the limit, are the page.
     std::vector<ViewStatement> select(SelectPage const& page) const;
-    /// Returns a statement that yields keys.
+    /// Returns a statement that yields keys. Its parameters do not depend on the view.
     ViewStatement find_incomplete(FindIncomplete const& search) const;
 
     /// Returns the name of the table that has the rows of the grain type.
@@ -50,16 +51,21 @@ public:
     std::string view_mark() const;
 
 private:
-    std::string indexed_value_of(ViewColumn const& column) const;
-    std::string bound_for(ViewColumn const& column, std::string_view name) const;
+    using Terms = std::vector<std::string>;
+
+    Terms terms_of(ViewColumn const& column, std::string_view object, std::string_view name) const;
+    Terms indexed_terms_of(ViewColumn const& column) const;
+    std::string compare(ViewColumn const& column, std::string_view relation,
+                        std::string_view parameter) const;
     std::string shown_value_of(ViewColumn const& column) const;
-    std::string const& key() const { return dialect_.phrases.key; }
-    std::string is_shown() const;
-    std::string lacks(std::string_view name) const;
-    std::string has_failed() const;
-    ViewIndex index(std::string_view label, std::string const& columns,
-                    std::string const& condition) const;
-    ViewIndex index_of_lacking(std::string_view label, std::string_view name) const;
+    std::string key_if_row_has(ViewColumn const& column) const;
+    std::string mark() const;
+    std::string is_incomplete() const;
+    std::string order_of(Terms fixed, Terms const& others, bool descending) const;
+    std::string select_where(std::string_view columns, std::string const& condition,
+                             std::string const& order) const;
+    ViewIndex index(std::string_view label, Terms const& terms, std::string const& condition) const;
+    ViewIndex index_of(ViewColumn const& column) const;
     ViewStatement select_equal(SelectPage const& page, ColumnValue const& value,
                                std::string const* after_key) const;
     ViewStatement select_range(SelectPage const& page, ColumnValue const* after_value) const;
