@@ -1,6 +1,7 @@
 #include "postgresql/postgresql_views.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include <fmt/format.h>
@@ -9,6 +10,7 @@
 #include "postgresql/stored_keys.hpp"
 #include "postgresql/type_tables.hpp"
 #include "store/key_hash.hpp"
+#include "store/view/columns.hpp"
 #include "store/view/view_sql.hpp"
 
 namespace janus::detail {
@@ -23,19 +25,56 @@ public:
     {}
 
     ViewResult run(ViewRequest const& request, TimeLeft const& time_left) override
-    try {
-        time_left_ = time_left;
-        session_ = shared_.borrow(time_left);
-        ViewResult result = run_in_session(request);
+    {
+        ViewResult result;
+        try {
+            borrow_session(time_left);
+            provide_table(request.view.type);
+            result = std::visit([&](auto const& one) { return execute(request.view, one); },
+                                request.operation);
+        } catch (PostgresError const& error) {
+            if (session_ && std::holds_alternative<UpdateSchema>(request.operation) &&
+                !error.may_have_committed()) {
+                constexpr std::string_view duplicate_table = "42P07";
+                result.refusal = error.sqlstate() == duplicate_table
+                                     ? ViewResult::Refusal::name_taken
+                                     : ViewResult::Refusal::forbidden;
+            }
+            result.failure = close_after(error);
+        }
         session_.reset();
         return result;
-    } catch (PostgresError const& error) {
-        return {.failure = {log_line_for(group_->finder.url(), error)}};
+    }
+
+    // A query whose table does not exist yet fails here, and `run` then creates the table.
+    std::vector<ViewResult> run_batch(Batch queries, TimeLeft const& time_left) override
+    {
+        std::vector<ViewResult> results;
+        try {
+            borrow_session(time_left);
+            std::vector<QueuedPage> const pages =
+                queue_pages(queries, std::min(time_left(), max_time_in_batch));
+            results = results_of(pages, read_until_error());
+        } catch (PostgresError const& error) {
+            results.assign(queries.size(), {.failure = close_after(error)});
+        }
+        session_.reset();
+        return results;
     }
 
 private:
-    ViewResult run_in_session(ViewRequest const& request)
-    try {
+    // Says which statements of a transaction belong to a query.
+    struct QueuedPage {
+        std::size_t readiness;
+        std::size_t first_range;
+        std::size_t end;
+        std::size_t limit;
+    };
+
+    void borrow_session(TimeLeft const& time_left)
+    {
+        time_left_ = time_left;
+        session_ = shared_.borrow(time_left);
         // The server normally ends a statement that is overdue, and the client waits for that.
         auto const is_obsolete = [this] {
             return !session_->is_usable() || time_left_() < milliseconds(-250);
@@ -45,20 +84,13 @@ private:
             wanted != 0 && wanted != session_->timeline()) {
             throw PostgresError("a standby has taken over", PostgresError::Kind::disconnected);
         }
-        provide_table(request.view.type);
-        return std::visit([&](auto const& operation) { return execute(request.view, operation); },
-                          request.operation);
-    } catch (PostgresError const& error) {
+    }
+
+    StoreFailure close_after(PostgresError const& error)
+    {
         types_ = {}; // a failover may have undone the creation of a table
-        ViewResult result;
-        if (std::holds_alternative<UpdateSchema>(request.operation) &&
-            !error.may_have_committed()) {
-            constexpr std::string_view duplicate_table = "42P07";
-            result.refusal = error.sqlstate() == duplicate_table ? ViewResult::Refusal::name_taken
-                                                                 : ViewResult::Refusal::forbidden;
-        }
-        result.failure = {log_line_for(group_->finder.url(), session_->close_after(error))};
-        return result;
+        return {
+            log_line_for(group_->finder.url(), session_ ? session_->close_after(error) : error)};
     }
 
     void provide_table(std::string_view type)
@@ -67,7 +99,10 @@ private:
             return;
         }
         if (!find_type_table(server(), type)) {
+            server().queue("BEGIN ISOLATION LEVEL READ COMMITTED"); // sees a concurrent creation
             create_type_table(server(), type);
+            server().queue("COMMIT");
+            server().run();
         }
         types_.add(std::string(type));
     }
@@ -79,12 +114,16 @@ private:
         return group_->has_buckets ? citus_dialect() : postgresql_dialect();
     }
 
+    static std::string timeout_text(Duration timeout)
+    {
+        return std::to_string(std::max<std::int64_t>(timeout.millis(), 0) + 1);
+    }
+
     // Returns the number of statements that it has queued. The shards of Citus ignore the settings
     // of the session, and only SET LOCAL reaches them.
-    std::size_t queue_begin(char const* begin)
+    std::size_t queue_begin(char const* begin, Duration timeout)
     {
-        std::vector<std::string> settings{fmt::format(
-            "statement_timeout = {}", std::max<std::int64_t>(time_left_().millis(), 0) + 1)};
+        std::vector<std::string> settings{"statement_timeout = " + timeout_text(timeout)};
         if (group_->has_buckets) {
             for (char const* const feature :
                  {"enable_sort", "enable_bitmapscan", "enable_seqscan", "jit"}) {
@@ -98,17 +137,51 @@ private:
         return 1 + settings.size();
     }
 
-    // Returns the result of the last statement.
-    Pipeline::Rows run_and_commit()
+    // Begins a transaction whose statements see one snapshot on each server, and may each take
+    // `timeout`. Returns the number of statements that it has queued.
+    std::size_t begin_reading(Duration timeout)
     {
-        server().queue("COMMIT");
-        return server().run().rbegin()[1];
+        if (group_->has_buckets) {
+            return queue_begin("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", timeout);
+        }
+        queue_cached("SELECT set_config('statement_timeout', $1, true)", {timeout_text(timeout)});
+        return 1;
     }
 
-    void queue(ViewStatement const& query)
+    // Ends that transaction, which takes one round trip, and returns the result of each statement.
+    std::vector<Pipeline::Rows> read()
     {
-        server().queue(query.sql.c_str(), {query.values, query.key});
+        if (group_->has_buckets) {
+            server().queue("COMMIT");
+        }
+        return server().run();
     }
+
+    // The server skips the statements after one that fails, so a slow query delays a batch once.
+    std::vector<Pipeline::Rows> read_until_error()
+    try {
+        return read();
+    } catch (PostgresError const& error) {
+        if (error.may_have_committed()) {
+            throw;
+        }
+        std::vector<Pipeline::Rows> results = server().take_results_before_error();
+        if (error.ends_session()) {
+            session_->close_after(error);
+        } else if (group_->has_buckets) {
+            server().queue("ROLLBACK");
+            server().run();
+        }
+        return results;
+    }
+
+    // The server plans a prepared statement again when an index of its table is created or dropped.
+    void queue_cached(std::string const& sql, std::initializer_list<Pipeline::Value> values)
+    {
+        server().queue_cached(sql, [&] { return sql; }, values);
+    }
+
+    void queue(ViewStatement const& query) { queue_cached(query.sql, {query.values, query.key}); }
 
     static void add_rows(ViewResult& result, Pipeline::Rows const& rows, std::size_t limit)
     {
@@ -120,33 +193,66 @@ private:
         }
     }
 
-    // On one server, all statements see one snapshot. They need one round trip.
+    // Consecutive queries by the same field share the check of readiness.
+    std::vector<QueuedPage> queue_pages(Batch queries, Duration timeout)
+    {
+        std::vector<QueuedPage> pages;
+        std::size_t count = begin_reading(timeout);
+        std::size_t readiness = 0;
+        std::string checked;
+        for (ViewRequest const* const query : queries) {
+            auto const& page = std::get<SelectPage>(query->operation);
+            ViewSql const sql(query->view, dialect());
+            if (std::string field =
+                    fmt::format("{} {}", query->view.type,
+                                indexed_name(query->view, query->view.columns[page.column]));
+                field != checked) {
+                queue(sql.find_unready(page.column));
+                readiness = count++;
+                checked = std::move(field);
+            }
+            std::vector<ViewStatement> const ranges = sql.select(page);
+            std::ranges::for_each(ranges, [this](ViewStatement const& range) { queue(range); });
+            pages.push_back({readiness, count, count + ranges.size(), page.limit});
+            count += ranges.size();
+        }
+        return pages;
+    }
+
+    // Returns the results of the pages whose statements have all succeeded.
+    static std::vector<ViewResult> results_of(std::span<QueuedPage const> pages,
+                                              std::vector<Pipeline::Rows> const& rows)
+    {
+        std::vector<ViewResult> results;
+        for (QueuedPage const& page : pages) {
+            if (page.end > rows.size()) {
+                break;
+            }
+            if (rows[page.readiness].count() != 0) {
+                results.push_back({.refusal = ViewResult::Refusal::not_ready});
+                continue;
+            }
+            results.push_back({StoreStatus::done});
+            for (std::size_t i = page.first_range; i < page.end; ++i) {
+                add_rows(results.back(), rows[i], page.limit);
+            }
+        }
+        return results;
+    }
+
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
-        ViewSql const sql(view, dialect());
-        std::vector<ViewStatement> const ranges = sql.select(page);
-        std::size_t const readiness =
-            queue_begin("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-        queue(sql.find_unready(page.column));
-        std::ranges::for_each(ranges, [this](ViewStatement const& range) { queue(range); });
-        server().queue("COMMIT");
-        std::vector<Pipeline::Rows> const results = server().run();
-        if (results[readiness].count() != 0) {
-            return {.refusal = ViewResult::Refusal::not_ready};
-        }
-        ViewResult result{StoreStatus::done};
-        for (std::size_t i = 0; i < ranges.size(); ++i) {
-            add_rows(result, results[readiness + 1 + i], page.limit);
-        }
-        return result;
+        ViewRequest const query{view, page};
+        std::vector<QueuedPage> const pages = queue_pages(std::array{&query}, time_left_());
+        return std::move(results_of(pages, read()).front());
     }
 
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
-        queue_begin("BEGIN");
+        std::size_t const position = begin_reading(time_left_());
         queue(ViewSql(view, dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
-        add_rows(result, run_and_commit(), search.limit);
+        add_rows(result, read()[position], search.limit);
         return result;
     }
 
@@ -196,10 +302,11 @@ private:
             FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key])
                 /*+AND g.bucket = ? AND length(l.key) * 0 = 0*/)",
                                                stored_key_sql("f.key"));
-        queue_begin("BEGIN");
+        queue_begin("BEGIN ISOLATION LEVEL READ COMMITTED", time_left_());
         server().queue(types_.narrow(tables, view.type).sql(update).c_str(),
                        {view.type, keys, etags, write_ids, indexed, plain});
-        run_and_commit();
+        server().queue("COMMIT");
+        server().run();
     }
 
     // The advisory lock keeps this process from taking an index that another one is still building

@@ -2,6 +2,7 @@
 
 #include <new>
 #include <set>
+#include <unordered_map>
 
 #include <sqlite3.h>
 
@@ -24,7 +25,8 @@ public:
         if (!connection_) {
             connect();
         }
-        if (!provide_table(request.view.type, request.operation)) {
+        if (!provide_table(request.view.type,
+                           std::holds_alternative<UpdateSchema>(request.operation))) {
             return {.refusal = ViewResult::Refusal::not_ready};
         }
         return std::visit([&](auto const& operation) { return execute(request.view, operation); },
@@ -59,15 +61,14 @@ private:
 
     // Returns false if the type has no table of its own yet. Only UpdateSchema has the time to move
     // many rows there.
-    bool provide_table(std::string_view type, auto const& operation)
+    bool provide_table(std::string_view type, bool is_schema_update)
     {
         constexpr std::int64_t max_quick_move = 10'000;
         if (types_with_table_.contains(type)) {
             return true;
         }
         if (!has_own_table(*connection_, type)) {
-            if (!std::holds_alternative<UpdateSchema>(operation) &&
-                has_more_shared_rows(*connection_, type, max_quick_move)) {
+            if (!is_schema_update && has_more_shared_rows(*connection_, type, max_quick_move)) {
                 return false;
             }
             move_to_own_table(*connection_, type);
@@ -79,26 +80,35 @@ private:
     ViewResult fail(SqliteError const& error)
     {
         types_with_table_.clear();
+        statements_.clear();
         connection_.reset(); // also ends the transaction
         return {.failure = {log_line_for(path_, error)}};
     }
 
+    // A statement has no arguments in its text, so the program's views limit their number. SQLite
+    // plans a statement again after any change of the schema.
+    SqliteStatement& prepared(std::string const& sql)
+    {
+        return statements_.try_emplace(sql, *connection_, sql.c_str()).first->second;
+    }
+
     void add_rows(ViewResult& result, ViewStatement const& query, std::size_t limit)
     {
-        SqliteStatement statement(*connection_, query.sql.c_str());
+        SqliteStatement& statement = prepared(query.sql);
         statement.bind(1, std::string_view(query.values)).bind_blob(2, query.key);
         while (result.rows.size() < limit && statement.step()) {
             result.rows.push_back({statement.bytes(0),
                                    {statement.bytes(1), statement.bytes(2)},
                                    {statement.number(3), statement.number(4)}});
         }
+        statement.reset();
     }
 
     ViewResult execute(GrainView const& view, SelectPage const& page)
     {
         ViewSql const sql(view, sqlite_dialect());
         ViewResult result{StoreStatus::done};
-        connection_->run("BEGIN");
+        prepared("BEGIN").run();
         add_rows(result, sql.find_unready(page.column), 1);
         if (!result.rows.empty()) {
             result = {.refusal = ViewResult::Refusal::not_ready};
@@ -107,7 +117,7 @@ private:
                 add_rows(result, range, page.limit);
             }
         }
-        connection_->run("COMMIT");
+        prepared("COMMIT").run();
         return result;
     }
 
@@ -154,6 +164,7 @@ private:
     TimeLeft time_left_;
     std::set<std::string, std::less<>> types_with_table_;
     std::optional<SqliteConnection> connection_;
+    std::unordered_map<std::string, SqliteStatement> statements_; // by their text
 };
 
 } // namespace

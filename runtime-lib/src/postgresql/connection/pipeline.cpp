@@ -338,6 +338,7 @@ void Pipeline::add_result(pg_result* result)
         char const* const sqlstate = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
         check(text != nullptr && sqlstate != nullptr);
         first_error_.emplace(text, sqlstate);
+        results_before_error_ = std::exchange(results_, {});
     }
     // A statement stays prepared after a rollback, but an earlier error skips its preparation.
     if (auto const preparation = keys_in_preparation_.extract(++result_count_)) {

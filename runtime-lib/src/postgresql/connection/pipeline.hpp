@@ -115,6 +115,8 @@ public:
     /// Does what `run` does, for statements whose writes must be durable. It also throws if the
     /// server warns, because that is the only sign of a cancelled wait for the standby.
     std::vector<Rows> commit();
+    /// Returns the results of the statements before the last one that the server has rejected.
+    std::vector<Rows> take_results_before_error() { return std::move(results_before_error_); }
 
     /// Returns the event to wait for before the next call of one of the methods below. They
     /// never block, so that one thread can serve several connections.
@@ -145,6 +147,7 @@ private:
     std::unordered_map<std::string, std::string> cached_names_; // by the key of `queue_cached`
     std::map<std::uint64_t, std::string> keys_in_preparation_;  // by the number of their result
     std::vector<Rows> results_;
+    std::vector<Rows> results_before_error_;
     std::optional<PostgresError> first_error_;
     std::optional<std::string> warning_;
     std::unique_ptr<pg_conn, void (*)(pg_conn*)> connection_;

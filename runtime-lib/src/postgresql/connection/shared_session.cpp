@@ -7,15 +7,23 @@ namespace {
 // A query or a page of the backfill normally takes far less time.
 constexpr Duration max_wait_for_shared_session = milliseconds(250);
 
-void open_for_views(Session& session)
+// A further session stays open for this long, so that each slow query need not open one.
+constexpr Duration surplus_idle_timeout = seconds(5);
+
+void open_for_views(Session& session, bool has_buckets)
 {
     session.open();
     // The backfill repeats whatever a crash has undone, so it does not keep rows locked until a
-    // standby has responded. Building an index waits for all older transactions.
+    // standby has responded. Building an index waits for all older transactions. A generic plan
+    // does not know how small a page is, and might start parallel workers for it.
     for (char const* const setting :
          {"SET synchronous_commit = off", "SET lock_timeout = 0", "SET statement_timeout = 0",
-          "SET enable_sort = off", "SET enable_bitmapscan = off"}) {
+          "SET enable_sort = off", "SET enable_bitmapscan = off",
+          "SET max_parallel_workers_per_gather = 0"}) {
         session.server().queue(setting);
+    }
+    if (!has_buckets) { // gives a batch of queries one snapshot without BEGIN and COMMIT
+        session.server().queue("SET default_transaction_isolation = 'repeatable read'");
     }
     session.server().run();
 }
@@ -28,9 +36,35 @@ void SharedSession::Return::operator()(Session* session) const
     LockGuard const guard(lender->lock_);
     --lender->loan_count_;
     if (returned->is_usable()) {
-        lender->idle_.swap(returned);
+        lender->idle_.push_back({std::move(returned), time_since_boot()});
     }
+    lender->watch_surplus();
     lender->changes_.wake_all();
+}
+
+// The caller holds the lock.
+void SharedSession::watch_surplus()
+{
+    if (idle_.size() <= 1) {
+        return;
+    }
+    if (!closing_alarm_) {
+        closing_alarm_.emplace([] { return time_since_boot().nanoseconds(); },
+                               [this] { close_surplus(); });
+    }
+    closing_alarm_->set((idle_.front().since + surplus_idle_timeout).millis() + 1);
+}
+
+void SharedSession::close_surplus()
+{
+    Idle closed;
+    LockGuard const guard(lock_);
+    if (idle_.size() + loan_count_ > 1 && !idle_.empty() &&
+        time_since_boot() - idle_.front().since >= surplus_idle_timeout) {
+        closed = std::move(idle_.front());
+        idle_.erase(idle_.begin());
+    }
+    watch_surplus();
 }
 
 SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)
@@ -39,7 +73,7 @@ SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)
         Loan session = wait_for_session(time_left, is_first_attempt);
         try {
             if (!session->is_usable()) {
-                open_for_views(*session);
+                open_for_views(*session, group_->has_buckets);
             }
             return session;
         } catch (PostgresError const& error) {
@@ -64,13 +98,18 @@ SharedSession::Loan SharedSession::wait_for_session(ViewEngine::TimeLeft const& 
         std::uint32_t const epoch = changes_.epoch();
         {
             LockGuard const guard(lock_);
-            bool const is_free = since == waiting_since_.begin() && (idle_ || loan_count_ == 0);
+            bool const is_free =
+                since == waiting_since_.begin() && (!idle_.empty() || loan_count_ == 0);
             if (is_free ||
                 (may_add_session && time_since_boot() - *since >= max_wait_for_shared_session)) {
                 waiting_since_.erase(since);
                 ++loan_count_;
-                return {idle_ ? idle_.release() : new Session(group_, view_request_timeout),
-                        Return{this}};
+                if (idle_.empty()) {
+                    return {new Session(group_, view_request_timeout), Return{this}};
+                }
+                Loan session(idle_.back().session.release(), Return{this});
+                idle_.pop_back();
+                return session;
             }
             if (time_left() <= Duration()) {
                 waiting_since_.erase(since);
@@ -86,7 +125,7 @@ SharedSession::Loan SharedSession::wait_for_session(ViewEngine::TimeLeft const& 
 bool SharedSession::has_other_session()
 {
     LockGuard const guard(lock_);
-    return idle_ != nullptr || loan_count_ > 1;
+    return !idle_.empty() || loan_count_ > 1;
 }
 
 } // namespace janus::detail

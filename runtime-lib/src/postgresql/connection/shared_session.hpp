@@ -1,10 +1,12 @@
 #pragma once
 // SharedSession lets queries and the backfill use one connection, because a rented server allows
-// few. A second connection exists only while a slow request, such as the build of an index, would
+// few. A further connection exists only while slow requests, such as the build of an index, would
 // delay the others, and only if the server allows it. Any thread may use it.
 
 #include <list>
 #include <memory>
+#include <optional>
+#include <vector>
 
 #include "postgresql/connection/session.hpp"
 #include "seams/threads.hpp"
@@ -28,15 +30,23 @@ public:
     Loan borrow(ViewEngine::TimeLeft const& time_left);
 
 private:
+    struct Idle {
+        std::unique_ptr<Session> session;
+        Duration since;
+    };
+
     Loan wait_for_session(ViewEngine::TimeLeft const& time_left, bool may_add_session);
     bool has_other_session();
+    void watch_surplus();
+    void close_surplus();
 
     std::shared_ptr<SessionGroup> const group_;
     EventCount changes_;
     Lock lock_;
-    std::unique_ptr<Session> idle_;
+    std::vector<Idle> idle_; // the last one was returned last, and is lent first
     std::size_t loan_count_ = 0;
     std::list<Duration> waiting_since_; // one entry for each caller that waits, the oldest first
+    std::optional<AlarmThread> closing_alarm_; // is created with the first surplus session
 };
 
 } // namespace janus::detail

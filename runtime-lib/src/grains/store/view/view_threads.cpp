@@ -7,57 +7,183 @@
 
 namespace janus::detail {
 
+namespace {
+
+bool has_failed(ViewResult const& result)
+{
+    return result.status != StoreStatus::done && result.refusal == ViewResult::Refusal::none;
+}
+
+} // namespace
+
+std::vector<ViewResult> ViewEngine::run_batch(Batch queries, TimeLeft const& time_left)
+{
+    std::vector<ViewResult> results;
+    for (ViewRequest const* const query : queries) {
+        Duration const deadline = time_since_boot() + max_time_in_batch;
+        ViewResult result =
+            run(*query, [&] { return std::min(time_left(), deadline - time_since_boot()); });
+        if (has_failed(result)) {
+            break;
+        }
+        results.push_back(std::move(result));
+    }
+    return results;
+}
+
+// The workers stop in order, because the first one may still pass jobs on to the next two.
 ViewThreads::~ViewThreads()
 {
     constexpr Duration closing_grace_period = seconds(3);
-    closing_deadline_ns_ = (time_since_boot() + closing_grace_period).nanoseconds();
+    {
+        LockGuard const guard(lock_);
+        closing_deadline_ns_ = (time_since_boot() + closing_grace_period).nanoseconds();
+    }
+    for (Worker& worker : workers_) {
+        if (worker.thread) {
+            worker.thread->stop();
+        }
+    }
+}
+
+ViewThreads::Kind ViewThreads::kind_of(ViewRequest const& request)
+{
+    auto const* const page = std::get_if<SelectPage>(&request.operation);
+    if (page == nullptr) {
+        return {};
+    }
+    return {page->limit <= max_batched_limit ? Lane::batched : Lane::slow, request.view.type,
+            page->column};
 }
 
 void ViewThreads::submit(ViewRequest request, StoreViews::ViewUsed done)
 {
     constexpr Duration schema_timeout = days(7); // in effect unlimited
     bool const changes_schema = std::holds_alternative<UpdateSchema>(request.operation);
-    Lane& lane = std::holds_alternative<SelectPage>(request.operation) ? queries_ : backfill_;
     Duration const deadline =
         time_since_boot() + (changes_schema ? schema_timeout : view_request_timeout);
+    Kind const kind = kind_of(request);
     {
         LockGuard const guard(lock_);
-        if (lane.waiting.size() < max_waiting) {
-            if (!lane.thread) {
-                lane.engine = make_engine_();
-                lane.thread.emplace([this, &lane] { return run_next(lane); });
-            }
-            lane.waiting.push_back({std::move(request), std::move(done), deadline});
-            lane.thread->notify();
+        Queue& queue = queues_.try_emplace(kind, kind.usual_lane).first->second;
+        if (queue.jobs.size() < max_waiting) {
+            queue.jobs.push_back({std::move(request), std::move(done), deadline});
+            wake(queue.lane);
             return;
         }
     }
     done({.refusal = ViewResult::Refusal::overloaded});
 }
 
-bool ViewThreads::run_next(Lane& lane)
+// The caller holds the lock.
+void ViewThreads::wake(Lane lane)
 {
-    std::optional<Job> job;
+    for (Worker& worker : workers_) {
+        if (worker.lane != lane) {
+            continue;
+        }
+        if (!worker.thread) {
+            worker.engine = make_engine_();
+            worker.thread.emplace([this, &worker] { return run_next(worker); });
+        }
+        worker.thread->notify();
+    }
+}
+
+Duration ViewThreads::time_until(Duration deadline) const
+{
+    return std::min(deadline, nanoseconds(closing_deadline_ns_.load())) - time_since_boot();
+}
+
+// A batch has the first jobs of every queue. Any other worker takes the oldest job of its lane.
+ViewThreads::Work ViewThreads::take_work(Lane lane)
+{
+    LockGuard const guard(lock_);
+    Work work;
+    for (auto& [kind, queue] : queues_) {
+        if (queue.lane != lane || queue.is_served || queue.jobs.empty()) {
+            continue;
+        }
+        Duration const deadline = queue.jobs.front().deadline;
+        if (lane == Lane::batched) {
+            for (std::size_t i = 0; i < std::min(queue.jobs.size(), max_batched); ++i) {
+                work.queues.push_back(&queue);
+                work.requests.push_back(&queue.jobs[i].request);
+            }
+        } else if (deadline < work.deadline) {
+            work.queues = {&queue};
+            work.requests = {&queue.jobs.front().request};
+        }
+        work.deadline = std::min(work.deadline, deadline);
+    }
+    for (Queue* const queue : work.queues) {
+        queue->is_served = true;
+    }
+    return work;
+}
+
+bool ViewThreads::run_next(Worker& worker)
+{
+    Work work = take_work(worker.lane);
+    if (work.requests.empty()) {
+        return false;
+    }
+    ViewEngine::TimeLeft const time_left = [&] { return time_until(work.deadline); };
+    bool const has_time = time_left() > Duration();
+    std::vector<ViewResult> results;
+    if (has_time && worker.lane == Lane::batched) {
+        results = worker.engine->run_batch(work.requests, time_left);
+        if (results.size() < work.requests.size()) {
+            work.changing_lane = work.queues[results.size()];
+        }
+    } else if (has_time) {
+        Duration const start = time_since_boot();
+        results.push_back(worker.engine->run(*work.requests[0], time_left));
+        if (!has_failed(results[0]) && time_since_boot() - start < max_time_in_batch) {
+            work.changing_lane = work.queues[0];
+        }
+    }
+    finish(work, std::move(results));
+    return true;
+}
+
+// The caller holds the lock. While the store closes, the worker for batches may have stopped.
+void ViewThreads::change_lane(Queue& queue)
+{
+    if (queue.lane == Lane::batched) {
+        queue.lane = Lane::slow;
+    } else if (closing_deadline_ns_ == INT64_MAX) {
+        queue.lane = queue.usual_lane;
+    }
+    wake(queue.lane);
+}
+
+// Completes the jobs that have a result or no time left. The others stay in their queues.
+void ViewThreads::finish(Work const& work, std::vector<ViewResult> results)
+{
+    std::vector<std::pair<StoreViews::ViewUsed, ViewResult>> completed;
     {
         LockGuard const guard(lock_);
-        if (lane.waiting.empty()) {
-            return false;
+        for (std::size_t i = 0; i < work.queues.size(); ++i) {
+            Queue& queue = *work.queues[i];
+            ViewResult result = i < results.size() ? std::move(results[i]) : ViewResult();
+            if (result.status != StoreStatus::done &&
+                time_until(queue.jobs.front().deadline) <= Duration()) {
+                result.refusal = ViewResult::Refusal::timed_out;
+            }
+            if (i < results.size() || result.refusal == ViewResult::Refusal::timed_out) {
+                completed.emplace_back(std::move(queue.jobs.front().done), std::move(result));
+                queue.jobs.pop_front();
+            }
+            queue.is_served = false;
         }
-        job.emplace(std::move(lane.waiting.front()));
-        lane.waiting.pop_front();
+        if (work.changing_lane != nullptr) {
+            change_lane(*work.changing_lane);
+        }
     }
-    ViewEngine::TimeLeft const time_left = [this, deadline = job->deadline] {
-        return std::min(deadline, nanoseconds(closing_deadline_ns_.load())) - time_since_boot();
-    };
-    ViewResult result;
-    if (time_left() > Duration()) {
-        result = lane.engine->run(job->request, time_left);
+    for (auto& [done, result] : completed) {
+        done(std::move(result));
     }
-    if (result.status != StoreStatus::done && time_left() <= Duration()) {
-        result.refusal = ViewResult::Refusal::timed_out;
-    }
-    job->done(std::move(result));
-    return true;
 }
 
 } // namespace janus::detail
