@@ -276,7 +276,8 @@ private:
         return {StoreStatus::done};
     }
 
-    // The statement never waits for a row, so it cannot deadlock with a batch of commits.
+    // The statement never waits for a row, so it cannot deadlock with a batch of commits. It has no
+    // join with the table, for which a planner without statistics would read all rows.
     void fill_columns(GrainView const& view, Tables tables, FillColumns const& fill)
     {
         Pipeline::Array keys(Pipeline::Array::bytea), etags, write_ids,
@@ -290,17 +291,17 @@ private:
         }
         std::string const update = fmt::format(R"(
             WITH locked AS MATERIALIZED (
-                SELECT g.key, f.indexed, f.plain
+                SELECT g.place, f.indexed, f.plain
                 FROM unnest($2::bytea[], $3::int8[], $4::int8[], $5::text[], $6::text[])
                     AS f(key, etag, write_id, indexed, plain),
-                LATERAL (SELECT key FROM janus_grains
-                         WHERE type = $1 AND key = ANY (ARRAY[{}]) AND etag = f.etag
+                LATERAL (SELECT ctid AS place FROM janus_grains
+                         WHERE type = $1 AND key = {} AND etag = f.etag
                              AND coalesce(write_id, 0) = f.write_id /*+AND bucket = ?*/
                          FOR UPDATE SKIP LOCKED) g)
             UPDATE janus_grains g
-            SET indexed_fields = l.indexed::jsonb, plain_fields = nullif(l.plain, '')::jsonb
-            FROM locked l WHERE g.type = ANY (ARRAY[$1]) AND g.key = ANY (ARRAY[l.key])
-                /*+AND g.bucket = ? AND length(l.key) * 0 = 0*/)",
+            SET indexed_fields = (SELECT indexed::jsonb FROM locked WHERE place = g.ctid),
+                plain_fields = (SELECT nullif(plain, '')::jsonb FROM locked WHERE place = g.ctid)
+            WHERE g.ctid = ANY (ARRAY(SELECT place FROM locked)) /*+AND g.bucket = ?*/)",
                                                stored_key_sql("f.key"));
         queue_begin("BEGIN ISOLATION LEVEL READ COMMITTED", time_left_());
         server().queue(types_.narrow(tables, view.type).sql(update).c_str(),

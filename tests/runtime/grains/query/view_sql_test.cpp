@@ -287,6 +287,27 @@ TEMPLATE_TEST_CASE("queries and reports read only the rows that they need", "[st
     }
 }
 
+TEST_CASE("PostgreSQL reads only the rows that it fills, even without statistics", "[store][query]")
+{
+    PostgresqlClient client;
+    std::string const table = ViewSql(accounts, client.dialect).table();
+    {
+        auto const store = client.open();
+        update_schema(*store);
+        std::vector<std::pair<std::string, janus::StoreColumns>> rows;
+        for (int i = 0; i < 1'000; ++i) {
+            rows.emplace_back(std::to_string(i), columns_with("", {}, old_accounts));
+        }
+        insert_rows(client, accounts, rows);
+        keys_from(*store, {accounts, FillColumns{{{"5", 1, 1, columns_with("5", {})},
+                                                  {"6", 1, 1, columns_with("6", {})}}}});
+    } // the sessions end, and report their statistics
+    postgresql_clients::Person observer(client.server.url());
+    std::string const from = fmt::format(" FROM pg_stat_user_tables WHERE relname = '{}'", table);
+    observer.await("n_tup_upd = 2" + from);
+    CHECK(observer.sql("SELECT seq_tup_read + idx_tup_fetch" + from) <= 4);
+}
+
 TEMPLATE_TEST_CASE("a report finds a grain by every kind of key", "[store][query]", SqliteClient,
                    PostgresqlClient)
 {
