@@ -256,6 +256,27 @@ private:
         return result;
     }
 
+    ViewResult execute(GrainView const&, FindBacklogs const& search)
+    {
+        ViewStatement all;
+        for (GrainView const& view : search.views) {
+            provide_table(view.type);
+            ViewStatement const one = ViewSql(view, dialect()).find_incomplete({{}, 1});
+            all.sql += fmt::format("{}SELECT {}::text FROM ({}) found",
+                                   all.sql.empty() ? "" : " UNION ALL ", quote_sql(view.type, '\''),
+                                   one.sql);
+            all.values = one.values;
+        }
+        std::size_t const position = begin_reading(time_left_());
+        queue(all);
+        Pipeline::Rows const types = read()[position];
+        ViewResult result{StoreStatus::done};
+        for (int i = 0; i < types.count(); ++i) {
+            result.rows.push_back({std::string(types.bytes(0, i))});
+        }
+        return result;
+    }
+
     // Each bucket has its own transaction, so that Citus needs no two-phase commit.
     ViewResult execute(GrainView const& view, FillColumns const& fill)
     {

@@ -128,6 +128,18 @@ private:
         return result;
     }
 
+    ViewResult execute(GrainView const&, FindBacklogs const& search)
+    {
+        ViewResult result{StoreStatus::done};
+        for (GrainView const& view : search.views) {
+            if (!provide_table(view.type, false) ||
+                !execute(view, FindIncomplete{{}, 1}).rows.empty()) {
+                result.rows.push_back({std::string(view.type)});
+            }
+        }
+        return result;
+    }
+
     ViewResult execute(GrainView const& view, FillColumns const& fill)
     {
         connection_->run("BEGIN IMMEDIATE");

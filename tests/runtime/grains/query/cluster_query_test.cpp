@@ -63,6 +63,23 @@ TEST_CASE("a query waits until every node has written back after a failover", "[
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("an idle backfill repairs a row in time for a query on any node", "[query][cluster]")
+{
+    auto settings = Cluster::settings(2, "none");
+    settings.types = program<1>();
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    REQUIRE(sim.world.node(0).run([] { return tell_player<1>(1, 10); }));
+    for (std::size_t const node : {0U, 1U}) {
+        sim.world.run_for(janus::seconds(20));
+        for (auto& [key, row] : sim.world.store().rows()) {
+            row.columns = {}; // as `janusc state set` does
+        }
+        CHECK(sim.world.node(node).run([] { return find_players<1>(by_score); }) == "1=10");
+    }
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("an index is not ready until the old version has left", "[query][cluster]")
 {
     auto settings = Cluster::settings(2, "none");

@@ -217,6 +217,11 @@ TEST_CASE("16 queries at once take two round trips, and are not parsed again", "
     CountingProxy::Counts const lone = best_of_five(1);
     CHECK(lone.round_trips == 1);
     CHECK(lone.statements == 3);
+
+    keys_from(*store, {accounts, FindBacklogs{{accounts, loans}}});
+    proxy.take_counts();
+    keys_from(*store, {accounts, FindBacklogs{{accounts, loans}}});
+    CHECK(proxy.take_counts().statements == 2);
 }
 
 TEST_CASE("a query that waits or fails in the server spares the others", "[store][query]")

@@ -268,6 +268,9 @@ TEMPLATE_TEST_CASE("a query is not ready while a row lacks its column", "[store]
     CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 1}}) == "b ");
     CHECK(keys_from(*store, {accounts, FindIncomplete{"b", 5}}) == long_key + ' ');
     CHECK(keys_from(*store, {accounts, FindIncomplete{long_key, 5}}) == "");
+    constexpr janus::GrainView other{"Other", "", 1, account_columns};
+    ViewRequest const backlogs{other, FindBacklogs{{other, accounts}}};
+    CHECK(keys_from(*store, backlogs) == "bank.Account ");
 
     fill("b", 1, 77);
     fill(long_key, 1, 77); // the row has been written since
@@ -276,6 +279,7 @@ TEMPLATE_TEST_CASE("a query is not ready while a row lacks its column", "[store]
     fill(long_key, 2, 77);
     CHECK(keys_from(*store, all_by(serial)) == "a b " + long_key + ' ');
     CHECK(keys_from(*store, {accounts, FindIncomplete{{}, 5}}) == "");
+    CHECK(keys_from(*store, backlogs) == "");
     CHECK(store_calls::load(*store, row_key("b")).row.etag == 1);
 }
 

@@ -1,5 +1,8 @@
 #include "parts/queries/backfill.hpp"
 
+#include <algorithm>
+#include <atomic>
+
 #include <fmt/format.h>
 
 #include <janus/spawn.hpp>
@@ -21,55 +24,74 @@ constexpr Duration backfill_interval = seconds(1);
 // lost when another version of the program starts.
 constexpr Duration schema_check_interval = seconds(60);
 
-class Backfill final : public Body {
+// By default, a check is due at once, and also removes the objects of other versions.
+struct SchemaCheck {
+    Duration due;
+    UpdateSchema request;
+};
+
+// Holds what the backfill of one grain type remembers between its passes.
+struct BackfillState {
+    explicit BackfillState(GrainType const& exposing) : type(exposing) {}
+
+    // Call this after a failure of the store, because a failover may have lost an index.
+    void recheck_schema()
+    {
+        if (schema_check.request.only_adds) {
+            schema_check = {};
+        }
+    }
+
+    GrainType const& type;
+    // Says whether `FindBacklogs` includes the type. It rarely changes, because a store prepares
+    // a statement for each set of types.
+    bool is_watched = false;
+    std::atomic<bool> has_pass{false}; // while it is true, only the pass uses the members below
+    SchemaCheck schema_check{};
+    // The position of the retry among the failed rows. It is empty once all have been retried.
+    std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
+};
+
+bool is_responsible_for(GrainHost& host, GrainType const& type)
+{
+    return !host.is_stopping() &&
+           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
+}
+
+Duration boot_time_of(GrainHost& host)
+{
+    return nanoseconds(host.runtime().clock().boot_nanoseconds());
+}
+
+// Brings one grain type up to date, and then ends.
+class BackfillPass final : public Body {
 public:
-    Backfill(GrainHost& host, GrainType const& type) : host_(host), type_(type) {}
+    BackfillPass(GrainHost& host, std::shared_ptr<BackfillState> state)
+        : host_(host), state_(std::move(state))
+    {
+        state_->has_pass = true;
+    }
+    ~BackfillPass() override { state_->has_pass = false; }
 
     std::string_view name() const noexcept override { return "backfill"; }
     Behaviour run() override
     {
-        while (!host_.is_stopping()) {
-            Store* const store = try_to_open_store();
-            if (store != nullptr && host_.routes == nullptr && !store->is_shared()) {
-                co_return; // Every row in such a store was written by this process.
-            }
-            if (store != nullptr && is_responsible()) {
-                Task<> updating = update_schema(*store);
-                co_await updating;
-                FindIncomplete search;
-                Task<bool> filling = fill_all(*store, search);
-                co_await filling;
-                Task<> retrying = retry_failed(*store);
-                co_await retrying;
-            } else {
-                schema_check_ = {};
-            }
-            auto sleeping = sleep(backfill_interval);
-            co_await sleeping;
+        if (!is_responsible()) {
+            co_return;
         }
+        Store& store = host_.store();
+        Task<> updating = update_schema(store);
+        co_await updating;
+        FindIncomplete search;
+        Task<bool> filling = fill_all(store, search);
+        co_await filling;
+        Task<> retrying = retry_failed(store);
+        co_await retrying;
     }
 
 private:
-    // By default, a check is due at once, and also removes the objects of other versions.
-    struct SchemaCheck {
-        Duration due;
-        UpdateSchema request;
-    };
-
-    // The first grain that is activated reports the error.
-    Store* try_to_open_store()
-    try {
-        return &host_.store();
-    } catch (StoreError const&) {
-        return nullptr;
-    }
-
-    bool is_responsible() const
-    {
-        return !host_.is_stopping() &&
-               (host_.routes == nullptr || host_.routes->is_first_scanner_of(type_));
-    }
-    Duration now() const { return nanoseconds(host_.runtime().clock().boot_nanoseconds()); }
+    bool is_responsible() const { return is_responsible_for(host_, type_); }
+    Duration now() const { return boot_time_of(host_); }
 
     Task<> update_schema(Store& store)
     {
@@ -117,8 +139,8 @@ private:
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
             ViewResult const found = co_await searching;
-            if (found.status != StoreStatus::done && schema_check_.request.only_adds) {
-                schema_check_ = {}; // a failover may have lost an index
+            if (found.status != StoreStatus::done) {
+                state_->recheck_schema();
             }
             if (found.rows.empty()) {
                 co_return found.status == StoreStatus::done;
@@ -165,22 +187,115 @@ private:
     }
 
     GrainHost& host_;
-    GrainType const& type_;
+    std::shared_ptr<BackfillState> const state_;
+    GrainType const& type_ = state_->type;
     GrainView const& view_ = type_.exposed->view;
-    SchemaCheck schema_check_{};
-    // The position of the retry among the failed rows. It is empty once all have been retried.
-    std::optional<FindIncomplete> failed_search_ =
-        FindIncomplete{.after = {}, .lists_failed = true};
+    SchemaCheck& schema_check_ = state_->schema_check;
+    std::optional<FindIncomplete>& failed_search_ = state_->failed_search;
+};
+
+// Starts a pass for each grain type that needs one. A single request covers all the other types,
+// so that an idle node has little to do.
+class BackfillWatch final : public Body {
+public:
+    using States = std::vector<std::shared_ptr<BackfillState>>;
+
+    BackfillWatch(GrainHost& host, States states) : host_(host), states_(std::move(states)) {}
+
+    std::string_view name() const noexcept override { return "backfill watch"; }
+    Behaviour run() override
+    {
+        while (!host_.is_stopping()) {
+            if (Store* const store = try_to_open_store()) {
+                if (host_.routes == nullptr && !store->is_shared()) {
+                    co_return; // Every row in such a store was written by this process.
+                }
+                Task<> searching = start_passes_for_backlogs(*store, start_due_passes());
+                co_await searching;
+            }
+            auto sleeping = sleep(backfill_interval);
+            co_await sleeping;
+        }
+    }
+
+private:
+    // The first grain that is activated reports the error.
+    Store* try_to_open_store()
+    try {
+        return &host_.store();
+    } catch (StoreError const&) {
+        return nullptr;
+    }
+
+    void start_pass(std::shared_ptr<BackfillState> const& state)
+    {
+        if (!host_.is_stopping()) {
+            start_background_scan(host_, std::make_unique<BackfillPass>(host_, state));
+        }
+    }
+
+    // Returns the types that need a pass only if they have incomplete rows.
+    States start_due_passes()
+    {
+        States idle;
+        for (std::shared_ptr<BackfillState> const& state : states_) {
+            if (state->has_pass) {
+                continue;
+            }
+            if (!is_responsible_for(host_, state->type)) {
+                state->schema_check = {};
+                state->is_watched = false;
+            } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search) {
+                start_pass(state);
+            } else {
+                state->is_watched = true;
+                idle.push_back(state);
+            }
+        }
+        return idle;
+    }
+
+    // After a failure every type gets a pass, because only one of them may be the cause.
+    Task<> start_passes_for_backlogs(Store& store, States idle)
+    {
+        if (idle.empty() || host_.runtime().congested_store.load() != nullptr) {
+            co_return;
+        }
+        FindBacklogs search;
+        for (std::shared_ptr<BackfillState> const& state : states_) {
+            if (state->is_watched) {
+                search.views.push_back(state->type.exposed->view);
+            }
+        }
+        auto searching = call_view(store, {search.views.front(), search});
+        ViewResult const found = co_await searching;
+        for (std::shared_ptr<BackfillState> const& state : idle) {
+            if (found.status != StoreStatus::done) {
+                state->recheck_schema();
+                start_pass(state);
+            } else if (std::ranges::count(found.rows, state->type.exposed->view.type,
+                                          &ViewResult::Row::key) != 0) {
+                start_pass(state);
+            }
+        }
+    }
+
+    GrainHost& host_;
+    States const states_;
 };
 
 } // namespace
 
 void start_backfills(GrainHost& host)
 {
+    BackfillWatch::States states;
     for (GrainType const* const type : host.types()) {
         if (type->exposed != nullptr) {
-            start_background_scan(host, std::make_unique<Backfill>(host, *type));
+            states.push_back(std::make_shared<BackfillState>(*type));
         }
+    }
+    if (!states.empty()) {
+        start_background_scan(host, std::make_unique<BackfillWatch>(host, std::move(states)));
     }
 }
 

@@ -7,7 +7,7 @@ namespace janus::detail {
 
 class GrainHost;
 
-/// Starts one backfill for each name of a grain type that exposes fields. It works while this node
+/// Starts the backfill of the grain types that expose fields. It works on a type while this node
 /// scans the type's reminders, and ends when the node stops its grains. Call it once, from any
 /// thread.
 void start_backfills(GrainHost& host);

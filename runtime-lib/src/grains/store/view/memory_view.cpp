@@ -79,6 +79,17 @@ struct MemoryView {
         return result;
     }
 
+    ViewResult operator()(FindBacklogs const& search) const
+    {
+        ViewResult result{StoreStatus::done};
+        for (GrainView const& one : search.views) {
+            if (!MemoryView{rows, one}(FindIncomplete{{}, 1}).rows.empty()) {
+                result.rows.push_back({std::string(one.type)});
+            }
+        }
+        return result;
+    }
+
     ViewResult operator()(FillColumns const& fill) const
     {
         for (FillColumns::Row const& filled : fill.rows) {

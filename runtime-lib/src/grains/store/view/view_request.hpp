@@ -42,6 +42,12 @@ struct FindIncomplete {
     bool lists_failed = false; ///< Lists the rows whose mark has `failed_mark_value` instead.
 };
 
+/// Lists, as the keys of its rows, the names of the grain types for which `FindIncomplete` would
+/// find a row. It ignores `ViewRequest::view`.
+struct FindBacklogs {
+    std::vector<GrainView> views; ///< Is not empty.
+};
+
 /// Sets the columns of rows, whoever owns them. It skips a row that is locked, or that has been
 /// written since it was read.
 struct FillColumns {
@@ -66,7 +72,7 @@ struct UpdateSchema {
 
 struct ViewRequest {
     GrainView view; ///< Its names and columns must outlive the store.
-    std::variant<SelectPage, FindIncomplete, FillColumns, UpdateSchema> operation;
+    std::variant<SelectPage, FindIncomplete, FindBacklogs, FillColumns, UpdateSchema> operation;
 };
 
 struct ViewResult {
