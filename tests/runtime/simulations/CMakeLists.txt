@@ -65,6 +65,8 @@ add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only gro
 set_tests_properties("${members} 12 nodes" "${members} 66 nodes"
   PROPERTIES LABELS simulations TIMEOUT 600)
 
-set(model "${JANUS_TEST_PREFIX}simulations/the model of posts")
-add_test(NAME "${model}" COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/posts_model.py")
-set_tests_properties("${model}" PROPERTIES LABELS simulations TIMEOUT 300)
+foreach(subject posts claims)
+  set(model "${JANUS_TEST_PREFIX}simulations/the model of ${subject}")
+  add_test(NAME "${model}" COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}_model.py")
+  set_tests_properties("${model}" PROPERTIES LABELS simulations TIMEOUT 300)
+endforeach()
