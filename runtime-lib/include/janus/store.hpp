@@ -130,7 +130,15 @@ struct CommitResult {
     StoreFailure failure = {}; ///< Why the request failed.
 };
 
-/// Describes a compare-and-swap of a row's owner.
+/// Lists the owners whose rows may be claimed without having been read.
+struct FormerOwners {
+    std::vector<std::uint64_t> gone; ///< These lose their rows even if their processes are alive.
+    /// These lose their rows unless the store knows that they are alive. A store that cannot find
+    /// that out in the same round trip leaves the rows to them.
+    std::vector<std::uint64_t> if_dead = {};
+};
+
+/// Describes a conditional change of a row's owner.
 struct StoreClaim {
     StoreKey key;            ///< The row to claim.
     std::uint64_t from = 0;  ///< The owner that `read` has returned.
@@ -138,6 +146,10 @@ struct StoreClaim {
     std::uint64_t to = 0;    ///< The new owner, or 0 for this process.
     /// Makes the claim fail with `elsewhere` if the store knows that `from` is alive.
     bool only_if_owner_dead = false;
+    /// Makes the claim blind, so that it needs only `key` and `to`. It takes the row if the row is
+    /// missing or has one of these owners. Otherwise it changes nothing, and waits for no lock on
+    /// the row. In both cases it succeeds, with the row that `locate` would return afterwards.
+    std::shared_ptr<FormerOwners const> from_any = {};
 };
 
 /// Holds the times of a row that a listing or a query has found; see `StoreRow`.
@@ -262,8 +274,9 @@ public:
     virtual void read(StoreKey key, Loaded done) = 0;
     /// Reads a row as `read` does, but may omit the bytes if another process owns the row.
     virtual void locate(StoreKey key, Loaded done) = 0;
-    /// Changes the owner of a row, even if the present owner is alive. Fails with `conflict` if the
-    /// owner or the epoch differs from `claim`. No write of the former owner succeeds afterwards.
+    /// Changes the owner of a row, even if the present owner is alive. No write of the former owner
+    /// succeeds afterwards. Unless the claim is blind, it fails with `conflict` if the row has
+    /// another owner or epoch than `claim`.
     virtual void claim(StoreClaim claim, Loaded done) = 0;
     /// Lists up to `limit` rows that have state, starting at `from`, in the order of `StoreKey`.
     virtual void list(StoreKey from, std::size_t limit, Listed done) = 0;

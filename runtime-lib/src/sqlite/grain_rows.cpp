@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "store/key_hash.hpp"
+#include "store/memory_row.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -109,6 +110,15 @@ LoadResult GrainRows::load(StoreKey const& key)
 LoadResult GrainRows::claim(StoreClaim const& claim)
 {
     StoreRow row = read_without_pieces(claim.key);
+    if (FormerOwners const* const former = claim.from_any.get()) {
+        bool const is_spared = std::ranges::count(former->if_dead, row.owner) != 0 &&
+                               file_.is_alive(static_cast<std::int64_t>(row.owner));
+        if (is_vacant(row, *former) && !is_spared) {
+            return take_over(claim, std::move(row));
+        }
+        return {StoreStatus::done,
+                row.owner == own_number() ? with_pieces(claim.key, std::move(row)) : row};
+    }
     bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
     return is_as_read ? take_over(claim, std::move(row)) : LoadResult{StoreStatus::conflict, {}};
 }

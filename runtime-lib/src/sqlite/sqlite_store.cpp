@@ -205,8 +205,8 @@ void SqliteStore::run_one(Request& request)
         request.load_result = {StoreStatus::done, rows_.locate(write.key)};
         break;
     case Call::claim:
-        request.load_result = rows_.claim(
-            {write.key, request.from, write.epoch, request.to, request.only_if_owner_dead});
+        request.load_result = rows_.claim({write.key, request.from, write.epoch, request.to,
+                                           request.only_if_owner_dead, request.from_any});
         break;
     case Call::load:
         request.load_result = rows_.load(write.key);

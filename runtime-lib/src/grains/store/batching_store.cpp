@@ -25,6 +25,7 @@ void BatchingStore::claim(StoreClaim claim, Loaded done)
              .from = claim.from,
              .to = claim.to != 0 ? claim.to : owner(),
              .only_if_owner_dead = claim.only_if_owner_dead,
+             .from_any = std::move(claim.from_any),
              .loaded = std::move(done)});
 }
 

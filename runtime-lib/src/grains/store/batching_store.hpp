@@ -54,9 +54,10 @@ public:
         Call call;
         // Every call keeps its key here. `claim` also uses `epoch`, and `due` uses `next_reminder`.
         StoreWrite write;
-        std::uint64_t from = 0; // used by `due` and `claim`; the next two only by `claim`
+        std::uint64_t from = 0; // used by `due` and `claim`; the next three only by `claim`
         std::uint64_t to = 0;
         bool only_if_owner_dead = false;
+        std::shared_ptr<FormerOwners const> from_any = {};
         std::uint64_t limit = 0;
         Loaded loaded = {};
         Committed committed = {};

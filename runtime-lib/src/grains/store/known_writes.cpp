@@ -31,7 +31,10 @@ void KnownWrites::note(BatchingStore::Requests requests)
         if (row.etag != 0 && (!row.has_fields() || row.owner != owner_)) {
             allow_deletion(write.key, row.etag);
         }
-        if (request.call == Kind::load || request.call == Kind::claim) {
+        // A blind claim that has not taken the row is only a read.
+        bool const has_claimed =
+            request.call == Kind::claim && (!request.from_any || row.owner == request.to);
+        if (request.call == Kind::load || has_claimed) {
             if (request.load_result.status == StoreStatus::done && row.etag != 0 &&
                 (writes_.empty() || row.stored_at > writes_.back().stored_at)) {
                 add({write.key, row.etag, row.write_id, row.stored_at,

@@ -1,11 +1,20 @@
 #pragma once
-// Applies a commit to a row that is held in memory.
+// Applies commits and claims to a row that is held in memory.
+
+#include <algorithm>
 
 #include <janus/store.hpp>
 
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
+
+/// Returns whether a blind claim takes the row, provided that no process counts as alive.
+inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
+{
+    return row.owner == 0 || std::ranges::count(former.gone, row.owner) != 0 ||
+           std::ranges::count(former.if_dead, row.owner) != 0;
+}
 
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
 {

@@ -100,9 +100,12 @@ public:
         done(locked([&] {
             StoreRow& row = rows_[claim.key];
             table_->index(claim.key, row);
-            bool const is_as_read = row.owner == claim.from && row.epoch == claim.epoch;
-            return is_as_read ? take_over(row, claim.to != 0 ? claim.to : owner_)
-                              : LoadResult{StoreStatus::conflict, {}};
+            if (claim.from_any ? is_vacant(row, *claim.from_any)
+                               : row.owner == claim.from && row.epoch == claim.epoch) {
+                return take_over(row, claim.to != 0 ? claim.to : owner_);
+            }
+            return claim.from_any ? LoadResult{StoreStatus::done, row}
+                                  : LoadResult{StoreStatus::conflict, {}};
         }));
     }
     void load(StoreKey key, Loaded done) override

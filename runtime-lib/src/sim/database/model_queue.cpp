@@ -21,6 +21,7 @@ ModelQueue::ModelQueue(ModelSession& session, ModelShards::Part part)
 void ModelQueue::submit(Request request)
 {
     request.submitted = now();
+    request.update_is_write();
     queue_.push_back(std::move(request));
     advance();
 }
@@ -70,6 +71,7 @@ void ModelQueue::begin_batch()
 void ModelQueue::run_first_request()
 {
     using Reach = ModelStore::Reach;
+    queue_.front().update_is_write();
     // No timeline would tell a node that a worker has lost what the node has read. A worker
     // therefore returns a row only when its standby has that row too.
     Request const& first = queue_.front();

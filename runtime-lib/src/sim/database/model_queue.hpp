@@ -20,7 +20,11 @@ public:
         /// Runs the request, and passes the result to the caller only if `reports` is true.
         std::function<void(Store& rows, bool reports)> execute;
         std::function<void(StoreStatus)> fail;
+        /// Updates `is_write`, if that depends on the row. Most requests lack it.
+        std::function<bool()> would_write = {};
         Duration submitted{};
+
+        void update_is_write() { is_write = would_write ? would_write() : is_write; }
     };
 
     ModelQueue(ModelSession& session, ModelShards::Part part);

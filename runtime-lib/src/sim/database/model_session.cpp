@@ -1,6 +1,7 @@
 #include "sim/database/model_session.hpp"
 
 #include "store/key_hash.hpp"
+#include "store/memory_row.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -107,12 +108,23 @@ ModelSession::Target ModelSession::write_to(StoreKey const& key) const
     return {model_.shards_.part_of(key), key, true};
 }
 
+StoreRow ModelSession::present_row(StoreKey const& key) const
+{
+    StoreRow row;
+    model_.server_of(node_).rows.open(owner_)->read(
+        key, [&](LoadResult found) { row = std::move(found.row); });
+    return row;
+}
+
 // `work(rows, done)` runs the request on the rows of a server.
 template <class Result, class Work>
 void ModelSession::submit(Target target, std::function<void(Result)> done, Work work)
 {
     if (is_closed_) {
         return;
+    }
+    if (Duration const delay = model_.service_times.reply_delay; delay > Duration()) {
+        done = [this, delay, done](Result result) { after(delay, node_, [=] { done(result); }); };
     }
     auto execute = [done, work = std::move(work)](Store& rows, bool reports) {
         work(rows, reports ? done : [](Result const&) {});
@@ -124,7 +136,8 @@ void ModelSession::submit(Target target, std::function<void(Result)> done, Work 
         done(std::move(result));
     };
     queues_.at(model_.shards_.count() == 0 ? ModelShards::coordinator : target.part)
-        .submit({std::move(target.key), target.is_write, std::move(execute), std::move(fail)});
+        .submit({std::move(target.key), target.is_write, std::move(execute), std::move(fail),
+                 std::move(target.would_write)});
 }
 
 void ModelSession::read(StoreKey key, Loaded done)
@@ -135,10 +148,18 @@ void ModelSession::read(StoreKey key, Loaded done)
 
 void ModelSession::claim(StoreClaim claim, Loaded done)
 {
-    submit(write_to(claim.key), std::move(done), [this, claim](Store& rows, Loaded const& report) {
+    Target target = write_to(claim.key);
+    if (claim.from_any) {
+        target.would_write = [this, claim] {
+            return is_vacant(present_row(claim.key), *claim.from_any);
+        };
+    }
+    submit(std::move(target), std::move(done), [this, claim](Store& rows, Loaded const& report) {
+        StoreRow const before = present_row(claim.key);
         rows.claim(claim, [&](LoadResult result) {
-            if (result.status == StoreStatus::done) {
-                model_.check_.on_claim(model_.server_of(node_), claim, owner_);
+            if (result.status == StoreStatus::done && result.row.epoch != before.epoch) {
+                model_.check_.on_claim(model_.server_of(node_),
+                                       {claim.key, before.owner, before.epoch, claim.to}, owner_);
             }
             report(std::move(result));
         });

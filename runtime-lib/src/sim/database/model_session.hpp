@@ -69,6 +69,7 @@ private:
         ModelShards::Part part;
         StoreKey key = {}; // empty for a listing
         bool is_write = false;
+        std::function<bool()> would_write = {}; // see ModelQueue::Request
     };
     struct Stall {
         Connection connection;
@@ -78,6 +79,7 @@ private:
     template <class Result, class Work>
     void submit(Target target, std::function<void(Result)> done, Work work);
     Target write_to(StoreKey const& key) const;
+    StoreRow present_row(StoreKey const& key) const;
     bool try_stall(Connection connection, StoreKey const& key,
                    std::function<void(bool is_rolled_back)> resume);
     Duration now() const { return nanoseconds(model_.timeline_.now()); }

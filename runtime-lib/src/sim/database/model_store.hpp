@@ -35,7 +35,8 @@ public:
     struct ServiceTimes {
         Duration per_batch{};
         Duration per_read{};
-        Duration per_write{}; ///< for a claim, a load, a commit or a release
+        Duration per_write{};   ///< for a claim, a load, a commit or a release
+        Duration reply_delay{}; ///< after the batch; the next batch does not wait for it
         friend bool operator==(ServiceTimes, ServiceTimes) = default;
     };
     static constexpr std::size_t all_nodes = ModelShards::all_nodes;
