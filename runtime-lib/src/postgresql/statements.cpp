@@ -24,13 +24,23 @@ struct Preparer {
 // With buckets, a shard without statistics seems to have almost no rows in its bucket, so the
 // planner would scan it and read the arrays again for each row. `length(key) * 0 = 0` prevents
 // that, because it makes the arrays seem as short.
+// `claim_new` skips the rows that exist, because ON CONFLICT would wait for their writers.
 // A row that is only claimed is hidden from queries, which would otherwise wait for its backfill.
 void prepare_claims(Preparer const& prepare)
 {
     prepare("claim_new", R"(
         INSERT INTO janus_grains (type, key, owner, indexed_fields/*+, bucket*/)
-        SELECT *, '{}'/*+, ?*/ FROM unnest($1::text[], $2::bytea[], $3::int8[])
+        SELECT *, '{}'/*+, ?*/ FROM unnest($1::text[], $2::bytea[], $3::int8[]) c(type, key, owner)
+        WHERE (SELECT true FROM janus_grains g
+               WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/) IS NULL
         ON CONFLICT DO NOTHING RETURNING type, key)");
+    prepare("claim_vacant", R"(
+        UPDATE janus_grains g SET owner = c.new_owner, epoch = g.epoch + 1
+        FROM unnest($1::text[], $2::bytea[], $3::int8[]) c(type, key, new_owner)
+        WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
+            /*+AND length(c.key) * 0 = 0*/ AND (g.owner = ANY ($4::int8[])
+                OR g.owner = ANY ($5::int8[])
+                    /*-AND pg_try_advisory_xact_lock_shared(g.owner)*/))");
     prepare("claim", R"(
         UPDATE janus_grains g SET owner = c.new_owner, epoch = g.epoch + 1
         FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[], $6::int8[])

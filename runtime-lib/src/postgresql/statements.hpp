@@ -18,6 +18,7 @@ namespace janus::detail {
 //   adopt             type[], key[], owner, dead owner[]
 //   claim_new         type[], key[], owner[]
 //   claim             type[], key[], new owner[], former owner[], epoch[], only if dead[]
+//   claim_vacant      type[], key[], new owner[], gone owner[], owner to replace if dead[]
 //   owners            type[], key[]
 //   release           type, key, owner
 //   replace, append,  type, key, owner, etag, epoch, write id, revision, stored at, checksum,
@@ -32,6 +33,7 @@ namespace janus::detail {
 // reader is the owner or 0.
 // `adopt` claims the rows that have no living owner. With buckets, it creates no rows and must be
 // told which owners are dead, and `claim` fails wherever "only if dead" is set.
+// With buckets, `claim_vacant` takes every owner in its last array for dead.
 // `claim_new`, `claim` and `append_all` return the type and key of each row that they have written.
 // `replace`, `append` and `restore` return one row if they have written, and `replace_all` returns
 // the positions that it has written. Positions count from 1.

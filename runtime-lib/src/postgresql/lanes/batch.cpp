@@ -122,6 +122,7 @@ void Batch::queue_each_type()
 void Batch::queue_gathered()
 {
     Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
+    std::map<FormerOwners const*, Group> blind_claims;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
@@ -133,6 +134,9 @@ void Batch::queue_gathered()
         }
         if (request->call == Call::edit) {
             edits.push_back(request);
+        } else if (request->from_any) {
+            new_rows.push_back(request);
+            blind_claims[request->from_any.get()].push_back(request);
         } else if (request->call == Call::claim) {
             request->load_result.status = StoreStatus::conflict;
             (request->from == 0 && write.epoch == 0 ? new_rows : claims).push_back(request);
@@ -150,6 +154,9 @@ void Batch::queue_gathered()
     }
     queue_new_rows(new_rows);
     queue_claims(claims);
+    for (auto const& [former, group] : blind_claims) {
+        queue_blind_claims(*former, group);
+    }
     queue_loads(loads);
     queue_reads(reads);
     queue_commits(snapshots);
@@ -207,6 +214,28 @@ void Batch::queue_claims(Group const& claims)
                   request_for(claims, taken, row).load_result.status = StoreStatus::done;
               }
           });
+}
+
+// A worker of Citus has no locks of owners, and asking its coordinator would take a round trip.
+void Batch::queue_blind_claims(FormerOwners const& former, Group const& claims)
+{
+    if (former.gone.empty() && former.if_dead.empty()) {
+        return;
+    }
+    KeyArrays const rows(keys_, claims);
+    Array new_owners, gone, if_dead;
+    for (Request const* const one : claims) {
+        new_owners.add(one->to);
+    }
+    for (std::uint64_t const owner : former.gone) {
+        gone.add(owner);
+    }
+    for (std::uint64_t const owner : former.if_dead) {
+        if (!tables_.has_buckets()) {
+            if_dead.add(owner);
+        }
+    }
+    queue("claim_vacant", {rows.types, rows.keys, new_owners, gone, if_dead});
 }
 
 void Batch::queue_loads(Group const& loads)

@@ -50,6 +50,7 @@ private:
     bool must_test_lock(bool only_if_dead, std::uint64_t owner) const;
     void queue_new_rows(Group const& requests);
     void queue_claims(Group const& claims);
+    void queue_blind_claims(FormerOwners const& former, Group const& claims);
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);

@@ -73,6 +73,16 @@ void locked_row_delays_only_its_own_requests(Setting& s)
     }
 }
 
+void blind_claim_passes_the_writer_of_a_row_that_it_leaves(Setting& s)
+{
+    StoreKey const key = s.owned("busy");
+    s.person.begin("UPDATE janus_grains SET stored_at = 1 WHERE key = 'busy'");
+    auto const former = std::make_shared<janus::FormerOwners>(janus::FormerOwners{{7}, {8}});
+    janus::StoreClaim const claim{.key = key, .to = 9, .from_any = former};
+    CHECK(result_of<LoadResult>(*s.store, &Store::claim, claim).row.owner == s.store->owner());
+    s.person.sql("COMMIT");
+}
+
 void uncommitted_insert_delays_only_its_own_row(Setting& s)
 {
     s.person.begin("INSERT INTO janus_grains (type, key, owner) VALUES ('t', 'new 7', 1)");
@@ -140,6 +150,7 @@ TEST_CASE("a lock of another client delays only the rows that it covers", "[stor
 {
     Setting setting;
     locked_row_delays_only_its_own_requests(setting);
+    blind_claim_passes_the_writer_of_a_row_that_it_leaves(setting);
     uncommitted_insert_delays_only_its_own_row(setting);
     locked_table_delays_writes_but_no_reads(setting);
     frozen_node_loses_its_row_locks(setting);

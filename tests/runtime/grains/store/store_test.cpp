@@ -309,6 +309,45 @@ TEMPLATE_TEST_CASE("a row that was given away refuses its former owner", "[store
     CHECK(commit(*other, write_of(key, 2, 2, "late")).status == StoreStatus::conflict);
 }
 
+TEMPLATE_TEST_CASE("a blind claim takes only a missing row or that of a listed owner", "[store]",
+                   ModelProvider, DURABLE_PROVIDERS)
+{
+    TestType provider;
+    std::array const stores{provider.open(), provider.open()};
+    auto const& [first, second] = stores;
+    StoreKey const key{"m.Account", "k"};
+    auto const claim = [&](Store& store, janus::FormerOwners former) {
+        LoadResult const result = result_of<LoadResult>(
+            store, &Store::claim,
+            janus::StoreClaim{.key = key,
+                              .to = store.owner(),
+                              .from_any = std::make_shared<janus::FormerOwners>(former)});
+        REQUIRE(result.status == StoreStatus::done);
+        return result.row;
+    };
+    REQUIRE(claim(*first, {}).owner == first->owner());
+    REQUIRE(commit(*first, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+    StoreWrite change = write_of(key, 1, 1, "b");
+    change.appends = true;
+    REQUIRE(commit(*first, change).status == StoreStatus::done);
+    CHECK(claim(*first, {}).bytes == "ab");
+    CHECK(claim(*second, {{first->owner() + 99}, {first->owner() + 98}}).owner == first->owner());
+    if (first->is_shared()) { // the store knows which processes are alive
+        CHECK(claim(*second, {.gone = {}, .if_dead = {first->owner()}}).owner == first->owner());
+    }
+    for (int repetition = 0; repetition < 2; ++repetition) {
+        janus::StoreRow const taken = claim(*second, {{first->owner()}});
+        CHECK((taken.owner == second->owner() && taken.epoch == 2 && taken.bytes == "ab"));
+    }
+    CHECK(commit(*first, write_of(key, 2, 1, "stale")).status == StoreStatus::conflict);
+
+    // The number 7 belongs to no process.
+    result_of<LoadResult>(*second, &Store::claim, janus::StoreClaim{key, second->owner(), 2, 7});
+    CHECK(claim(*first, {}).owner == 7);
+    bool const sees_processes = !first->is_shared() || first->shard_count() == 1;
+    CHECK((claim(*first, {.gone = {}, .if_dead = {7}}).owner != 7) == sees_processes);
+}
+
 // The target of a migration accepts the transferred mailbox only if the epoch has risen by one.
 TEMPLATE_TEST_CASE("each claim raises the epoch by one, whether or not the row has been written",
                    "[store]", ModelProvider, DURABLE_PROVIDERS)
