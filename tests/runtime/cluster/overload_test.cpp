@@ -202,7 +202,7 @@ TEST_CASE("lookups and loads are cancelled when their callers give up", "[overlo
     CHECK(sim.host().store_gates()[0].waiting_count() == 0);
     CHECK(sim.host().cell_count() <= 256); // these requests had been sent
     sim.run_for(seconds(3));
-    CHECK(sim.world.store().rows().size() <= (nodes == 1 ? 256 : 0));
+    CHECK(sim.world.store().rows().size() <= 256);
     CHECK(Meter::turns == 0);
     CHECK(sim.finish() == "");
 }

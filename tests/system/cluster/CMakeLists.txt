@@ -5,7 +5,7 @@ foreach(name certificates managed_postgresql
     upgrade joint_stop failover refusals pooler deployment examples
     rehearsed_store remote_actors posts queries repair inspection
     replaced_store restore_drill former_primary frozen_store
-    clients keyed_upgrade wrong_clock)
+    clients keyed_upgrade wrong_clock round_trips)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
   add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/${name}.py")
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77

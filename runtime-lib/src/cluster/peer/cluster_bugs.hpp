@@ -25,6 +25,8 @@ inline constexpr PlantedBug grants_despite_ballot{"grants_despite_ballot", Plant
 // -- placement
 inline constexpr PlantedBug replies_without_lease{"replies_without_lease"};
 inline constexpr PlantedBug takes_from_living{"takes_from_living"};
+inline constexpr PlantedBug trusts_view_before_claim{"trusts_view_before_claim",
+                                                     PlantedBug::always};
 inline constexpr PlantedBug leaves_early{"leaves_early", PlantedBug::always};
 inline constexpr PlantedBug stalls_migration{"stalls_migration", PlantedBug::always};
 inline constexpr PlantedBug ignores_pending_subscriber{"ignores_pending_subscriber",

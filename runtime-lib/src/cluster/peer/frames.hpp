@@ -239,6 +239,8 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("revision", control.revision);
         archive& boost::serialization::make_nvp("bytes", control.bytes);
         archive& boost::serialization::make_nvp("layout", control.layout);
+        archive& boost::serialization::make_nvp("proposes_host", control.proposes_host);
+        archive& boost::serialization::make_nvp("load", control.load);
     }
 };
 

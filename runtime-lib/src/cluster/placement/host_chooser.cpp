@@ -8,6 +8,10 @@ namespace janus::detail {
 
 namespace {
 
+// A node keeps a grain while it has at most this many percent more than the other candidate,
+// because local calls are cheaper. The Leveller tolerates about twice that difference.
+constexpr std::int64_t local_preference_percent = 10;
+
 // A member lists only the types whose `@requires` it meets.
 bool can_host_type(Member const& member, GrainType const& type)
 {
@@ -33,7 +37,8 @@ std::optional<int> HostChooser::rank(Member const& member, HostQuery const& quer
     return (member.is_draining ? 0 : 4) + (is_overdue ? 0 : 2) + (is_older ? 0 : 1);
 }
 
-NodeId HostChooser::choose(MembershipView const& membership, HostQuery const& query)
+std::vector<NodeId> HostChooser::most_suitable(MembershipView const& membership,
+                                               HostQuery const& query) const
 {
     std::vector<NodeId> best;
     std::optional<int> best_rank;
@@ -47,7 +52,36 @@ NodeId HostChooser::choose(MembershipView const& membership, HostQuery const& qu
             best.push_back(member.id);
         }
     }
+    return best;
+}
+
+NodeId HostChooser::choose(MembershipView const& membership, HostQuery const& query)
+{
+    std::vector<NodeId> const best = most_suitable(membership, query);
     return best.empty() ? 0 : pick_less_loaded(best);
+}
+
+NodeId HostChooser::choose_blindly(MembershipView const& membership, GrainType const& type,
+                                   bool is_proposed)
+{
+    if (std::ranges::any_of(membership.members, [&](Member const& member) {
+            return can_host_type(member, type) && member.revision_of(type.name) != type.revision;
+        })) {
+        return 0;
+    }
+    std::vector<NodeId> best =
+        most_suitable(membership, {type, type.revision, PlacementReason::activation});
+    if (is_proposed) {
+        std::erase_if(best, [this](NodeId node) { return node != lease_.holder(); });
+    }
+    return best.empty() ? 0 : pick_less_loaded(best);
+}
+
+// A heartbeat may have replaced the load that included the choice.
+void HostChooser::retract(NodeId chosen)
+{
+    LockGuard const guard(lock_);
+    loads_[chosen] = std::max(loads_[chosen] - 1, reported_loads_[chosen]);
 }
 
 // The chosen node's load is incremented at once, so that a new node is not flooded with grains.
@@ -57,12 +91,13 @@ NodeId HostChooser::pick_less_loaded(std::vector<NodeId> const& nodes)
     std::uint64_t const random = runtime_.random().next();
     std::size_t const first = random % nodes.size();
     std::size_t const step = 1 + (random >> 32) % std::max<std::size_t>(nodes.size() - 1, 1);
-    // This node wins if the loads differ by less than 5 %, because local calls are cheaper.
-    auto const weighted_load = [this](NodeId node) {
-        return loads_[node] * (node == lease_.holder() ? 19 : 20);
-    };
-    NodeId const chosen =
-        std::ranges::min(nodes[first], nodes[(first + step) % nodes.size()], {}, weighted_load);
+    NodeId chosen = std::ranges::min(nodes[first], nodes[(first + step) % nodes.size()], {},
+                                     [this](NodeId node) { return loads_[node]; });
+    if (NodeId const self = lease_.holder();
+        std::ranges::count(nodes, self) != 0 &&
+        loads_[self] * 100 <= loads_[chosen] * (100 + local_preference_percent)) {
+        chosen = self;
+    }
     ++loads_[chosen];
     return chosen;
 }
@@ -83,7 +118,20 @@ std::map<NodeId, std::int64_t> HostChooser::loads()
 void HostChooser::set_loads(std::map<NodeId, std::int64_t> loads)
 {
     LockGuard const guard(lock_);
-    loads_ = std::move(loads);
+    loads_ = reported_loads_ = std::move(loads);
+}
+
+std::uint32_t HostChooser::own_load()
+{
+    LockGuard const guard(lock_);
+    return static_cast<std::uint32_t>(loads_[lease_.holder()]);
+}
+
+// The estimate is not lowered, because it includes the grains that are on their way to the member.
+void HostChooser::note_load(NodeId member, std::int64_t load)
+{
+    LockGuard const guard(lock_);
+    loads_[member] = std::max(loads_[member], load);
 }
 
 } // namespace janus::detail

@@ -1,6 +1,6 @@
 #pragma once
-// HostChooser decides which member hosts a grain. Every assignment of a row goes through `choose`,
-// so that all of them obey the same rules. It is thread-safe.
+// HostChooser decides which member hosts a grain. Every assignment of a row goes through it, so
+// that all of them obey the same rules. It is thread-safe.
 
 #include <map>
 #include <optional>
@@ -37,8 +37,16 @@ public:
     {}
 
     /// Returns the less loaded of two random members among the most suitable ones (Mitzenmacher,
-    /// "The power of two choices"), or 0 if no member is suitable.
+    /// "The power of two choices"), or 0 if no member is suitable. Returns this node instead, if it
+    /// is as suitable and not much more loaded. The choice counts as load until it is retracted.
     NodeId choose(MembershipView const& membership, HostQuery const& query);
+    /// Works like `choose` for the activation of a grain whose row has not been read. Returns 0 if
+    /// the choice depends on the row's revision. With `is_proposed`, another node has already
+    /// chosen this one, so the result is this node if it is among the most suitable, and else 0.
+    NodeId choose_blindly(MembershipView const& membership, GrainType const& type,
+                          bool is_proposed);
+    /// Undoes the effect of a choice on the loads, because the grain has another host.
+    void retract(NodeId chosen);
     /// Returns whether another member can take over grains of the type, either now or as soon as
     /// its heartbeat resumes.
     bool has_successor(MembershipView const& membership, GrainType const& type) const;
@@ -46,16 +54,23 @@ public:
     /// Returns how many grains each member hosts.
     std::map<NodeId, std::int64_t> loads();
     void set_loads(std::map<NodeId, std::int64_t> loads);
+    /// Returns how many grains this node hosts, for `note_load` on another node.
+    std::uint32_t own_load();
+    /// Takes a number from a member that is newer than the one in its last heartbeat.
+    void note_load(NodeId member, std::int64_t load);
 
 private:
     // Returns nothing if the member is unsuitable. A higher rank is better.
     std::optional<int> rank(Member const& member, HostQuery const& query) const;
+    std::vector<NodeId> most_suitable(MembershipView const& membership,
+                                      HostQuery const& query) const;
     NodeId pick_less_loaded(std::vector<NodeId> const& nodes);
 
     Runtime& runtime_;
     Lease const& lease_;
     OverdueMembers const& overdue_;
     Lock lock_;
+    std::map<NodeId, std::int64_t> reported_loads_;
     std::map<NodeId, std::int64_t> loads_; // the reported loads plus the choices made since
 };
 

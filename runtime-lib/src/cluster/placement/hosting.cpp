@@ -89,7 +89,8 @@ void Hosting::grant(PendingSubscriber requester)
     context_.send(requester.id, {.kind = GrainControl::reply,
                                  .node = context_.self,
                                  .epoch = ownership_->epoch,
-                                 .reason = ownership_->recent_end});
+                                 .reason = ownership_->recent_end,
+                                 .load = context_.placement.chooser.own_load()});
 }
 
 void Hosting::on_release(ExchangeId subscription)

@@ -30,15 +30,18 @@ PolledTask<Location> Lookup::run(NodeId hint)
             Countdown const pause(context_.cell(), attempt_pause);
             co_await until_end_of(pause);
         }
+        std::optional<LoadResult> owned;
         // Pending subscribers believe that the grain is here, which only the row can decide.
         if (attempt > max_quick_attempts || hint == context_.self ||
             context_.has_pending_subscribers() || !context_.placement.membership()->is_live(hint)) {
-            auto finding = find_owner();
-            std::optional<LoadResult> owned = co_await finding;
+            auto finding = find_owner(hint == context_.self);
+            owned = co_await finding;
             release_permit();
-            if (!owned) {
+            if (!owned && request_.number == 0) {
                 break;
             }
+        }
+        if (owned) {
             LoadResult& row = *owned;
             if (is_transient(row)) {
                 auto asking = ask_all_members();
@@ -65,8 +68,14 @@ PolledTask<Location> Lookup::run(NodeId hint)
             }
             hint = row.row.owner;
             context_.redirect_subscribers(hint);
+            if (!context_.is_needed()) {
+                co_return Unlocated{hint};
+            }
         }
-        auto subscribing = subscribe(hint, {GrainControl::subscribe}, subscribe_timeout);
+        if (request_.number == 0) {
+            subscribe(hint, {GrainControl::subscribe});
+        }
+        auto subscribing = await_reply(subscribe_timeout);
         Attempt found = co_await subscribing;
         if (auto* const subscription = std::get_if<Subscription>(&found)) {
             co_return *subscription;
@@ -77,28 +86,94 @@ PolledTask<Location> Lookup::run(NodeId hint)
 }
 
 // Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
-// Yields nothing if the grain is no longer needed before a request to the store has been sent.
-PolledTask<std::optional<LoadResult>> Lookup::find_owner()
+// Yields nothing if the grain is no longer needed before a request to the store has been sent, or
+// if `request_` has proposed a host whose reply will decide.
+PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
     // A subscriber is urgent, because its own node has admitted the work and has begun it.
     co_await until([&] {
-        constexpr std::uint64_t requests = 2; // the row is read, and then claimed
-        return pass_store_gate(context_.grain, permit_, requests,
-                               context_.has_pending_subscribers()) ||
+        return pass_store_gate(context_.grain, permit_, 1, context_.has_pending_subscribers()) ||
                !context_.is_needed();
     });
     if (!context_.is_needed()) {
         co_return std::nullopt;
     }
+    View former_view = context_.runtime().should_inject(bugs::trusts_view_before_claim)
+                           ? context_.placement.membership()
+                           : nullptr;
+    auto reading = read_and_place(expects_own_row ? 0 : choose_blindly());
+    LoadResult result = co_await reading;
+    if (request_.number != 0) {
+        co_return std::nullopt;
+    }
+    auto claiming = claim_unless_owned(std::move(result), std::move(former_view));
+    std::optional<LoadResult> owned = co_await claiming;
+    co_return owned;
+}
+
+// Returns the member that is to host the grain if it has no host, or 0 if the row must be read
+// first. Another member is proposed only once, because it may be unreachable or unable to claim.
+NodeId Lookup::choose_blindly()
+{
+    Placement& placement = context_.placement;
+    bool const is_proposed = context_.has_pending_subscribers();
+    if (is_proposed &&
+        std::ranges::none_of(context_.pending().subscribers, &PendingSubscriber::proposes_host)) {
+        return 0; // the subscribers have probably read this node's id in the row
+    }
+    bool const has_lease = context_.has_lease();
+    View const membership = placement.membership();
+    if (!has_lease || !membership->is_active(context_.self)) {
+        return 0;
+    }
+    NodeId const chosen =
+        placement.chooser.choose_blindly(*membership, context_.grain.type(), is_proposed);
+    if (chosen != 0 && chosen != context_.self && std::exchange(has_proposed_host_, true)) {
+        placement.chooser.retract(chosen);
+        return 0;
+    }
+    return chosen;
+}
+
+// Reads the row, while `chosen` claims it blindly. Another member is asked to do so itself, because
+// it needs the state too. That request stays open unless the row names a different living member.
+PolledTask<LoadResult> Lookup::read_and_place(NodeId chosen)
+{
+    Placement& placement = context_.placement;
+    bool const is_local = chosen != 0 && chosen == context_.self;
+    if (chosen != 0 && !is_local) {
+        subscribe(chosen, {.kind = GrainControl::subscribe,
+                           .proposes_host = true,
+                           .load = placement.chooser.own_load()});
+    }
+    // The claim names its new owner, because this node may have another id by the time it runs.
+    auto reading = is_local ? context_.claim_row({.key = row_of(context_.grain),
+                                                  .to = chosen,
+                                                  .from_any = placement.former_owners()})
+                            : context_.read_row();
+    LoadResult result = co_await reading;
+    NodeId const owner = result.row.owner;
+    bool const may_be_host =
+        result.status == StoreStatus::done &&
+        (owner == chosen || (request_.number != 0 && !placement.membership()->is_live(owner)));
+    if (chosen != 0 && !may_be_host) {
+        withdraw();
+        placement.chooser.retract(chosen);
+    }
+    co_return result;
+}
+
+// Continues `find_owner` with a row that has been read. Only a planted bug passes `former_view`.
+PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult result,
+                                                                 View former_view)
+{
     Placement& placement = context_.placement;
     GrainType const& type = context_.grain.type();
-    auto reading = context_.read_row();
-    LoadResult result = co_await reading;
     while (result.status == StoreStatus::done) {
         // A node with a lease knows all members, because no node can join without its confirmation.
         // The view is read after the lease, so it may already list this node as removed.
         bool const has_lease = context_.has_lease();
-        auto const membership = placement.membership();
+        View const membership = former_view ? std::move(former_view) : placement.membership();
         bool const knows_all_members = has_lease && membership->is_active(context_.self);
         Member const* const owner = membership->find(result.row.owner);
         if (owner != nullptr && owner->is_live() && membership->is_active(context_.self) &&
@@ -130,7 +205,10 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
             result.row.owner = 0;
             break;
         }
-        // An owner that was never a member is a tool, or a program without --cluster.
+        // An unlisted owner is a tool, a program without --cluster, or a member of long ago.
+        if (owner == nullptr && result.row.owner != 0) {
+            placement.add_outsider(result.row.owner, context_.self);
+        }
         auto claiming = context_.claim_row({.key = row_of(context_.grain),
                                             .from = result.row.owner,
                                             .epoch = result.row.epoch,
@@ -141,9 +219,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner()
     co_return result;
 }
 
-// The request is given up as soon as another node waits for this one, so that no cycle of nodes can
-// wait for each other.
-PolledTask<Lookup::Attempt> Lookup::subscribe(NodeId node, GrainControl request, Duration timeout)
+void Lookup::subscribe(NodeId node, GrainControl request)
 {
     JANUS_ASSERT(request_.number == 0 && node != context_.self);
     request_ = context_.new_exchange(node);
@@ -152,6 +228,13 @@ PolledTask<Lookup::Attempt> Lookup::subscribe(NodeId node, GrainControl request,
         request.epoch = pending->unwatched_since.value_or(0);
     }
     context_.send(request_, std::move(request));
+}
+
+// The request is given up as soon as another node waits for this one, so that no cycle of nodes can
+// wait for each other.
+PolledTask<Lookup::Attempt> Lookup::await_reply(Duration timeout)
+{
+    NodeId const node = request_.node;
     auto const is_decided = [&] {
         return reply_ || request_.number == 0 || context_.is_lost(node) ||
                context_.has_pending_subscribers();
@@ -181,8 +264,8 @@ PolledTask<Lookup::Attempt> Lookup::ask_all_members()
             !membership->is_active(context_.self)) {
             continue;
         }
-        auto subscribing = subscribe(
-            member.id, {.kind = GrainControl::subscribe, .only_if_hosted = true}, member_timeout);
+        subscribe(member.id, {.kind = GrainControl::subscribe, .only_if_hosted = true});
+        auto subscribing = await_reply(member_timeout);
         Attempt found = co_await subscribing;
         if (std::holds_alternative<Subscription>(found)) {
             co_return found;

@@ -25,17 +25,23 @@ public:
 
 private:
     using Attempt = std::variant<Unlocated, Subscription>; // a redirection, or a grant
+    using View = std::shared_ptr<MembershipView const>;
 
     PolledTask<Location> run(NodeId hint);
-    PolledTask<std::optional<LoadResult>> find_owner();
+    PolledTask<std::optional<LoadResult>> find_owner(bool expects_own_row);
+    NodeId choose_blindly();
+    PolledTask<LoadResult> read_and_place(NodeId chosen);
+    PolledTask<std::optional<LoadResult>> claim_unless_owned(LoadResult result, View former_view);
     void release_permit() noexcept { context_.placement.host.store_gates().release(permit_); }
-    PolledTask<Attempt> subscribe(NodeId node, GrainControl request, Duration timeout);
+    void subscribe(NodeId node, GrainControl request);
+    PolledTask<Attempt> await_reply(Duration timeout);
     PolledTask<Attempt> ask_all_members();
     void refuse(LoadResult const& result);
 
     RouteContext& context_;
     ExchangeId request_; // empty unless a subscription has been requested
     std::optional<GrainControl> reply_;
+    bool has_proposed_host_ = false;
     StorePermit permit_;
     PolledTask<Location> task_;
 };

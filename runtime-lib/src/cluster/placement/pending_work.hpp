@@ -37,7 +37,8 @@ struct MigrationCall {
 /// A node that has sent `subscribe`.
 struct PendingSubscriber {
     ExchangeId id;
-    bool is_watching = false; // the node's monitors or links are waiting to resume
+    bool is_watching = false;   // the node's monitors or links are waiting to resume
+    bool proposes_host = false; // the node has chosen this one as the host, if there is none
 };
 
 struct PendingWork {

@@ -4,6 +4,13 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Each batch of claims carries the list. A row of any other outsider takes a second round trip.
+constexpr std::size_t max_remembered_outsiders = 128;
+
+} // namespace
+
 std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
 {
     return std::make_unique<Route>(*this, grain);
@@ -72,6 +79,36 @@ void Placement::set_membership(MembershipView membership)
     if (membership_->is_active(peers.self())) {
         active_ids_.insert(peers.self());
     }
+    FormerOwners former;
+    for (Member const& member : membership_->members) {
+        if (!member.is_live()) {
+            former.gone.push_back(member.id);
+        }
+    }
+    if (std::exchange(outsiders_found_by_, peers.self()) == peers.self()) {
+        former.if_dead = former_owners_->if_dead;
+    }
+    former_owners_ = std::make_shared<FormerOwners>(std::move(former));
+}
+
+std::shared_ptr<FormerOwners const> Placement::former_owners()
+{
+    LockGuard const guard(lock_);
+    return former_owners_;
+}
+
+void Placement::add_outsider(std::uint64_t owner, NodeId self)
+{
+    LockGuard const guard(lock_);
+    if (self != outsiders_found_by_ || std::ranges::count(former_owners_->if_dead, owner) != 0) {
+        return;
+    }
+    FormerOwners former = *former_owners_;
+    if (former.if_dead.size() == max_remembered_outsiders) {
+        former.if_dead.erase(former.if_dead.begin());
+    }
+    former.if_dead.push_back(owner);
+    former_owners_ = std::make_shared<FormerOwners>(std::move(former));
 }
 
 bool Placement::has_been_active_as(NodeId id)

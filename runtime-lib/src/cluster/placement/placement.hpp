@@ -33,6 +33,12 @@ public:
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
+    /// Returns the owners that are not members and never will be. Use the result only if this node
+    /// has just held its lease, because its view may otherwise be from another timeline.
+    std::shared_ptr<FormerOwners const> former_owners();
+    /// Adds an owner of a grain's row that the view did not list after the row had been read. This
+    /// node must have had a lease as `self` between the two.
+    void add_outsider(std::uint64_t owner, NodeId self);
     /// Returns whether this node has been an active member under the id, and so could host grains.
     bool has_been_active_as(NodeId id);
     /// Like `HostedGrains::next`, but returns addresses, for which hibernating grains are resumed.
@@ -55,6 +61,8 @@ public:
 private:
     Lock lock_;
     std::shared_ptr<MembershipView const> membership_ = std::make_shared<MembershipView>();
+    std::shared_ptr<FormerOwners const> former_owners_ = std::make_shared<FormerOwners>();
+    NodeId outsiders_found_by_ = 0; // the member id for which `former_owners_->if_dead` is valid
     std::map<GrainType const*, std::vector<NodeId>> scanners_; // as chosen for `membership_`
     std::set<NodeId> active_ids_; // one for each time that this node has joined
 };

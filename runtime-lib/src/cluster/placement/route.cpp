@@ -355,12 +355,16 @@ void Route::ended(ExitReason const& reason)
 
 void Route::on_control(GrainControl const& control)
 {
+    if (control.load != 0) {
+        context_.placement.chooser.note_load(control.from, control.load);
+    }
     switch (control.kind) {
     case GrainControl::subscribe:
         if (control.only_if_hosted && hosting() == nullptr) {
             context_.reply(ExchangeId::of(control), 0);
         } else {
-            context_.pending().subscribers.push_back({ExchangeId::of(control), control.epoch != 0});
+            context_.pending().subscribers.push_back(
+                {ExchangeId::of(control), control.epoch != 0, control.proposes_host});
         }
         return;
     case GrainControl::reply:

@@ -131,6 +131,8 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
         auto reading = read_row();
         result = co_await reading;
+    } else if (result.status == StoreStatus::done) {
+        grain.note_store_success(StoreAccess::read);
     }
     co_return result;
 }

@@ -60,6 +60,8 @@ struct GrainControl {
     std::uint32_t revision = 0;     // in `state`
     Bytes bytes = {};               // in `state`
     Bytes layout = {};              // in `state`
+    bool proposes_host = false;     // in `subscribe`: take the grain if it has no living owner
+    std::uint32_t load = 0;         // in a proposal and in a grant: the sender's number of grains
     std::uint64_t from = 0;         // the sending node, which the receiver fills in
 };
 
