@@ -158,6 +158,10 @@ TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
     must_find(bugs::hides_full_mailbox, "full mailbox", [](std::uint64_t seed, Planted bug) {
         Grains sim(seed, 2, "none", bug);
         auto const grain = sim.world.node(0).grain<Bottleneck>(1);
+        auto const migrate = [] {
+            return janus::cluster::migrate(janus::grain<Bottleneck>(1), "node-2");
+        };
+        REQUIRE(sim.world.node(0).run(migrate).is_ok());
         for (int i = 0; i < 100; ++i) {
             grain.tell(PortMsg::Count{i, {}});
             sim.pass(janus::milliseconds(100));
