@@ -74,11 +74,16 @@ Runnable* Scheduler::find_work(Worker& worker)
     bool const had_long_turns =
         has_poller() &&
         nanoseconds(elapsed_nanoseconds() - worker.busy_since_ns.load(std::memory_order_relaxed)) >
-            long_turn * static_cast<std::int64_t>(worker.picks.load(std::memory_order_relaxed) -
-                                                  worker.picks_when_idle);
+            long_turn *
+                static_cast<std::int64_t>(worker.picks.load(std::memory_order_relaxed) -
+                                          worker.picks_when_idle.load(std::memory_order_relaxed));
     if (active_.fetch_sub(1, std::memory_order_seq_cst) == 1) {
+        bool const was_quiet = turn_watch_->rests().begin_rest(nanoseconds(elapsed_nanoseconds()));
         went_idle();
         spin(worker);
+        if (was_quiet && worker.is_empty()) {
+            turn_watch_thread_->cancel_wake([this] { return !has_work(); });
+        }
     }
     Watch state;
     state.shared_empty = elapsed_nanoseconds();
@@ -89,8 +94,8 @@ Runnable* Scheduler::find_work(Worker& worker)
     if (state.watching) {
         watched_.store(false, std::memory_order_seq_cst);
     }
-    active_.fetch_add(1, std::memory_order_seq_cst);
-    begin_busy_period(worker, had_long_turns);
+    bool const was_idle = active_.fetch_add(1, std::memory_order_seq_cst) == 0;
+    begin_busy_period(worker, was_idle, had_long_turns);
     if (found != nullptr) {
         worker.running.store(found, std::memory_order_seq_cst);
         turn_watch_thread_->wake();
@@ -99,17 +104,17 @@ Runnable* Scheduler::find_work(Worker& worker)
 }
 
 // No thread may be waiting for the sockets now. That delays input only briefly while turns are
-// short, so another worker is woken at once only if they are long. Otherwise TurnWatch wakes one
-// after a millisecond.
-void Scheduler::begin_busy_period(Worker& worker, bool had_long_turns) noexcept
+// short, so another worker is woken at once only if they are long. A quiet node wakes none, not
+// even to watch this worker's queue. In both cases TurnWatch wakes one after a millisecond.
+void Scheduler::begin_busy_period(Worker& worker, bool was_idle, bool had_long_turns) noexcept
 {
-    worker.called_watcher = false;
-    if (!has_poller()) {
-        return;
-    }
-    worker.busy_since_ns.store(elapsed_nanoseconds(), std::memory_order_relaxed);
-    worker.picks_when_idle = worker.picks.load(std::memory_order_relaxed);
-    if (had_long_turns) {
+    std::int64_t const now = elapsed_nanoseconds();
+    bool const is_quiet = was_idle && turn_watch_->rests().end_rest(nanoseconds(now));
+    worker.called_watcher = is_quiet;
+    worker.busy_since_ns.store(now, std::memory_order_relaxed);
+    worker.picks_when_idle.store(worker.picks.load(std::memory_order_relaxed),
+                                 std::memory_order_relaxed);
+    if (had_long_turns && !is_quiet) {
         call_watcher();
     }
 }

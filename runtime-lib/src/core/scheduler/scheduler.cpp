@@ -26,10 +26,14 @@ void Scheduler::start_threads(Settings const& settings)
         workers_.add(*this);
     }
     alarm_ = std::make_unique<AlarmThread>([this] { return elapsed_nanoseconds(); },
-                                           [this] { fire_timers(); });
+                                           [this] {
+                                               WakeBatch const together;
+                                               fire_timers();
+                                           });
     turn_watch_ = std::make_unique<TurnWatch>(
         *this, TurnWatch::Limits{settings.stuck_after_milliseconds, shutdown_});
-    turn_watch_thread_ = std::make_unique<WatchThread>([this] { return turn_watch_->look(); });
+    turn_watch_thread_ = std::make_unique<WatchThread>([this] { return turn_watch_->look(); },
+                                                       TurnWatch::max_queue_wait);
     active_.store(count, std::memory_order_relaxed);
     LockGuard const guard(spares_lock_);
     for (Worker* const worker : workers_) {
@@ -320,11 +324,13 @@ void Scheduler::for_each_timer(std::function<void(WheelEntry const&)> const& vis
     }
 }
 
+// A simulation also stops where timers only cascade, because that costs it no wake-up.
 std::int64_t Scheduler::next_timer() noexcept
 {
-    std::int64_t due = shared_timers_.next_due();
+    auto const next = executor_ != nullptr ? &TimerWheel::next_due : &TimerWheel::next_firing;
+    std::int64_t due = (shared_timers_.*next)();
     for (Worker* const worker : workers_) {
-        due = std::min(due, worker->timers.next_due());
+        due = std::min(due, (worker->timers.*next)());
     }
     return due;
 }

@@ -67,6 +67,12 @@ public:
     // Keeps the node from looking idle until `end_activity`, as a busy worker does.
     void begin_activity() noexcept { active_.fetch_add(1, std::memory_order_seq_cst); }
     void end_activity() noexcept;
+    // Returns whether a worker or another activity is busy, or the shared queue has work.
+    bool has_work() const noexcept
+    {
+        return active_.load(std::memory_order_seq_cst) != 0 ||
+               shared_count_.load(std::memory_order_seq_cst) != 0;
+    }
     // Wakes an idle worker to watch the busy workers, unless one is already watching.
     void call_watcher() noexcept;
     // Returns whether so much work is pending that the thread that does it needs its own CPU.
@@ -154,11 +160,6 @@ protected:
     // Returns the number of operations outside the workers, such as commits, that will create work.
     virtual std::int64_t pending() const noexcept = 0;
 
-    bool has_work() const noexcept
-    {
-        return active_.load(std::memory_order_seq_cst) != 0 ||
-               shared_count_.load(std::memory_order_seq_cst) != 0;
-    }
     void close_timers() noexcept;
 
 private:
@@ -167,7 +168,7 @@ private:
     void end_worker(Worker& worker) noexcept;
     Runnable* find_work(Worker& worker);
     bool spares_processor() const noexcept;
-    void begin_busy_period(Worker& worker, bool had_long_turns) noexcept;
+    void begin_busy_period(Worker& worker, bool was_idle, bool had_long_turns) noexcept;
     void spin(Worker& worker) noexcept;
     bool poll_input() noexcept;
     void sleep(std::uint32_t epoch, std::optional<Duration> timeout);

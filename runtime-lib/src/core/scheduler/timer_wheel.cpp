@@ -11,6 +11,8 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t furthest = std::int64_t{1} << 40;
+// Reading this many timers costs less than waking a thread only to cascade them.
+constexpr std::size_t max_searched_timers = 64;
 
 // The first timer of a slot stores the slot's number, tagged with bit 0, in `previous`.
 WheelEntry* slot_marker(std::size_t level, std::size_t slot)
@@ -159,6 +161,25 @@ void TimerWheel::for_each(std::function<void(WheelEntry const&)> const& visit)
 std::int64_t TimerWheel::next_due() noexcept
 {
     LockGuard guard(lock_);
+    return next_event();
+}
+
+// The earliest timer is in the first occupied slot of the lowest occupied level.
+std::int64_t TimerWheel::next_firing() noexcept
+{
+    LockGuard guard(lock_);
+    for (std::size_t level = 1; level < levels && occupied_[level - 1] == 0; ++level) {
+        if (occupied_[level] == 0) {
+            continue;
+        }
+        WheelEntry const* timer =
+            heads_[level][static_cast<std::size_t>(std::countr_zero(occupied_[level]))];
+        std::int64_t earliest = never;
+        for (std::size_t left = max_searched_timers; timer != nullptr && left > 0; --left) {
+            earliest = std::min(earliest, std::exchange(timer, timer->next)->due);
+        }
+        return timer == nullptr ? earliest : next_event();
+    }
     return next_event();
 }
 

@@ -32,6 +32,8 @@ public:
     void close() noexcept;
     // Returns a lower bound for the next firing. At that time `advance` may only cascade timers.
     std::int64_t next_due() noexcept;
+    // Works like `next_due`, but returns the exact time unless many timers are due soon after it.
+    std::int64_t next_firing() noexcept;
     // Calls `visit` for each armed timer, under the wheel's lock.
     void for_each(std::function<void(WheelEntry const&)> const& visit);
 

@@ -13,12 +13,9 @@ namespace janus::detail {
 namespace {
 
 constexpr std::int64_t max_turn = 200'000; // nanoseconds
-// Nanoseconds until the queue goes to other workers
-constexpr std::int64_t max_queue_wait = 1'000'000;
-constexpr std::int64_t min_pause = 200; // microseconds
+constexpr std::int64_t min_pause = 200;    // microseconds
 constexpr std::int64_t max_pause = 1'000;
 constexpr std::int64_t reported_after = stuck_report_delay.millis();
-constexpr int calm_looks_before_sleep = 20;
 // A turn of this age is probably endless, so it is logged again and gets a tenth of a CPU's share.
 constexpr Duration endless_after = seconds(30);
 constexpr int endless_niceness = 10;
@@ -53,6 +50,17 @@ bool must_wait_for_memory(Scheduler& scheduler)
     return static_cast<std::size_t>(long_turns) > scheduler.worker_count();
 }
 
+// Returns an instant at which a turn that is seen for the first time was already running. The first
+// check of a burst is delayed, and that delay must not add to the time until its first turn is
+// late.
+std::int64_t known_start_of(Worker const& worker, std::uint64_t pick, std::int64_t now)
+{
+    return pick == worker.picks_when_idle.load(std::memory_order_relaxed)
+               ? std::clamp(worker.busy_since_ns.load(std::memory_order_relaxed),
+                            now - TurnWatch::max_queue_wait.nanoseconds(), now)
+               : now;
+}
+
 } // namespace
 
 std::int64_t TurnWatch::look()
@@ -64,10 +72,8 @@ std::int64_t TurnWatch::look()
     for (Worker* const worker : scheduler_.workers()) {
         bool const runs = worker->running.load(std::memory_order_seq_cst) != nullptr;
         busy = busy || runs;
-        // An idle worker must take over the sockets, because this worker may not return to them.
-        if (runs && !worker->is_replaced() && scheduler_.has_poller() &&
-            now - worker->busy_since_ns.load(std::memory_order_relaxed) >= max_queue_wait) {
-            scheduler_.call_watcher();
+        if (runs) {
+            call_watcher_if_late(*worker, nanoseconds(now));
         }
         late = look_at(*worker, seen_[worker->id], now) || late;
     }
@@ -76,14 +82,24 @@ std::int64_t TurnWatch::look()
     }
     release_suspects();
     start_spares(nanoseconds(now));
-    calm_looks_ = busy || missing_spares_ > 0 || !suspects_.empty()
-                      ? 0
-                      : std::min(calm_looks_ + 1, calm_looks_before_sleep);
-    if (calm_looks_ == calm_looks_before_sleep) {
+    // A new worker is active before its first turn, and does not wake this thread for that turn.
+    if (!busy && !scheduler_.has_work() && missing_spares_ == 0 && suspects_.empty() &&
+        !rests_.is_hurried(nanoseconds(now))) {
+        pause_ = max_pause;
         return 0;
     }
     pause_ = late ? min_pause : std::min(pause_ * 2, max_pause);
     return pause_;
+}
+
+// An idle worker must take over the sockets, because this worker may not return to them. It must
+// also watch the queue of a worker that has expected only a short burst.
+void TurnWatch::call_watcher_if_late(Worker const& worker, Duration now)
+{
+    if (!worker.is_replaced() && (scheduler_.has_poller() || worker.queued() > 0) &&
+        now - nanoseconds(worker.busy_since_ns.load(std::memory_order_relaxed)) >= max_queue_wait) {
+        scheduler_.call_watcher();
+    }
 }
 
 bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
@@ -95,17 +111,16 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
             std::erase(burst_, &worker);
             spinning_count_ -= seen.is_spinning ? 1 : 0;
         }
-        seen = Seen{runnable, pick, now};
+        seen = Seen{runnable, pick, known_start_of(worker, pick, now)};
         if (runnable != nullptr) {
             worker.others_first.store(true, std::memory_order_relaxed);
         }
         if (worker.overdue.load(std::memory_order_relaxed)) {
             worker.overdue.store(false, std::memory_order_relaxed);
         }
-        return false;
     }
     std::int64_t const age = now - seen.since;
-    if (age < max_turn) {
+    if (runnable == nullptr || age < max_turn) {
         return false;
     }
     // If the turn has ended meanwhile, this merely shortens the runnable's next turn.
@@ -117,7 +132,7 @@ bool TurnWatch::look_at(Worker& worker, Seen& seen, std::int64_t now)
         demote_if_spinning(worker, seen);
         return false;
     }
-    if (age >= max_queue_wait) {
+    if (nanoseconds(age) >= max_queue_wait) {
         if (!seen.taken && (scheduler_.worker_count() > 1 || !burst_.empty() ||
                             nanoseconds(age) >= max_lone_queue_wait)) {
             seen.taken = worker.take_over();

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "scheduler/rests.hpp"
 #include "scheduler/worker.hpp"
 
 namespace janus::detail {
@@ -31,11 +32,17 @@ public:
         std::int64_t shutdown_milliseconds = 5'000;
     };
 
+    // After this time a turn's queue goes to other workers. A burst of work that is shorter needs
+    // no check.
+    static constexpr Duration max_queue_wait = milliseconds(1);
+
     TurnWatch(Scheduler& scheduler, Limits limits) : scheduler_(scheduler), limits_(limits) {}
 
     // Checks all workers. Returns the microseconds until the next check, or 0 to sleep until a
     // worker becomes active.
     std::int64_t look();
+    // Any thread may call it.
+    Rests& rests() noexcept { return rests_; }
 
 private:
     struct Seen {
@@ -48,6 +55,7 @@ private:
         bool is_spinning = false; // the turn has kept using the CPU since it was replaced
     };
 
+    void call_watcher_if_late(Worker const& worker, Duration now);
     // Returns whether the worker's turn has lasted too long.
     bool look_at(Worker& worker, Seen& seen, std::int64_t now);
     void look_after_stuck(Worker& worker, Seen& seen, std::int64_t milliseconds);
@@ -72,7 +80,7 @@ private:
     Duration next_start_at_; // lies ahead after a spare has failed to start
     std::size_t spinning_count_ = 0;
     std::int64_t pause_ = 200;
-    int calm_looks_ = 0;
+    Rests rests_;
 };
 
 } // namespace janus::detail

@@ -57,8 +57,8 @@ struct alignas(128) Worker {
     std::atomic<bool> ended{false};    // the thread runs no more turns
     Lock taking;
     std::atomic<std::int64_t> busy_since_ns{0}; // when the worker last found work after being idle
-    std::uint64_t picks_when_idle = 0;          // the value of `picks` at that time
-    std::uint64_t dice = 0;                     // the state for fair choices in `select`
+    std::atomic<std::uint64_t> picks_when_idle{0}; // the value of `picks` at that time
+    std::uint64_t dice = 0;                        // the state for fair choices in `select`
     TimerWheel timers;
     TimeSlice slice;
     pthread_t thread{};                     // the thread that runs this worker; guarded by `taking`

@@ -1,7 +1,6 @@
 #include "seams/threads.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <climits>
 #include <ctime>
 #include <utility>
@@ -11,12 +10,15 @@
 #include "platform/platform.hpp"
 #include "seams/poller.hpp"
 #include "seams/thread_stack.hpp"
+#include "seams/wake_timer.hpp"
 
 namespace janus::detail {
 
 namespace {
 
 constexpr std::int64_t never = INT64_MAX;
+// The sleepers begin after this many events, so that they need not wait for a very long batch.
+constexpr int max_deferred_wakes = 256;
 
 constinit thread_local WakeBatch* wake_batch = nullptr;
 
@@ -32,7 +34,7 @@ WakeBatch::~WakeBatch()
 
 void WakeBatch::add(EventCount& events) noexcept
 {
-    if (events_ != &events) {
+    if (events_ != &events || count_ == max_deferred_wakes) {
         flush();
     }
     events_ = &events;
@@ -116,7 +118,8 @@ bool WorkerThreads::join(bool (*lost)(void* argument))
     return all;
 }
 
-WatchThread::WatchThread(std::function<std::int64_t()> look) : look_(std::move(look))
+WatchThread::WatchThread(std::function<std::int64_t()> look, Duration wake_delay)
+    : look_(std::move(look)), wake_delay_(wake_delay), timer_(std::make_unique<WakeTimer>())
 {
     thread_ = std::thread([this] { run(); });
 }
@@ -128,8 +131,7 @@ WatchThread::~WatchThread()
 
 void WatchThread::stop()
 {
-    stopping_.store(true, std::memory_order_seq_cst);
-    events_.wake_all();
+    timer_->close();
     if (thread_.joinable()) {
         thread_.join();
     }
@@ -137,36 +139,59 @@ void WatchThread::stop()
 
 void WatchThread::wake_up() noexcept
 {
+    std::lock_guard const guard(mutex_);
     if (asleep_.exchange(false, std::memory_order_seq_cst)) {
-        events_.wake_all();
+        is_waking_ = true;
+        timer_->set(wake_delay_);
     }
 }
 
-void WatchThread::run()
+// As in `run`, `asleep_` is set before the condition is read, so that no wake-up is lost.
+void WatchThread::cancel_wake(std::function<bool()> const& is_unneeded) noexcept
 {
-    while (!stopping_.load(std::memory_order_seq_cst)) {
-        std::uint32_t const epoch = events_.epoch();
-        std::int64_t const pause = look_();
-        if (stopping_.load(std::memory_order_seq_cst)) {
-            return;
-        }
-        if (pause > 0) {
-            events_.sleep_for(epoch, pause);
-            continue;
-        }
-        // A worker marks itself as running and then reads `asleep_`. Using the opposite order here
-        // ensures that no wake-up is lost.
-        asleep_.store(true, std::memory_order_seq_cst);
-        if (look_() == 0) {
-            events_.sleep(epoch);
-        }
+    std::lock_guard const guard(mutex_);
+    if (!is_waking_) {
+        return;
+    }
+    asleep_.store(true, std::memory_order_seq_cst);
+    if (is_unneeded()) {
+        is_waking_ = false;
+        timer_->set(std::nullopt);
+    } else {
         asleep_.store(false, std::memory_order_seq_cst);
     }
 }
 
+// From here on, no other thread changes the timer.
+void WatchThread::stay_awake() noexcept
+{
+    std::lock_guard const guard(mutex_);
+    is_waking_ = false;
+    asleep_.store(false, std::memory_order_seq_cst);
+}
+
+void WatchThread::run()
+{
+    do {
+        stay_awake();
+        std::int64_t pause = look_();
+        if (pause == 0) {
+            // A worker marks itself as running and then reads `asleep_`. Using the opposite order
+            // here ensures that no wake-up is lost.
+            asleep_.store(true, std::memory_order_seq_cst);
+            pause = look_();
+        }
+        if (pause > 0) {
+            stay_awake();
+            timer_->set(microseconds(pause));
+        }
+    } while (timer_->wait());
+}
+
 AlarmThread::AlarmThread(std::function<std::int64_t()> elapsed_nanoseconds,
                          std::function<void()> fire)
-    : elapsed_nanoseconds_(std::move(elapsed_nanoseconds)), fire_(std::move(fire)), due_(never)
+    : elapsed_nanoseconds_(std::move(elapsed_nanoseconds)), fire_(std::move(fire)),
+      timer_(std::make_unique<WakeTimer>()), due_(never)
 {
     thread_ = std::thread([this] { run(); });
 }
@@ -178,11 +203,7 @@ AlarmThread::~AlarmThread()
 
 void AlarmThread::stop()
 {
-    {
-        std::lock_guard guard(mutex_);
-        stopping_ = true;
-    }
-    changed_.notify_one();
+    timer_->close();
     if (thread_.joinable()) {
         thread_.join();
     }
@@ -190,33 +211,39 @@ void AlarmThread::stop()
 
 void AlarmThread::set(std::int64_t due_milliseconds) noexcept
 {
-    {
-        std::lock_guard guard(mutex_);
-        if (due_milliseconds >= due_) {
-            return;
-        }
+    std::lock_guard const guard(mutex_);
+    if (due_milliseconds < due_) {
         due_ = due_milliseconds;
+        timer_->set(time_until_due());
     }
-    changed_.notify_one();
+}
+
+Duration AlarmThread::time_until_due() const
+{
+    return nanoseconds(due_ * 1'000'000 - elapsed_nanoseconds_());
+}
+
+// Returns whether the instant has come. Otherwise the timer runs for the remaining time.
+bool AlarmThread::take_due()
+{
+    std::lock_guard const guard(mutex_);
+    if (due_ == never) {
+        return false;
+    }
+    if (Duration const remaining = time_until_due(); remaining > Duration()) {
+        timer_->set(remaining);
+        return false;
+    }
+    due_ = never;
+    return true;
 }
 
 void AlarmThread::run()
 {
-    std::unique_lock lock(mutex_);
-    while (!stopping_) {
-        if (due_ == never) {
-            changed_.wait(lock);
-            continue;
+    while (timer_->wait()) {
+        if (take_due()) {
+            fire_();
         }
-        std::int64_t const remaining = due_ * 1'000'000 - elapsed_nanoseconds_();
-        if (remaining > 0) {
-            changed_.wait_for(lock, std::chrono::nanoseconds(remaining));
-            continue;
-        }
-        due_ = never;
-        lock.unlock();
-        fire_();
-        lock.lock();
     }
 }
 

@@ -12,9 +12,12 @@
 
 #include <pthread.h>
 
+#include <janus/values/time_values.hpp>
+
 namespace janus::detail {
 
 class Poller;
+class WakeTimer;
 
 // An event count. A waker first changes the condition and then calls `wake_one` or `wake_all`. A
 // sleeper reads the epoch, checks the condition, and then sleeps unless the epoch has changed.
@@ -81,7 +84,8 @@ private:
 // sleep until `wake`.
 class WatchThread {
 public:
-    explicit WatchThread(std::function<std::int64_t()> look);
+    // The first call after `wake` is delayed by `wake_delay`.
+    WatchThread(std::function<std::int64_t()> look, Duration wake_delay);
     ~WatchThread();
     // Wakes the thread. This costs only one load if the thread is already awake.
     void wake() noexcept
@@ -90,16 +94,22 @@ public:
             wake_up();
         }
     }
+    // Takes back a `wake` whose delay is not over, provided that `is_unneeded` returns true. A
+    // caller of `wake` must first make that result false.
+    void cancel_wake(std::function<bool()> const& is_unneeded) noexcept;
     void stop();
 
 private:
     void run();
     void wake_up() noexcept;
+    void stay_awake() noexcept;
 
-    std::function<std::int64_t()> look_;
-    EventCount events_;
+    std::function<std::int64_t()> const look_;
+    Duration const wake_delay_;
+    std::unique_ptr<WakeTimer> const timer_;
     std::atomic<bool> asleep_{false};
-    std::atomic<bool> stopping_{false};
+    std::mutex mutex_;
+    bool is_waking_ = false; // the timer was set by `wake`, and not by the thread itself
     std::thread thread_;
 };
 
@@ -113,13 +123,14 @@ public:
 
 private:
     void run();
+    bool take_due();
+    Duration time_until_due() const;
 
     std::function<std::int64_t()> elapsed_nanoseconds_;
     std::function<void()> fire_;
+    std::unique_ptr<WakeTimer> const timer_;
     std::mutex mutex_;
-    std::condition_variable changed_;
     std::int64_t due_;
-    bool stopping_ = false;
     std::thread thread_;
 };
 

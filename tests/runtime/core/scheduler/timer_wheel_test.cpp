@@ -42,7 +42,7 @@ TEST_CASE("the timer wheel fires the same timers as a sorted list", "[timers]")
         }
         if (random.next() % 3 == 0) {
             now += static_cast<std::int64_t>(random.next() % (std::uint64_t{1} << shift));
-            std::int64_t const next = wheel.next_due();
+            std::int64_t const next = std::max(wheel.next_due(), wheel.next_firing());
             for (auto const& timer : timers) {
                 right = right && (timer->count != 0 || next <= timer->due);
             }
@@ -58,4 +58,19 @@ TEST_CASE("the timer wheel fires the same timers as a sorted list", "[timers]")
     REQUIRE(right);
     wheel.advance(std::int64_t{1} << 41);
     REQUIRE(wheel.next_due() == TimerWheel::never);
+}
+
+TEST_CASE("a distant timer needs only one wake-up", "[timers]")
+{
+    TimerWheel wheel;
+    std::vector<Counting> timers(4);
+    std::vector<std::int64_t> const times{40, 1'000, 1'010, 3'600'001};
+    for (std::size_t i = 0; i < timers.size(); ++i) {
+        wheel.insert(timers[i], times[i]);
+    }
+    std::vector<std::int64_t> wake_ups;
+    while (wheel.next_firing() != TimerWheel::never) {
+        wheel.advance(wake_ups.emplace_back(wheel.next_firing()));
+    }
+    CHECK(wake_ups == times);
 }
