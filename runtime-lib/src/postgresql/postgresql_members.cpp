@@ -1,7 +1,9 @@
 #include "postgresql/postgresql_members.hpp"
 
 #include <map>
-#include <span>
+#include <utility>
+
+#include <fmt/format.h>
 
 #include <janus/store.hpp>
 
@@ -18,17 +20,33 @@ namespace {
 // A member must have time to find another host and send a heartbeat there within its grace period.
 constexpr Duration heartbeat_timeout = seconds(3);
 
-constexpr char const* synchronous_query =
-    "SELECT current_setting('synchronous_standby_names') <> ''";
+constexpr char const* is_synchronous_sql = "current_setting('synchronous_standby_names') <> ''";
 
-void queue_heartbeat(Pipeline& server, TableRequest const& request)
-{
-    server.queue(R"(
-        INSERT INTO janus_heartbeats AS h (node, counter, at, report)
-        SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
-        ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)",
-                 {request.heartbeat_node, request.report});
-}
+constexpr char const* heartbeat_sql = R"(
+    INSERT INTO janus_heartbeats AS h (node, counter, at, report)
+    SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
+    ON CONFLICT (node) DO UPDATE SET counter = h.counter + 1, at = now(), report = $2)";
+
+// The heartbeats are packed into one value, because the protocol would add more bytes to each row
+// than the row has. The age is limited to what four bytes hold, which is 24 days. This cannot be a
+// part of the heartbeat's statement, which does not see what was committed while it waited for its
+// row.
+constexpr char const* read_table_sql = R"(
+    SELECT version, m.xmin::text::bigint, CASE WHEN m.xmin::text::bigint <> $1 THEN document END,
+        counters, reports, {}, {}
+    FROM (SELECT string_agg(int8send(node) || int8send(counter) || int4send(age::int), '')
+                  AS counters,
+              string_agg(int8send(node) || int8send(hash) || int4send(length(report)) || report, '')
+                  FILTER (WHERE hash <> ALL ($2::bigint[])) AS reports
+          FROM (SELECT node, counter, report, hash_array_extended(ARRAY[report], node) AS hash,
+                    least(greatest(date_part('epoch', now() - at) * 1000, 0), 2147483647) AS age
+                FROM janus_heartbeats) AS heartbeats) AS packed
+        LEFT JOIN janus_members AS m ON true)";
+
+// The columns of `read_table_sql`.
+struct TableColumn {
+    enum : int { version, writer, document, counters, reports, is_synchronous, has_standby };
+};
 
 void queue_replacement(Pipeline& server, TableRequest const& request)
 {
@@ -69,12 +87,11 @@ void queue_deletions(Pipeline& server, TableRequest const& request)
 // thread-safe.
 class MemberTableCache {
 public:
-    /// Queues two statements. The first reads the version, which is its first column, and the
-    /// document. The second reads the heartbeats.
-    void queue_reads(Pipeline& server) const;
-    /// Takes the result of the first statement, and returns the document.
+    /// Queues `read_table_sql`.
+    void queue_read(Pipeline& server) const;
+    /// Takes the result of that statement, and returns the document.
     std::string const& update_document(Pipeline::Rows const& rows);
-    /// Takes the result of the second statement, and returns all heartbeats with their reports.
+    /// Takes the result of that statement, and returns all heartbeats with their reports.
     std::vector<Heartbeat> update_heartbeats(Pipeline::Rows const& rows);
 
 private:
@@ -104,40 +121,27 @@ std::uint64_t take_big_endian(std::string_view& packed, std::size_t size)
     return number;
 }
 
-// The heartbeats are packed into one value, because the protocol would add more bytes to each row
-// than the row has. The age is limited to what four bytes hold, which is 24 days.
-void MemberTableCache::queue_reads(Pipeline& server) const
+void MemberTableCache::queue_read(Pipeline& server) const
 {
-    server.queue(R"(
-        SELECT version, xmin::text::bigint, CASE WHEN xmin::text::bigint <> $1 THEN document END
-        FROM janus_members)",
-                 {document_writer_});
     Pipeline::Array known;
     for (auto const& [node, report] : reports_) {
         known.add(report.hash);
     }
-    server.queue(R"(
-        SELECT string_agg(int8send(node) || int8send(counter) || int4send(age::int), '') AS beats,
-            string_agg(int8send(node) || int8send(hash) || int4send(length(report)) || report, '')
-                FILTER (WHERE hash <> ALL ($1::bigint[])) AS reports
-        FROM (SELECT node, counter, report, hash_array_extended(ARRAY[report], node) AS hash,
-                  least(greatest(date_part('epoch', now() - at) * 1000, 0), 2147483647) AS age
-              FROM janus_heartbeats) AS heartbeats)",
-                 {known});
+    server.queue_prepared("read_table", {document_writer_, known});
 }
 
 std::string const& MemberTableCache::update_document(Pipeline::Rows const& rows)
 {
-    if (std::uint64_t const writer = rows.number(1); writer != document_writer_) {
+    if (std::uint64_t const writer = rows.number(TableColumn::writer); writer != document_writer_) {
         document_writer_ = writer;
-        document_ = rows.bytes(2);
+        document_ = rows.bytes(TableColumn::document);
     }
     return document_;
 }
 
 std::vector<Heartbeat> MemberTableCache::update_heartbeats(Pipeline::Rows const& rows)
 {
-    for (std::string_view changed = rows.bytes(1); !changed.empty();) {
+    for (std::string_view changed = rows.bytes(TableColumn::reports); !changed.empty();) {
         Report& report = reports_[take_big_endian(changed, 8)];
         report.hash = take_big_endian(changed, 8);
         std::size_t const size = take_big_endian(changed, 4);
@@ -145,7 +149,7 @@ std::vector<Heartbeat> MemberTableCache::update_heartbeats(Pipeline::Rows const&
     }
     std::vector<Heartbeat> heartbeats;
     std::map<std::uint64_t, Report> present;
-    for (std::string_view counters = rows.bytes(0); !counters.empty();) {
+    for (std::string_view counters = rows.bytes(TableColumn::counters); !counters.empty();) {
         Heartbeat& heartbeat = heartbeats.emplace_back();
         heartbeat.node = take_big_endian(counters, 8);
         heartbeat.counter = take_big_endian(counters, 8);
@@ -181,6 +185,7 @@ public:
         // also frees the session for rows from waiting for the former one.
         if (!session_.is_usable()) {
             cache_ = {};
+            is_prepared_ = false;
             session_.open();
             is_restored_ = is_recovered_to_target(session_.server());
             session_.queue_takeover(number_);
@@ -189,6 +194,9 @@ public:
         if (std::string failure = group_->rows_failure();
             request.heartbeat_node != 0 && !failure.empty()) {
             return {std::move(failure)};
+        }
+        if (!std::exchange(is_prepared_, true)) {
+            prepare();
         }
         return exchange_around_locks(request.on_timeline(session_.timeline()));
     } catch (PostgresError const& error) {
@@ -224,6 +232,19 @@ private:
         server.run();
     }
 
+    // After an error the session must be closed, because it may have some of the statements.
+    void prepare()
+    {
+        Pipeline& server = session_.server();
+        // Without a view of the standbys, the safe assumption is that there is one.
+        char const* const has_standby = session_.access().sees_standbys ? has_standby_sql : "true";
+        server.prepare("heartbeat", heartbeat_sql);
+        server.prepare("read_table",
+                       fmt::format(read_table_sql, is_synchronous_sql, has_standby).c_str());
+        server.prepare("is_synchronous", fmt::format("SELECT {}", is_synchronous_sql).c_str());
+        server.run();
+    }
+
     // After a lock timeout only the heartbeat is repeated, so that a locked document cannot cost
     // this node its lease. The caller sees that its document was not stored, and tries again.
     TableResult exchange_around_locks(TableRequest request)
@@ -242,41 +263,45 @@ private:
         }
     }
 
-    // The standbys are checked before and after the commit, in the same round trip, because a
-    // commit stops waiting without a warning when `synchronous_standby_names` is cleared.
+    // A synchronous standby is checked before and after the commit, because a commit stops waiting
+    // without a warning when `synchronous_standby_names` is cleared. The second check needs a round
+    // trip of its own only if the last heartbeat has not seen that setting.
     TableResult exchange(TableRequest const& request)
     {
         Pipeline& server = session_.server();
-        queue_heartbeat(server, request);
+        server.queue_prepared("heartbeat", {request.heartbeat_node, request.report});
         if (!request.document.empty()) {
             queue_replacement(server, request);
         }
         if (!request.forgotten.empty()) {
             queue_deletions(server, request);
         }
-        cache_.queue_reads(server);
-        server.queue(synchronous_query);
-        server.send();
-        std::string const replication_query =
-            std::string(synchronous_query) + ", " + has_standby_sql;
-        server.queue(session_.access().sees_standbys ? replication_query.c_str()
-                                                     : synchronous_query);
-        std::vector<Pipeline::Rows> const all = server.commit();
-        enum Read : std::size_t { members, heartbeats, before, after, reads };
-        std::span const rows = std::span(all).last(reads);
+        cache_.queue_read(server);
+        bool const checks_after = was_synchronous_;
+        if (checks_after) {
+            server.send();
+            server.queue_prepared("is_synchronous", {});
+        }
+        std::vector<Pipeline::Rows> all = server.commit();
+        Pipeline::Rows const table = all[all.size() - (checks_after ? 2 : 1)];
+        was_synchronous_ = table.number(TableColumn::is_synchronous) != 0;
+        if (was_synchronous_ && !checks_after) {
+            server.queue_prepared("is_synchronous", {});
+            all.push_back(server.run().back());
+        }
         TableResult result{.was_replaced = !request.document.empty() && all[1].count() == 1,
-                           .version = rows[members].number(0),
-                           .document = cache_.update_document(rows[members]),
-                           .heartbeats = cache_.update_heartbeats(rows[heartbeats]),
+                           .version = table.number(TableColumn::version),
+                           .document = cache_.update_document(table),
+                           .heartbeats = cache_.update_heartbeats(table),
                            .timeline = session_.timeline(),
                            .is_restored = is_restored_};
         bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
-        if (waits && rows[before].number(0) != 0 && rows[after].number(0) != 0) {
+        if (waits && was_synchronous_ && all.back().number(0) != 0) {
             result.replication = Replication::synchronous;
-        } else if (!session_.access().sees_standbys) {
-            result.replication = Replication::asynchronous; // the safe assumption
-        } else if (rows[after].number(1) != 0) {
+        } else if (table.number(TableColumn::has_standby) != 0) {
             result.replication = Replication::asynchronous;
+        }
+        if (result.replication == Replication::asynchronous && session_.access().sees_standbys) {
             result.warning =
                 "the PostgreSQL server has standbys, but no synchronous one: a failover would lose "
                 "the last writes of a node that dies with it. Set synchronous_standby_names, and "
@@ -295,7 +320,9 @@ private:
     MemberTableCache cache_;
     std::uint64_t number_ = 0; // the advisory lock that identifies this table's sessions
     bool is_restored_ = false; // see `TableResult::is_restored`
-    bool has_tables_ = true;   // false if a reader has found a store that no cluster has used
+    bool is_prepared_ = false;
+    bool was_synchronous_ = false; // the last heartbeat has seen `synchronous_standby_names`
+    bool has_tables_ = true;       // false if a reader has found a store that no cluster has used
 };
 
 } // namespace

@@ -21,8 +21,8 @@ ServerAccess ServerAccess::probe(Pipeline& server, bool has_seen_timeline)
 {
     auto const offers = [&](char const* sql) { return run_if_offered(server, sql).has_value(); };
     ServerAccess access{.sees_timeline = has_seen_timeline};
-    access.sees_standbys = offers("SELECT EXISTS (SELECT FROM pg_stat_replication),"
-                                  " EXISTS (SELECT FROM pg_replication_slots)");
+    std::string const standbys = "SELECT EXISTS (SELECT FROM pg_stat_replication), ";
+    access.sees_standbys = offers((standbys + has_standby_sql).c_str());
     access.sees_locks =
         offers("SELECT EXISTS (SELECT FROM pg_locks), EXISTS (SELECT FROM pg_stat_activity)");
     // The server checks the privilege although the function is called for no row.

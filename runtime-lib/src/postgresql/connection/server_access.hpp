@@ -17,11 +17,12 @@ std::optional<Pipeline::Rows> run_if_offered(Pipeline& server, char const* sql);
 /// An SQL condition that holds if the server has a standby, even one that is not connected. A role
 /// without special rights sees the rows of these views, but not `sync_state`. The senders of
 /// logical replication and of backups are left out, because their receivers cannot be promoted. A
-/// logical sender is connected to a database, but has no slot while Citus copies a shard.
+/// logical sender is connected to a database, but has no slot while Citus copies a shard. The view
+/// `pg_stat_replication` would copy the status of all sessions, even if there is no sender.
 inline constexpr char const* has_standby_sql = R"(
     EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary)
-    OR EXISTS (SELECT FROM pg_stat_replication sender, pg_stat_get_activity(sender.pid) activity
-               WHERE sender.application_name NOT IN ('pg_basebackup', 'pg_receivewal')
+    OR EXISTS (SELECT FROM pg_stat_get_wal_senders() s, pg_stat_get_activity(s.pid) activity
+               WHERE activity.application_name NOT IN ('pg_basebackup', 'pg_receivewal')
                    AND activity.datid IS NULL))";
 
 /// Lists the internals that a session can use.

@@ -24,6 +24,11 @@ StoredKeys look_up_keys(Pipeline& server, BatchingStore::Requests requests)
     return keys;
 }
 
+bool is_ping(BatchingStore::Request const& request)
+{
+    return request.call == BatchingStore::Call::ping;
+}
+
 } // namespace
 
 void RowServer::add_session_in_doubt(std::uint64_t number)
@@ -77,6 +82,7 @@ void Lane::run(Requests requests)
         read_snapshot(requests);
         return report(requests);
     }
+    has_reached_server_ = false;
     maintain_session();
     bool const wants_retry = wants_retry_.exchange(false);
     if (auto const due = locked_.next_retry(); due && (wants_retry || time_since_boot() >= *due)) {
@@ -142,6 +148,7 @@ try {
     }
     if (context_.watch_log != nullptr && server_->watch.is_check_due()) {
         check_watch();
+        has_reached_server_ = true;
     }
 } catch (PostgresError const& error) {
     if (error.kind() != PostgresError::Kind::locked) {
@@ -305,6 +312,12 @@ void Lane::execute(Requests requests, Locks locks)
     }
     if (!session_.is_open() || requests.empty()) {
         return BatchingStore::fail(requests, session_failure(), false);
+    }
+    // A transaction of pings would only repeat the check that the watch has just made.
+    if (has_reached_server_ && std::ranges::all_of(requests, &is_ping)) {
+        std::ranges::for_each(requests,
+                              [](Request& ping) { ping.list_result = {StoreStatus::done}; });
+        return;
     }
     bool is_in_doubt = false;
     try {

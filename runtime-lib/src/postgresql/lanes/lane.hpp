@@ -166,6 +166,7 @@ private:
     Duration next_attempt_;         // to open a session
     bool may_have_written_ = false; // in the present session
     bool has_just_checked_ = false;
+    bool has_reached_server_ = false; // with a check of the watch, before the present batch
     bool has_begun_snapshot_ = false;
     BatchQueue queue_;
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { ping(); }};

@@ -78,6 +78,32 @@ TEST_CASE("a heartbeat that hangs forever leaks no connection", "[store][timeout
                 "SELECT 1 / (1 - count(*)) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
 }
 
+// Counts the statements in the server's log, which has them after `log_statement = 'all'`.
+int executed_statements(PostgresqlServer const& server, std::string const& name)
+{
+    std::ifstream log(server.host() + "log");
+    int count = 0;
+    for (std::string line; std::getline(log, line);) {
+        count += line.find("LOG:  execute " + name) != line.npos ? 1 : 0;
+    }
+    return count;
+}
+
+TEST_CASE("a heartbeat takes two prepared statements", "[store]")
+{
+    PostgresqlServer const server;
+    auto const store = server.open();
+    server.tell("sql", "ALTER ROLE janus SET log_statement = 'all'"); // for the next session
+    auto const table = store->open_members();
+    int const before = executed_statements(server, "");
+    int const unprepared_before = executed_statements(server, "<unnamed>");
+    for (int i = 0; i < 60; ++i) {
+        REQUIRE(postgresql_clients::exchange_with(*table, {.heartbeat_node = 1}).failure == "");
+    }
+    CHECK(executed_statements(server, "") - before == 120);
+    CHECK(executed_statements(server, "<unnamed>") == unprepared_before);
+}
+
 TEST_CASE("a rejected password is reported, and the store recovers once it is valid", "[store]")
 {
     PostgresqlServer const server;
