@@ -118,9 +118,20 @@ TEST_CASE("an idle node sends heartbeats, and replaces a connection that stays s
     MuteMember other;
     other.sim.pass(janus::milliseconds(3'900));
     CHECK(other.connections == 1);
-    CHECK(other.heartbeats >= 4);
+    CHECK(other.heartbeats == 2);
     other.sim.pass(seconds(3));
     CHECK(other.connections == 2);
+}
+
+TEST_CASE("an idle link between members carries 30 frames a minute each way", "[link]")
+{
+    MuteMember other;
+    for (int i = 0; i < 30; ++i) {
+        other.stream->write(to_frame(Received{0}));
+        other.sim.pass(seconds(2));
+    }
+    CHECK(other.connections == 1);
+    CHECK(other.heartbeats == 30);
 }
 
 TEST_CASE("a frame that arrives slowly keeps its connection open", "[link]")

@@ -7,6 +7,7 @@
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "actor/turn.hpp"
+#include "message/coalesced_pause.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/receiving.hpp"
@@ -18,6 +19,13 @@ namespace janus::detail {
 namespace {
 
 constexpr ActorKind peer_kind{"node", MailboxLimits()};
+
+// The links of all members share one wake-up. Clients may be too many to serve at one instant.
+Duration time_to_heartbeat(PeerContext const& context)
+{
+    return context.is_client_link() ? Link::heartbeat_interval
+                                    : coalesced_pause(context.runtime, Link::heartbeat_interval);
+}
 
 } // namespace
 
@@ -50,7 +58,7 @@ void Peer::joined(std::string address)
 {
     link_.open(std::move(address));
     if (is_member()) {
-        heartbeat_.start(Link::heartbeat_interval);
+        heartbeat_.start(time_to_heartbeat(context_));
     }
 }
 
@@ -135,7 +143,7 @@ Turn Peer::work()
         lost();
     }
     if (heartbeat_.take_fired()) {
-        heartbeat_.start(Link::heartbeat_interval);
+        heartbeat_.start(time_to_heartbeat(context_));
         link_.on_heartbeat_due();
         sender_.drop_expired_asks();
         calls_.check_deadlines();

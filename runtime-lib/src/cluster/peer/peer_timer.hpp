@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include <janus/detail/message/timer.hpp>
+#include <janus/mailbox.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus::detail {
@@ -18,7 +19,7 @@ public:
         if (!is_running_) {
             is_running_ = true;
             disarm(timer_);
-            arm(timer_, cell_, now_milliseconds(cell_) + delay.millis());
+            arm(timer_, cell_, due_after(cell_, delay));
         }
     }
     void stop()

@@ -318,8 +318,12 @@ void Link::on_heartbeat_due()
     if (context_.runtime.should_inject(bugs::sends_no_heartbeats)) {
         return;
     }
-    if (Stream* const working = stream()) {
-        working->write(to_frame(Received{reliable_.received()}));
+    if (auto* const up = std::get_if<Up>(&state_)) {
+        LinkConnection& working = up->connection;
+        working.skips_heartbeat = !working.skips_heartbeat && !context_.is_client_link();
+        if (!working.skips_heartbeat) {
+            working.stream->write(to_frame(Received{reliable_.received()}));
+        }
     }
     if (LinkConnection* const present = connection()) {
         present->silence += heartbeat_interval;

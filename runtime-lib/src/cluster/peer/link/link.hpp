@@ -25,11 +25,14 @@ struct LinkConnection {
     std::uint64_t number = 0; // tells its bytes from those of a connection that it has replaced
     FrameReader reader{};
     bool has_ended = false;
-    Duration silence{}; // since the last byte, in whole heartbeat intervals
+    Duration silence{};           // since the last byte, in whole heartbeat intervals
+    bool skips_heartbeat = false; // in the present interval
 };
 
 class Link {
 public:
+    /// A link between members sends a heartbeat only in every other interval. That allows a delay
+    /// of 3 s, and a member that pauses for longer is evicted anyway.
     static constexpr Duration heartbeat_interval = seconds(1);
     /// A connection is closed after this time without a byte. Several heartbeats fit into it, so
     /// that a lost packet or a short pause of the other node does not close a healthy connection.

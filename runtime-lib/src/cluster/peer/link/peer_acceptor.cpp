@@ -15,7 +15,6 @@ struct PeerAcceptor::Incoming {
     struct Unauthenticated {};
     struct Prober {
         NodeId node;
-        bool has_probed = false; // since the last check for silence
     };
 
     std::uint64_t const number;
@@ -34,26 +33,25 @@ void PeerAcceptor::accept(std::unique_ptr<Stream> stream)
     }
     auto const incoming = std::make_shared<Incoming>(Incoming{peers_.new_number()});
     Stream& accepted = *(unauthenticated_[incoming->number] = std::move(stream));
-    close_when_silent(incoming);
+    peers_.net().after(Link::silence_limit.millis(),
+                       [this, number = incoming->number] { unauthenticated_.erase(number); });
     accepted.read([this, incoming](std::string_view piece) { on_bytes(*incoming, piece); });
 }
 
-// Closes a connection that sends no handshake or no probes, because nothing else would detect that
-// the other machine is gone. A data connection is watched by its Link instead.
-void PeerAcceptor::close_when_silent(std::weak_ptr<Incoming> open)
+// Closes the connections that send no probes, because nothing else would detect that the other
+// machine is gone. A data connection is watched by its Link instead.
+void PeerAcceptor::close_silent_probers_later()
 {
-    peers_.net().after(Link::silence_limit.millis(), [this, open] {
-        std::shared_ptr<Incoming> const incoming = open.lock();
-        if (incoming == nullptr) {
-            return;
+    if (probers_.empty() || std::exchange(is_silence_check_planned_, true)) {
+        return;
+    }
+    peers_.net().after(Link::silence_limit.millis(), [this] {
+        std::erase_if(probers_, [](auto const& entry) { return !entry.second.has_probed; });
+        for (auto& [number, prober] : probers_) {
+            prober.has_probed = false;
         }
-        auto* const prober = std::get_if<Incoming::Prober>(&incoming->role);
-        if (prober != nullptr && std::exchange(prober->has_probed, false)) {
-            close_when_silent(open);
-        } else {
-            unauthenticated_.erase(incoming->number);
-            probers_.erase(incoming->number);
-        }
+        is_silence_check_planned_ = false;
+        close_silent_probers_later();
     });
 }
 
@@ -93,7 +91,8 @@ void PeerAcceptor::read_handshake(Incoming& incoming, bool has_ended)
     if (hello->probes) {
         incoming.role = Incoming::Prober{hello->node};
         incoming.reader.allow(FrameReader::max_probe_frame);
-        probers_[incoming.number] = std::move(stream);
+        probers_[incoming.number] = {std::move(stream)};
+        close_silent_probers_later();
         return reply_to_probes(incoming, false);
     }
     PeerHandle const peer = peers_.directory().of(hello->node).handle;
@@ -190,11 +189,10 @@ std::string PeerAcceptor::reason_to_refuse_client(Hello const& hello) const
 
 void PeerAcceptor::reply_to_probes(Incoming& incoming, bool has_ended)
 {
-    auto& prober = std::get<Incoming::Prober>(incoming.role);
+    auto const& prober = std::get<Incoming::Prober>(incoming.role);
     std::string replies;
     while (std::optional<Frame> const frame = incoming.reader.next()) {
         if (Option<ProbeFrame> const probe = frame->as<ProbeFrame>()) {
-            prober.has_probed = true;
             replies += to_frame(peers_.reply_to_probe(prober.node, *probe));
         }
     }
@@ -202,8 +200,9 @@ void PeerAcceptor::reply_to_probes(Incoming& incoming, bool has_ended)
     auto const stream = probers_.find(incoming.number);
     if (has_ended || incoming.reader.failed()) {
         probers_.erase(incoming.number);
-    } else if (stream != probers_.end()) {
-        stream->second->write(replies);
+    } else if (stream != probers_.end() && !replies.empty()) {
+        stream->second.has_probed = true;
+        stream->second.stream->write(replies);
     }
 }
 

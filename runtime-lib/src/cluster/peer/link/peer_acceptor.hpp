@@ -25,8 +25,12 @@ public:
 
 private:
     struct Incoming;
+    struct ProbeStream {
+        std::unique_ptr<Stream> stream;
+        bool has_probed = true; // since the last check for silence
+    };
 
-    void close_when_silent(std::weak_ptr<Incoming> open);
+    void close_silent_probers_later();
     void on_bytes(Incoming& incoming, std::string_view piece);
     void read_handshake(Incoming& incoming, bool has_ended);
     bool admit(Option<Hello> const& hello, Stream& stream);
@@ -37,7 +41,8 @@ private:
     Peers& peers_;
     // The streams are keyed by `Incoming::number`.
     std::map<std::uint64_t, std::unique_ptr<Stream>> unauthenticated_;
-    std::map<std::uint64_t, std::unique_ptr<Stream>> probers_;
+    std::map<std::uint64_t, ProbeStream> probers_;
+    bool is_silence_check_planned_ = false;
 };
 
 } // namespace janus::detail

@@ -13,6 +13,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
+#include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
@@ -55,7 +56,8 @@ public:
     Behaviour run() override
     {
         while (!host_.is_stopping()) {
-            if (Store* const store = try_to_open_store()) {
+            Store* const store = try_to_open_store();
+            if (store != nullptr) {
                 if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
                     co_return; // Every reminder in such a store was set by this process.
                 }
@@ -73,7 +75,8 @@ public:
                     continue;
                 }
             }
-            auto sleeping = sleep(scan_interval);
+            auto sleeping = sleep(store != nullptr ? coalesced_pause(host_.runtime(), scan_interval)
+                                                   : scan_interval);
             co_await sleeping;
         }
     }

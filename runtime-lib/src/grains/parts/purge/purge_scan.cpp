@@ -6,6 +6,7 @@
 #include <janus/spawn.hpp>
 
 #include "activation/due/due_scan.hpp"
+#include "message/coalesced_pause.hpp"
 #include "parts/purge/row_purge.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
@@ -16,6 +17,8 @@ namespace janus::detail {
 namespace {
 
 constexpr Duration min_purge_interval = seconds(1);
+// A member keeps the remains of a grain for a whole period, so this much more does not matter.
+constexpr Duration max_idle_purge_interval = seconds(16);
 // Pages grow during a backlog, so that the purge keeps up with the scan that expires grains.
 constexpr std::size_t max_purge_page_growth = 16;
 // Each round lists the skipped rows again, so many of them make the rounds rarer.
@@ -46,8 +49,9 @@ public:
                 !purging_.try_notify_once([done = written.callback()] { done(true); });
             Task<> scanning = run_round(is_polled);
             co_await scanning;
-            auto sleeping = sleep(std::clamp(pause_per_skipped_row * round_.skipped,
-                                             min_purge_interval, max_pause()));
+            idle_rounds_ = round_.finished + round_.skipped == 0 ? idle_rounds_ + 1 : 0;
+            auto sleeping =
+                sleep(is_polled ? coalesced_pause(context_.host.runtime(), pause()) : pause());
             co_await sleeping;
             if (!is_polled && round_.finished == 0) {
                 Task<bool> waiting = written.wait(next_deadline());
@@ -71,6 +75,15 @@ private:
     Duration max_pause() const
     {
         return std::max(milliseconds(context_.period.length().millis() / 4), min_purge_interval);
+    }
+
+    Duration pause() const
+    {
+        Duration const when_idle =
+            context_.host.routes != nullptr
+                ? exponential_delay(min_purge_interval, max_idle_purge_interval, idle_rounds_)
+                : min_purge_interval;
+        return std::min(std::max(pause_per_skipped_row * round_.skipped, when_idle), max_pause());
     }
 
     // A store that reports its writes needs no timer while it has no candidate. A simulation would
@@ -199,6 +212,7 @@ private:
     std::int64_t previous_start_ = 0;
     DeadOwners dead_owners_;         // of the previous round and of this one
     std::uint32_t quiet_rounds_ = 0; // since the store last reported a write
+    std::uint32_t idle_rounds_ = 0;  // since a round last found a due row
 };
 
 } // namespace

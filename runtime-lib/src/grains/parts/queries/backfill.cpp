@@ -8,6 +8,7 @@
 #include <janus/spawn.hpp>
 
 #include "activation/due/due_scan.hpp"
+#include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
 #include "store/key_hash.hpp"
@@ -213,7 +214,7 @@ public:
                 Task<> searching = start_passes_for_backlogs(*store, start_due_passes());
                 co_await searching;
             }
-            auto sleeping = sleep(backfill_interval);
+            auto sleeping = sleep(coalesced_pause(host_.runtime(), backfill_interval));
             co_await sleeping;
         }
     }

@@ -10,6 +10,7 @@
 #include "activation/due/due_pacing.hpp"
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
+#include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
@@ -57,7 +58,7 @@ public:
             auto sleeping =
                 sleep(has_advanced ? std::min((now() - start) * condition_scan_pause_factor,
                                               condition_scan_interval)
-                                   : condition_scan_interval);
+                                   : coalesced_pause(host_.runtime(), condition_scan_interval));
             co_await sleeping;
         }
     }
