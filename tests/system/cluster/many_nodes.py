@@ -3,9 +3,7 @@
 Grows a cluster on PostgreSQL to NODES processes, kills three in ten, restarts some, and shrinks it.
 No acknowledged write and no reminder may be lost. It needs an optimised build and two cores. A busy
 machine may stall and evict any node, so the test waits for results and only prints the times.
-
-NODES is 100 by default, or 72 with fewer than four cores. The probes of 100 nodes alone saturate
-two cores. Leases then keep lapsing, and the calls may not get through in time.
+NODES is 100 by default.
 """
 
 import contextlib
@@ -23,8 +21,7 @@ from nodes import ANY_PORT, Node, configure
 from postgresql import Server
 from processes import attempt, expect, expect_equal, wait_until
 
-DEFAULT_SIZE = 100 if len(os.sched_getaffinity(0)) >= 4 else 72
-SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else DEFAULT_SIZE
+SIZE = int(sys.argv[1]) if len(sys.argv) > 1 else 100
 STEP_TIMEOUT = 900  # seconds for each step
 WAVE = 6  # nodes join one at a time, so starting more of them together would only add load
 CELLS = 1000

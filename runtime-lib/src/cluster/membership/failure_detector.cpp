@@ -10,12 +10,15 @@ namespace {
 
 // A little less than two ticks, so that a probe is sent at every second tick.
 constexpr Duration probe_interval = milliseconds(450);
+// A settled member whose probe is older than this cannot be left out of a round, because it would
+// then have no probe for more than a second, and its replies are relied on for only 1.5 s.
+constexpr Duration max_skipped_age = milliseconds(600);
 constexpr Duration redial_interval = milliseconds(200);
-// Five probes in a row may be lost before a grant expires.
+// Five rounds of probes in a row may be lost before a lease lapses.
 constexpr Duration grant_duration = seconds(3);
 // The receiver of a grant counts less, which allows each clock to drift by 1 %.
 constexpr Duration usable_grant_duration = milliseconds(2'900);
-// What a reply says is relied on for three probes.
+// What a reply says is relied on for three rounds of probes.
 constexpr Duration reply_lifetime = milliseconds(1'500);
 // A removed member may grant leases until its own has lapsed, and such a grant lasts for 3 s more.
 constexpr Duration removed_member_counts = seconds(5);
@@ -95,6 +98,7 @@ void FailureDetector::tick()
     bool const is_announcer = std::exchange(announces_view_, false) || is_small_cluster();
     bool const is_active = owner_.view().is_active(self_);
     has_been_active_ = has_been_active_ || is_active;
+    std::vector<Contact*> settled;
     for (auto& [id, contact] : contacts_) {
         if (was_suspended) {
             contact.watched_since = now();
@@ -106,15 +110,43 @@ void FailureDetector::tick()
         }
         bool const needs_reply = contact.received_grant_until < now() ||
                                  (!is_active && now() - contact.confirmed_at >= reply_lifetime);
-        bool const is_probe_due = (has_new_view && is_announcer) ||
-                                  now() - contact.probed_at >= probe_interval ||
+        bool const must_announce = has_new_view && is_announcer;
+        bool const is_probe_due = must_announce || now() - contact.probed_at >= probe_interval ||
                                   (needs_reply && contact.heard_at >= contact.probed_at);
-        if (contact.connection->is_open() && is_probe_due) {
+        if (is_active && !is_small_cluster() && !must_announce && is_settled(contact)) {
+            settled.push_back(&contact);
+        } else if (contact.connection->is_open() && is_probe_due) {
             send_probe(contact);
         } else if (contact.connection->is_closed() &&
                    now() - contact.dialled_at >= redial_interval) {
             contact.dialled_at = now();
             contact.connection->dial();
+        }
+    }
+    if (now() - probed_settled_at_ >= probe_interval) {
+        probed_settled_at_ = now();
+        probe_settled(std::move(settled));
+    }
+}
+
+// Returns whether the member's reply to the last probe has shown that all is well.
+bool FailureDetector::is_settled(Contact const& contact) const
+{
+    return contact.connection->is_open() && contact.is_active && !contact.has_vote &&
+           contact.timeline == owner_.timeline_of_view() &&
+           contact.received_grant_until == contact.probed_at + usable_grant_duration;
+}
+
+// Each round renews the grants of a majority, beginning with the oldest. The lease and the time
+// until an eviction depend only on that majority, and so they are as if all members had been
+// probed.
+void FailureDetector::probe_settled(std::vector<Contact*> settled)
+{
+    std::size_t const needed_grants = (contacts_.size() + 1) / 2;
+    std::ranges::stable_sort(settled, {}, &Contact::probed_at);
+    for (std::size_t i = 0; i < settled.size(); ++i) {
+        if (i < needed_grants || now() - settled[i]->probed_at > max_skipped_age) {
+            send_probe(*settled[i]);
         }
     }
 }
@@ -191,6 +223,10 @@ ProbeFrame FailureDetector::reply_to(NodeId prober, ProbeFrame const& probe)
     bool const reads_table = probe.reaches_store && probe.timeline == owner_.timeline_of_view();
     ProbeFrame reply = make_frame(should_send_view(probe.view, reads_table));
     reply.sent = probe.sent;
+    // A settled member's next reply may be a second away.
+    if (contact != nullptr && probe.timeline != reply.timeline && probe.timeline != no_timeline) {
+        contact->timeline = probe.timeline;
+    }
     if (contact == nullptr || probe.view_digest != view_digest_) {
         return reply;
     }

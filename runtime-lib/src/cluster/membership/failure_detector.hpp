@@ -1,8 +1,8 @@
 #pragma once
-// FailureDetector probes every other member twice a second on behalf of one member. A reply may
-// carry a lease grant, which means "I will not vote against you for 3 s". A member serves only
-// while it has grants from a majority, and evicting it takes the votes of half the members, so an
-// evicted member has already stopped serving (docs/internals/membership.md).
+// FailureDetector probes the other members on behalf of one member. A reply may carry a lease
+// grant, which means "I will not vote against you for 3 s". A member serves only while it has
+// grants from a majority, and evicting it takes the votes of half the members, so an evicted member
+// has already stopped serving (docs/internals/membership.md).
 
 #include <map>
 #include <memory>
@@ -60,7 +60,7 @@ public:
     bool have_all_replied_since(BootTime start) const;
     // Returns whether another member has recently reported that it reaches the store.
     bool does_peer_reach_store() const;
-    // Returns whether the last reply of some member has named another timeline than this node's.
+    // Returns whether some member has last named another timeline than this node's.
     bool is_peer_on_other_timeline() const;
 
     // Decides to vote against the members that are silent, which ends their lease grants.
@@ -84,7 +84,7 @@ private:
         bool is_active = false;
         bool has_vote = false;                // the table may hold this node's vote against it
         std::uint64_t view_version = 0;       // as it last reported
-        std::uint64_t timeline = no_timeline; // the timeline in its last reply
+        std::uint64_t timeline = no_timeline; // the timeline that it last named
         BootTime dialled_at;
         BootTime probed_at;
         BootTime heard_at;         // when the last probe that it replied to was sent
@@ -100,6 +100,8 @@ private:
     Contact* find(NodeId member);
     void update_contacts();
     void add_contact(Member const& member);
+    bool is_settled(Contact const& contact) const;
+    void probe_settled(std::vector<Contact*> settled);
     void send_probe(Contact& contact);
     void on_reply(NodeId member, ProbeFrame const& reply);
     void on_lost(NodeId member);
@@ -118,6 +120,7 @@ private:
     std::map<NodeId, Contact> contacts_;
     std::vector<BootTime> removals_; // when members that counted were removed
     BootTime ticked_at_;
+    BootTime probed_settled_at_;
     std::uint64_t view_digest_ = 0;           // as of the last tick
     std::set<std::uint64_t> looked_up_views_; // the digests for which the table was read early
     bool has_been_active_ = false;

@@ -106,7 +106,7 @@ public:
         peers.listen(describe_node(number).address.to_std());
         membership.add_listener(*this);
         net->after(static_cast<std::int64_t>(cluster.random_.below(max_delay_ms)),
-                   [this] { membership.start(); });
+                   [this, &totals = cluster.totals_] { start(totals); });
     }
 
     NodeClock clock;
@@ -123,6 +123,14 @@ public:
     bool has_left = false;
 
 private:
+    void start(Totals& totals)
+    {
+        membership.start();
+        peers.reply_to_probe = [&totals, reply = peers.reply_to_probe](auto const&... arguments) {
+            ++totals.probes;
+            return reply(arguments...);
+        };
+    }
     void on_view_changed(ViewChange const& change) override
     {
         if (peers.self() != change.self) {

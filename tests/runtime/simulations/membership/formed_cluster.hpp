@@ -30,6 +30,7 @@ public:
         std::uint64_t swaps = 0; // attempts to replace the document
         std::uint64_t won_swaps = 0;
         std::uint64_t document_bytes = 0; // of the documents that were new to their readers
+        std::uint64_t probes = 0;
         std::uint64_t probe_bytes = 0;
         std::uint64_t lapses = 0; // how often a node has lost its lease without being asked to
     };

@@ -76,6 +76,34 @@ void idle(Settings const& settings)
     run.run_for(seconds(2));
     auto const totals = run.report("nothing happens", seconds(2));
     require(totals.swaps == 0 && totals.lapses == 0, "an idle cluster has changed");
+
+    // Each node sends a heartbeat once a second, and probes a majority twice a second. The fastest
+    // clock begins one more of each.
+    constexpr std::uint64_t duration_s = 10;
+    run.run_for(seconds(duration_s));
+    auto const later = run.report("  for longer", seconds(duration_s));
+    std::uint64_t const probed = run.size > 9 ? run.size / 2 : run.size - 1;
+    require(later.requests <= run.size * (duration_s + 1), "an idle node sends too many requests");
+    require(later.probes <= run.size * probed * (2 * duration_s + 1),
+            "an idle node sends too many probes");
+}
+
+// A node is evicted 3 s after its last round of probes, and rounds are half a second apart.
+void detection(Settings const& settings)
+{
+    Run run(settings);
+    janus::detail::SeededRandom random(settings.seed);
+    run.run_for(milliseconds(static_cast<std::int64_t>(random.below(1'000))));
+    run.freeze(1, seconds(2));
+    run.run_for(milliseconds(4'000 + static_cast<std::int64_t>(random.below(1'000))));
+    require(run.report("1 pauses for 2 s", seconds(2)).swaps == 0,
+            "a short pause has cost a write");
+
+    run.crash(1, true);
+    Duration const time = run.run_until("the node is evicted", milliseconds(4'500),
+                                        [&] { return run.view().count(Member::dead) == 1; });
+    run.report("  and then crashes", time);
+    require(time > milliseconds(2'400), "a node was evicted early");
 }
 
 void crash(Settings const& settings)
@@ -260,6 +288,7 @@ void growth(Settings const& settings)
 using Scenario = void (*)(Settings const&);
 std::vector<std::pair<std::string_view, Scenario>> const scenarios{
     {"idle", &idle},
+    {"detection", &detection},
     {"crash", &crash},
     {"majority", &crash_of_majority},
     {"partition", &partition},
