@@ -1,5 +1,7 @@
 #include "commit/grain_state.hpp"
 
+#include <climits>
+
 #include <janus/codec.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/error.hpp>
@@ -10,6 +12,13 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Hidden fields are encoded in the order of their ranks, before or after the grain's own fields.
+constexpr int rank_of_own_fields = 0;
+
+} // namespace
+
 std::string GrainState::encoded()
 {
     return encode(Bookkeeping::included);
@@ -18,13 +27,19 @@ std::string GrainState::encoded()
 std::string GrainState::encode(Bookkeeping bookkeeping)
 {
     StateWriter writer;
-    object->encode(writer);
-    std::size_t const own_size = writer.bytes().size();
-    for (auto const& field : hidden) {
-        if (bookkeeping == Bookkeeping::included || !field->is_bookkeeping()) {
-            field->write(writer);
+    auto next = hidden.begin();
+    auto const write_hidden_fields_below = [&](int rank) {
+        for (; next != hidden.end() && next->rank < rank; ++next) {
+            if (bookkeeping == Bookkeeping::included || !next->object->is_bookkeeping()) {
+                next->object->write(writer);
+            }
         }
-    }
+    };
+    write_hidden_fields_below(rank_of_own_fields);
+    std::size_t const own_begin = writer.bytes().size();
+    object->encode(writer);
+    std::size_t const own_end = writer.bytes().size();
+    write_hidden_fields_below(INT_MAX);
     if (writer.failed()) {
         throw EscapedError(
             Error("StorageFailed",
@@ -33,9 +48,11 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
     if (unknown.is_empty()) {
         return writer.take();
     }
-    std::string_view const own = std::string_view(writer.bytes()).substr(0, own_size);
+    std::string bytes = writer.take();
+    std::string_view const own = std::string_view(bytes).substr(own_begin, own_end - own_begin);
     follow_or_refuse(unknown, own, types);
-    return with_unknown_fields(own, unknown.fields()) + writer.bytes().substr(own_size);
+    bytes.replace(own_begin, own.size(), with_unknown_fields(own, unknown.fields()));
+    return bytes;
 }
 
 UnknownFields const& GrainState::unknown_fields()

@@ -14,7 +14,9 @@ struct GrainType;
 
 class PostState final : public HiddenField {
 public:
-    static constexpr int rank = 20;
+    /// The field comes first in the row, because it often changes alone, and PostgreSQL does not
+    /// log the unchanged end of a row.
+    static constexpr int rank = -10;
 
     PostState() = default;
     explicit PostState(StoredPosts stored);

@@ -11,6 +11,7 @@
 #include "commit/commit.hpp"
 #include "commit/grain_session.hpp"
 #include "commit/grain_state.hpp"
+#include "delivery/stored_posts.hpp"
 
 namespace janus::detail {
 
@@ -29,6 +30,14 @@ std::string encode_own_fields(GrainState const& state)
     state.object->encode(writer);
     bool const is_refused = unknown.follow(writer.bytes()).has_value();
     return is_refused ? writer.take() : with_unknown_fields(writer.bytes(), unknown.fields());
+}
+
+// The posts precede the grain's own fields, and all other hidden fields follow them.
+bool has_own_fields(std::string_view row, std::string_view fields)
+{
+    FieldCursor cursor(row);
+    std::optional<EncodedPart> const first = cursor.next();
+    return (first && first->tag == StoredPosts::tag ? cursor.rest() : row).starts_with(fields);
 }
 
 std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
@@ -88,7 +97,7 @@ void StateCheck::on_restore(GrainContext const& grain, GrainState& state, StoreR
     }
     std::string const fields = encode_own_fields(state);
     // A row that needs defaults or a schema migration stands for the fields that it has yielded.
-    row_copy(grain) = {.bytes = row.bytes.starts_with(fields) ? row.bytes : fields,
+    row_copy(grain) = {.bytes = has_own_fields(row.bytes, fields) ? row.bytes : fields,
                        .write_id = row.write_id,
                        .budget_bytes = initial_check_budget_bytes};
     lock_.lock();
@@ -151,7 +160,7 @@ void StateCheck::compare_with_row(GrainContext const& grain, GrainState& state, 
     std::string fields = encode_own_fields(state);
     std::string stored = row.bytes;
     fold_changes(stored);
-    if (!stored.starts_with(fields)) { // reminders and posts follow the fields
+    if (!has_own_fields(stored, fields)) {
         StateDifference difference(fields, stored);
         state.object->show(difference);
         report(grain, difference.field, "it has not stored");

@@ -164,26 +164,28 @@ struct StoredWorkflow {
     /// Returns the history, the oldest step first.
     std::vector<PastStep> past_steps() const;
 
+    /// The fields that seldom change come last, because PostgreSQL does not log the unchanged end
+    /// of a row.
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        archive& stored_field("started_at", started_at, "#1");
-        archive& stored_field("ended_at", ended_at, "#2");
-        archive& stored_field("run", run, "#3");
         archive& stored_field("counter", counter, "#4");
-        archive& stored_field("is_cancelled", is_cancelled, "#5");
         archive& stored_field("step", step, "#6");
-        archive& stored_field("stuck", stuck, "#7");
-        archive& stored_field("error", error, "#8");
-        archive& stored_field("joiners", joiners, "#9");
         archive& stored_field("history", history, "#10");
-        archive& stored_field("trace", trace, "#11");
-        archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
-        archive& stored_field("start_post", start_post, "#13");
-        archive& stored_field("effect_counts", effect_counts, "#14");
         archive& stored_field("variables", variables, "#15");
-        archive& stored_field("set_aside", set_aside, "#16");
+        archive& stored_field("effect_counts", effect_counts, "#14");
         archive& stored_field("deferred", deferred, "#17");
+        archive& stored_field("stuck", stuck, "#7");
+        archive& stored_field("ended_at", ended_at, "#2");
+        archive& stored_field("error", error, "#8");
+        archive& stored_field("is_cancelled", is_cancelled, "#5");
+        archive& stored_field("ignored_cancellations", ignored_cancellations, "#12");
+        archive& stored_field("joiners", joiners, "#9");
         archive& stored_field("refused_starts", refused_starts, "#18");
+        archive& stored_field("set_aside", set_aside, "#16");
+        archive& stored_field("start_post", start_post, "#13");
+        archive& stored_field("trace", trace, "#11");
+        archive& stored_field("run", run, "#3");
+        archive& stored_field("started_at", started_at, "#1");
         newer.serialize_with(archive);
     }
 };
