@@ -109,7 +109,8 @@ bool CallQueue::accept(Envelope& request, bool may_stay)
     return true;
 }
 
-// The row keeps its time, and setting the time costs the store a statement.
+// Setting the time costs the store a statement, which can only lower it. The purge does not raise
+// the time while the grain is active.
 void CallQueue::add_to_commit(Commit& commit)
 {
     if (!commit.row) {
@@ -117,7 +118,10 @@ void CallQueue::add_to_commit(Commit& commit)
     }
     auto const* const field = state().hidden.find<ReplyState>();
     std::int64_t const time = field != nullptr ? field->next_expiry() : 0;
-    if (std::exchange(written_purge_at_, time) != time) {
+    if (time == 0) {
+        written_purge_at_ = 0; // the row may be erased
+    } else if (written_purge_at_ == 0 || time < written_purge_at_) {
+        written_purge_at_ = time;
         commit.row->purge_at = earliest_due_time(commit.row->purge_at, time);
     }
 }
