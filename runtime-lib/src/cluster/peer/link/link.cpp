@@ -425,6 +425,9 @@ void Link::flush()
     if (reliable_.unwritten() != 0 || is_ack_due ||
         reliable_.bytes_to_ack() >= ClusterThresholds::large_write_bytes()) {
         reliable_.flush(*working);
+        if (ack_timer_.is_running()) {
+            ack_timer_.stop(); // it would wake the node with nothing left to acknowledge
+        }
     } else if (reliable_.bytes_to_ack() != 0) {
         ack_timer_.start(ack_delay);
     }
