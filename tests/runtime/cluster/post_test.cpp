@@ -9,6 +9,7 @@
 
 #include "../sim/sample_cluster.hpp"
 #include "activation/grain_host.hpp"
+#include "codec/encoded_fields.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/post_state.hpp"
@@ -45,6 +46,11 @@ struct Wallets : Cluster {
             janus::Result<void> const result = co_await asking;
             CHECK(result.is_ok());
         });
+    }
+    // Afterwards, no outbox is cleaned for almost 200 ms.
+    void pass_cleaning_tick()
+    {
+        pass(janus::milliseconds(202 - runtime().elapsed_milliseconds() % 200));
     }
     janus::StoreRow row_of(std::int64_t key)
     {
@@ -125,6 +131,64 @@ TEST_CASE("a receiver forgets senders that posted once, also across hibernation"
         CHECK(wallets.marks_of(0) == 1);
     }
     CHECK(wallets.row_of(0).etag == 12);
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("the senders of a node clean their outboxes together", "[cluster]")
+{
+    Wallets wallets(1, "none");
+    wallets.pass_cleaning_tick();
+    constexpr std::int64_t payers = 12;
+    for (std::int64_t payer = 1; payer < 2 * payers; payer += 2) {
+        wallets.pay(WalletMsg::credited, payer, payer + 100);
+        wallets.pass(janus::milliseconds(5));
+    }
+    wallets.pass(janus::milliseconds(500));
+    std::set<std::int64_t> times;
+    for (std::int64_t payer = 1; payer < 2 * payers; payer += 2) {
+        janus::StoreRow const row = wallets.row_of(payer);
+        CHECK(row.etag == 2);
+        CHECK(row.next_reminder == 0);
+        times.insert(row.stored_at);
+    }
+    CHECK(times.size() == 1);
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("cleaning an outbox changes only the first field of the row", "[cluster]")
+{
+    Wallets wallets(1, "none");
+    wallets.pass_cleaning_tick();
+    auto const after_first_field = [&] {
+        std::string const bytes = wallets.row_of(1).bytes;
+        janus::detail::FieldCursor fields(bytes);
+        CHECK(fields.next()->tag == janus::detail::StoredPosts::tag);
+        return std::string(fields.rest());
+    };
+    wallets.pay(WalletMsg::credited);
+    wallets.pass(janus::milliseconds(100));
+    REQUIRE(wallets.row_of(1).etag == 1);
+    std::string const before = after_first_field();
+    wallets.pass(janus::milliseconds(400));
+    REQUIRE(wallets.row_of(1).etag == 2);
+    CHECK(after_first_field() == before);
+    CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("a write that follows a post soon also cleans the outbox", "[cluster]")
+{
+    Wallets wallets(1, "none");
+    wallets.pass_cleaning_tick();
+    wallets.pay(WalletMsg::credited);
+    wallets.pass(janus::milliseconds(100));
+    wallets.world.node(0).run([]() -> janus::Task<> {
+        auto asking = Wallet::at(1).ask(WalletMsg{.is_deposit = true, .serial = 1}.packed());
+        janus::Result<void> const result = co_await asking;
+        CHECK(result.is_ok());
+    });
+    wallets.pass(janus::seconds(3));
+    CHECK(wallets.row_of(1).etag == 2);
+    CHECK(wallets.row_of(1).next_reminder == 0);
     CHECK(wallets.finish() == "");
 }
 

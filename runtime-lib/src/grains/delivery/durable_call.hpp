@@ -25,5 +25,7 @@ bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& 
 /// outbox.
 void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
                               TurnOutcome const& outcome);
+/// Returns true if the grain is a workflow that has ended.
+bool workflow_has_ended(GrainActivation const& grain);
 
 } // namespace janus::detail

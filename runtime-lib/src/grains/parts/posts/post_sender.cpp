@@ -11,11 +11,20 @@ namespace janus::detail {
 namespace {
 
 // A handled post may stay in the outbox, because delivering it again is harmless. It is removed by
-// the next write, or after this time by a write of its own.
+// the next write, or else by a write of its own. A grain that posts often waits for this time.
 constexpr Duration outbox_cleaning_interval = seconds(1);
+// The grains of a node make those writes at multiples of this time, so that they share a
+// transaction. The scan for due rows leaves a row alone for as long.
+constexpr Duration outbox_cleaning_tick = milliseconds(200);
 constexpr Duration sequence_pacing_interval = milliseconds(100);
 // So many sequences start in each interval even if the store is overloaded.
 constexpr std::size_t min_sequences_per_interval = 8;
+
+Duration cleaning_tick_after(Duration time)
+{
+    std::int64_t const tick_ms = outbox_cleaning_tick.millis();
+    return milliseconds((time.millis() / tick_ms + 1) * tick_ms);
+}
 
 } // namespace
 
@@ -126,25 +135,35 @@ void PostSender::clean_up()
     }
 }
 
-// A grain that seldom posts gains nothing by waiting. It would only stay in memory, be found by the
-// scan for due rows, and keep its marks in the rows of its receivers.
+bool PostSender::only_awaits_cleaning() const
+{
+    StoredPosts const& stored = state_.stored();
+    return !expects_post_ && stored.recover_at != 0 &&
+           stored.outbox.len() == std::ssize(progress_.handled);
+}
+
+// A grain that seldom posts waits only for the next tick, because it meanwhile stays in memory and
+// keeps its marks in the rows of its receivers. It does not wait at all on a busy node, whose
+// writes share their transactions anyway, or if the scan for due rows may be waiting for its row.
 void PostSender::clean_up_if_due()
 {
     StoredPosts const& stored = state_.stored();
     if (progress_.handled.empty() && (!stored.outbox.is_empty() || stored.recover_at == 0)) {
         return;
     }
-    if (!expects_post_ && stored.outbox.len() == std::ssize(progress_.handled)) {
-        clean_up();
-    } else if (!cleaning_) {
-        cleaning_.emplace(grain_.cell(), outbox_cleaning_interval);
-    } else if (cleaning_->has_ended()) {
-        Duration const left = last_post_at_ + outbox_cleaning_interval - grain_.now();
-        if (left > Duration()) {
-            cleaning_.emplace(grain_.cell(), left);
-        } else {
-            clean_up();
-        }
+    Duration const now = grain_.now();
+    bool const is_done = only_awaits_cleaning();
+    bool const has_waited = cleaning_ && cleaning_->has_ended();
+    if (is_done ? has_waited || grain_.runtime().awaits_many() ||
+                      stored.recover_at <= wall_time(grain_).millis()
+                : has_waited && now >= last_post_at_ + outbox_cleaning_interval) {
+        return clean_up();
+    }
+    Duration const wait_from = has_waited ? last_post_at_ : now;
+    Duration const tick = cleaning_tick_after(is_done ? now : wait_from + outbox_cleaning_interval);
+    if (!cleaning_ || has_waited || tick < cleaning_at_) {
+        cleaning_at_ = tick;
+        cleaning_.emplace(grain_.cell(), tick - now);
     }
 }
 

@@ -21,6 +21,8 @@ public:
 
     /// Reports that the running turn has added a post.
     void on_post();
+    /// Reports that the grain is unlikely to post again, however often it has so far.
+    void expect_no_post() { expects_post_ = false; }
     /// Starts to deliver the new posts of the outbox, and takes in the receipts. Call it just
     /// before a commit, which releases the deliveries.
     void poll();
@@ -29,6 +31,8 @@ public:
     std::vector<PostNumber> take_returned() { return std::exchange(progress_.returned, {}); }
     /// Removes the handled posts from the outbox, which makes a commit necessary.
     void remove_handled();
+    /// Returns true if all posts are handled, no other is expected, and the row is still due.
+    bool only_awaits_cleaning() const;
     /// Does what `remove_handled` does, and cancels the recovery if the outbox is then empty.
     void clean_up();
     /// The report is valid only after the next commit.
@@ -60,6 +64,7 @@ private:
     bool expects_post_ = false;        // another post is likely to come soon, and to cause a write
     Duration last_post_at_;
     std::optional<Countdown> cleaning_;
+    Duration cleaning_at_; // when `cleaning_` ends
 };
 
 } // namespace janus::detail

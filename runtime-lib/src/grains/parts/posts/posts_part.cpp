@@ -164,7 +164,14 @@ void PostsPart::before_commit()
     bool const sends = may_send() && !grain_.host().is_stopping();
     if (sends) {
         EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
+        if (workflow_has_ended(grain_)) {
+            posts.sender.expect_no_post();
+        }
         posts.sender.poll();
+        if (posts.sender.only_awaits_cleaning() &&
+            grain_.incarnation().state().has_changed(Moment::mid_turn)) {
+            posts.sender.clean_up(); // the row is about to be written anyway
+        }
         // A post that has been chosen was checked against the marks as they are now.
         if (!posts.receiver.has_turn()) {
             posts.pruning.poll();

@@ -503,6 +503,12 @@ void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
     }
 }
 
+bool workflow_has_ended(GrainActivation const& grain)
+{
+    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
+    return active != nullptr && active->instance.stored().has_ended();
+}
+
 bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice)
 {
     ActiveWorkflow* const active = WorkflowPart::active_in(grain);
