@@ -29,6 +29,10 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace sign-in"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_sign_in.py")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace writes"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_writes.py")
+set_tests_properties("${JANUS_TEST_PREFIX}examples/marketplace writes" PROPERTIES
+  SKIP_RETURN_CODE 77)
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace simulated"
     COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
