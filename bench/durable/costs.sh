@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures the CPU time of each durable operation, as a multiple of a plain write in the same round.
 # The time includes the program's shutdown and the PostgreSQL server.
-#   [OPERATIONS=N] [WORKLOADS="NAME..."] costs.sh BUILD [--rounds N] [--json FILE]
+#   [OPERATIONS=N] [WORKLOADS="NAME..."] [ENGINE=NAME] costs.sh BUILD [--rounds N] [--json FILE]
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
@@ -26,6 +26,7 @@ cd "$work"
 declare -A store=([SQLite]=store.db [PostgreSQL]="postgresql:///postgres?user=janus&host=$work")
 engines=(SQLite)
 ! postgresql start || engines+=(PostgreSQL)
+[[ -z ${ENGINE:-} ]] || engines=("$ENGINE")
 
 has_no_sessions() { ! pgrep -P "$1" -f 'janus|defunct' >/dev/null; } # POSTMASTER
 

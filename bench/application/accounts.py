@@ -1,0 +1,208 @@
+"""The parts `go` and `indexes` of `./dev bench application`, which run accounts.jan."""
+
+import asyncio
+import collections
+import functools
+import itertools
+import random
+import time
+
+from nodes import fetch
+from processes import expect, expect_equal, wait_until
+from servers import Service, start_janus
+
+FIRST_ACCOUNT = 10_000_000  # all numbers have eight digits
+HOT_ACCOUNTS = 1000
+CONNECTIONS = 64
+LOW_RATE = 200  # requests per second
+# The seconds after the last request in which the deposits, and the clean-up of the posts, count.
+TRANSFER_TAIL = 1.5
+MORE_TYPES = 30
+
+
+class Bank:
+    """Remembers the balances that one database must have, and which accounts are still cold."""
+
+    def __init__(self, database, rows):
+        self.database = database
+        self.changes = collections.Counter()  # each stored account begins with a balance of 1
+        numbers = range(FIRST_ACCOUNT, FIRST_ACCOUNT + rows)
+        self.hot = numbers[:HOT_ACCOUNTS]
+        self._cold = random.sample(numbers[HOT_ACCOUNTS:], rows - HOT_ACCOUNTS)
+
+    def draw(self, kind, count):
+        """Returns pairs of accounts. No account is both the first of a pair and the second."""
+        if kind == "hot":
+            halves = self.hot[0::2], self.hot[1::2]
+            return [tuple(map(random.choice, halves)) for _ in range(count)]
+        expect(len(self._cold) >= 2 * count, "the cold accounts are used up; raise --rows")
+        return [(self._cold.pop(), self._cold.pop()) for _ in range(count)]
+
+    def check(self, service, accounts):
+        for first in range(0, len(accounts), HOT_ACCOUNTS):
+            part = accounts[first : first + HOT_ACCOUNTS]
+            total = fetch(service.url + "/total", " ".join(map(str, part)))
+            expect_equal(int(total), sum(1 + self.changes[account] for account in part))
+
+
+def create_go_bank(postgresql, rows):
+    database = postgresql.new_database()
+    database.sql(
+        "CREATE TABLE accounts (id bigint PRIMARY KEY, balance bigint) WITH (fillfactor = 70);"
+        f"INSERT INTO accounts SELECT {FIRST_ACCOUNT} + n, 1 FROM generate_series(0, {rows - 1}) n;"
+        "VACUUM ANALYZE"
+    )
+    return Bank(database, rows)
+
+
+def create_janus_bank(postgresql, program, rows):
+    """Stores one account, and copies its row with other digits in the key, which is quick."""
+    database = postgresql.new_database()
+    with start_janus(database, program) as service:
+        fetch(f"{service.url}/write/{FIRST_ACCOUNT}")
+        await_indexes(database)
+    columns = database.sql(
+        "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute"
+        " WHERE attrelid = 'janus_grains'::regclass AND attnum > 0 AND NOT attisdropped"
+        " AND attgenerated = '' AND attname <> 'key'"
+    )
+    place = f"position('{FIRST_ACCOUNT}'::bytea IN key)"
+    database.sql(
+        f"INSERT INTO janus_grains (key, {columns}) SELECT"
+        f" overlay(key PLACING ({FIRST_ACCOUNT} + copy)::text::bytea FROM {place}), {columns}"
+        f" FROM janus_grains, generate_series(1, {rows - 1}) copy WHERE {place} > 0;"
+        "VACUUM ANALYZE"
+    )
+    return Bank(database, rows)
+
+
+def await_indexes(database):
+    """Waits until the program has built no index for a second, and returns their number."""
+    query = (
+        "SELECT count(*), bool_and(indisvalid) FROM pg_index JOIN pg_class c ON c.oid = indrelid"
+        " WHERE relkind = 'r' AND relnamespace <> 'pg_catalog'::regnamespace"
+    )
+    seen = [None]
+
+    def is_steady():
+        seen.append(database.sql(query))
+        return seen[-1] == seen[-2] and seen[-1].endswith("t")
+
+    wait_until(is_steady, "the indexes are built", interval=1)
+    return int(seen[-1].partition("|")[0])
+
+
+async def send_requests(service, bank, operation, pairs, rate):
+    """Returns the CPU microseconds of a request. Without a rate, all connections stay busy."""
+    connections = [await service.connect(number) for number in range(CONNECTIONS)]
+    delays = sorted(random.uniform(0, len(pairs) / rate) if rate else 0 for _ in pairs)
+    requests = zip(delays, pairs)
+
+    async def send_share(connection):
+        for delay, (account, payee) in requests:
+            if rate:
+                await asyncio.sleep(before.seconds + delay - time.monotonic())
+            if operation == "read":
+                _, balance = await connection.request(f"GET /read/{account}")
+                expect_equal(int(balance), 1 + bank.changes[account])
+            elif operation == "write":
+                await connection.request(f"GET /write/{account}")
+                bank.changes[account] += 1
+            else:
+                await connection.request(f"GET /transfer/{account}/{payee}")
+                bank.changes[account] -= 1
+                bank.changes[payee] += 1
+
+    before = service.usage()
+    await asyncio.gather(*map(send_share, connections))
+    await asyncio.sleep(TRANSFER_TAIL if operation == "transfer" else 0)
+    after = service.usage()
+    for connection in connections:
+        connection.close()
+    # The latest deposits are checked first, so that they cannot arrive during the check.
+    for side in {"read": [], "write": [0], "transfer": [1, 0]}[operation]:
+        bank.check(service, list(dict.fromkeys(pair[side] for pair in reversed(pairs))))
+    return (after.cpu_seconds - before.cpu_seconds) * 1e6 / len(pairs)
+
+
+def measure_requests(service, bank, busy_requests):
+    """Returns the CPU microseconds of each kind of request, and stops the service."""
+    figures = {}
+    with service:
+        warm_up = [(account, None) for account in bank.hot] + bank.draw("cold", CONNECTIONS)
+        for operation in "read", "write":
+            asyncio.run(send_requests(service, bank, operation, warm_up, 0))
+        loads = {f"{LOW_RATE}/s": (LOW_RATE, busy_requests // 16), "busy": (0, busy_requests)}
+        # Transfers come last, so that no other request pays for their late work.
+        for operation, load, kind in itertools.product(
+            ["read", "write", "transfer"], loads, ["hot", "cold"]
+        ):
+            rate, count = loads[load]
+            sending = send_requests(service, bank, operation, bank.draw(kind, count), rate)
+            figures[f"{kind} {operation}, {load}"] = asyncio.run(sending)
+    return figures
+
+
+def compare_with_go(bench):
+    options = bench.options
+    go, go_bank = bench.build_go(), create_go_bank(bench.postgresql, options.rows)
+
+    def measure_go():
+        service = Service(go_bank.database, [go, go_bank.database.url])
+        return measure_requests(service, go_bank, options.requests)
+
+    def measure_janus(program, bank, cluster_size):
+        service = start_janus(bank.database, program, cluster_size)
+        return measure_requests(service, bank, options.requests)
+
+    systems = {"Go": measure_go}
+    for build in bench.builds:
+        program = build.program("accounts")
+        bank = create_janus_bank(bench.postgresql, program, options.rows)
+        for title, size in ("no cluster", 0), ("3 nodes", 3):
+            systems[build.title(title)] = functools.partial(measure_janus, program, bank, size)
+    bench.compare("CPU microseconds of a request", systems)
+
+
+def write_more_types(path):
+    lines = ["message ExtraMsg { Touch }"]
+    for number in range(MORE_TYPES):
+        lines += [
+            f"grain Extra{number}(id: i64) implements ExtraMsg do",
+            "    @index var count: i64 := 0",
+            "    @index var name: String",
+            "    receive do | Touch => count += 1 end",
+            "end",
+        ]
+    lines.append("pub func use_more_types() -> !void do")
+    lines += [f"    Extra{number}(0).ask(.Touch)?" for number in range(MORE_TYPES)]
+    path.write_text("\n".join([*lines, "end\n"]))
+
+
+def measure_lone_operations(postgresql, program):
+    database = postgresql.new_database()
+    with start_janus(database, program) as service:
+        for operation in "use_more_types", "write", "indexed_write":
+            fetch(f"{service.url}/repeat/{operation}/1")
+        figures = {"indexes in the database": await_indexes(database)}
+        database.sql("ANALYZE")
+        for operation in "write", "indexed_write", "query":
+            count = 1000
+            fetch(f"{service.url}/repeat/{operation}/{count // 10}")
+            before = service.usage()
+            fetch(f"{service.url}/repeat/{operation}/{count}")
+            seconds = service.usage().cpu_seconds - before.cpu_seconds
+            figures[operation.replace("_", " ") + ", CPU microseconds"] = seconds * 1e6 / count
+    return figures
+
+
+def compare_indexes(bench):
+    programs = {"alone": "accounts", f"{MORE_TYPES} more types": "accounts_with_more_types"}
+    systems = {
+        build.title(title): functools.partial(
+            measure_lone_operations, bench.postgresql, build.program(name)
+        )
+        for build in bench.builds
+        for title, name in programs.items()
+    }
+    bench.compare("one caller, without a cluster", systems, group_size=len(programs))

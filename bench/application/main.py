@@ -1,0 +1,128 @@
+"""Measures the load of a real application: cold keys, low rates, many types and idle nodes.
+
+The systems take turns on one PostgreSQL server, whose CPU time counts too. A figure is the median
+of the rounds, and its parentheses hold the median of its ratios to the first column.
+"""
+
+import argparse
+import functools
+import os
+import shutil
+import statistics
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).parent
+sys.path.insert(0, str(HERE))
+
+import accounts
+import marketplace
+import processes
+from nodes import ROOT
+from processes import run
+from servers import Postgresql
+
+processes.COMMAND_TIMEOUT = 1800  # seconds, for an optimised build of more than thirty grain types
+
+# The function of each part, and the programs that it needs.
+PARTS = {
+    "go": (accounts.compare_with_go, ["accounts"]),
+    "indexes": (accounts.compare_indexes, ["accounts", "accounts_with_more_types"]),
+    "orders": (marketplace.compare_orders, ["marketplace"]),
+    "idle": (marketplace.compare_idle, ["marketplace"]),
+}
+
+
+class Build:
+    """Provides the programs, from a build folder of Janus or from a folder that --save has made."""
+
+    def __init__(self, folder, is_older):
+        self._folder = folder
+        self._is_older = is_older
+
+    def title(self, system):
+        return f"older: {system}" if self._is_older else system
+
+    @functools.cache
+    def program(self, name):
+        janusc = self._folder / "bin/janusc"
+        if not janusc.exists():
+            return self._folder / name
+        sources = Path(f"{'older' if self._is_older else 'newer'}_{name}").absolute()
+        if name == "marketplace":
+            main = shutil.copytree(ROOT / "examples/marketplace", sources) / "main.jan"
+        else:
+            main = shutil.copytree(HERE, sources) / "accounts.jan"
+        if name == "accounts_with_more_types":
+            accounts.write_more_types(sources / "more_types.jan")
+        print(f"bench: building {self.title(name)}", file=sys.stderr)
+        run(janusc, "build", main, "-o", sources / name)
+        return sources / name
+
+
+class Bench:
+    def __init__(self, options):
+        self.options = options
+        self.builds = [Build(options.against, True)] if options.against else []
+        self.builds.append(Build(options.build, False))
+
+    @functools.cached_property
+    def postgresql(self):
+        return Postgresql()
+
+    def build_go(self):
+        debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
+        run("go", "build", "-o", "go_accounts", HERE / "accounts.go", env=debian_packages)
+        return "./go_accounts"
+
+    def compare(self, title, systems, group_size=None):
+        """Prints a column for each system, which is a function that returns its figures by name.
+
+        With `group_size`, the ratios refer to the first column of each group of that size.
+        """
+        names = list(systems)
+        rounds = []
+        for number in range(self.options.rounds):
+            rounds.append({name: systems[name]() for name in names[:: -1 if number % 2 else 1]})
+        print(f"{title:34}" + "".join(f"{name:>22}" for name in names))
+        for row in rounds[0][names[0]]:
+            cells = []
+            for column, name in enumerate(names):
+                base = names[column - column % (group_size or len(names))]
+                figure = statistics.median(each[name][row] for each in rounds)
+                ratio = statistics.median(each[name][row] / each[base][row] for each in rounds)
+                cell = f"{figure:.{0 if figure >= 100 else 1}f}"
+                cells.append(cell if name == base else f"{cell} ({ratio:.2f})")
+            print(f"{row:34}" + "".join(f"{cell:>22}" for cell in cells))
+        print()
+
+
+def parse_options():
+    def folder(path):
+        return Path(os.environ["OLDPWD"], path)
+
+    parser = argparse.ArgumentParser("./dev bench application", description=__doc__)
+    add = parser.add_argument
+    add("build", type=folder, help=argparse.SUPPRESS)
+    add("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)} (default: all)")
+    add("--against", type=folder, metavar="OLDER", help="a build folder, or one made by --save")
+    add("--save", type=folder, metavar="FOLDER", help="only build the programs, into this folder")
+    add("--rounds", type=int, default=3, metavar="N")
+    add("--rows", type=int, default=1_000_000, metavar="N", help="stored accounts, for `go`")
+    add("--requests", type=int, default=4000, metavar="N", help="of each kind, for `go`")
+    add("--seconds", type=int, default=10, metavar="N", help="for `orders` and `idle`")
+    options = parser.parse_intermixed_args()
+    if unknown := set(options.parts) - set(PARTS):
+        parser.error(f"there is no part '{unknown.pop()}'")
+    return options
+
+
+bench = Bench(parse_options())
+for part in bench.options.parts or PARTS:
+    compare, programs = PARTS[part]
+    if bench.options.save:
+        bench.options.save.mkdir(parents=True, exist_ok=True)
+        for program in programs:
+            shutil.copy(bench.builds[-1].program(program), bench.options.save)
+    else:
+        compare(bench)
