@@ -4,7 +4,6 @@
 #include <cstring>
 #include <filesystem>
 #include <system_error>
-#include <vector>
 
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -106,7 +105,6 @@ try : connection_(checked_path(path)) {
     prepare(path);
     lock_.emplace(path + ".processes");
     take_number();
-    delete_claims_of_dead_processes();
 } catch (SqliteError const& error) {
     refuse(path, error);
 } catch (std::system_error const& error) {
@@ -201,25 +199,6 @@ void StoreFile::renew_number()
     std::int64_t const next = own_number_ + (std::int64_t{1} << 32);
     lock_.value().hold(next);
     lock_->release(own_number_.exchange(next));
-}
-
-// Such claims are harmless, but would stay forever if their grains are never used again.
-void StoreFile::delete_claims_of_dead_processes()
-try {
-    std::vector<std::int64_t> owners;
-    SqliteStatement all(connection_, "SELECT DISTINCT owner FROM claims");
-    while (all.step()) {
-        owners.push_back(all.number(0));
-    }
-    all.reset();
-    SqliteStatement forget(connection_, "DELETE FROM claims WHERE owner = ?");
-    for (std::int64_t const owner : owners) {
-        if (!is_alive(owner)) {
-            forget.bind(1, owner).run();
-        }
-    }
-} catch (SqliteError const&) {
-    return; // the next start tries again
 }
 
 bool StoreFile::has_issued_own_number()

@@ -42,7 +42,6 @@ private:
     void use_write_ahead_log();
     void create_tables();
     void take_number();
-    void delete_claims_of_dead_processes();
 
     SqliteConnection connection_;
     std::optional<ProcessLock> lock_;
