@@ -248,6 +248,17 @@ private:
         });
     }
 
+    void claim_blindly(Keys const& keys)
+    {
+        for (janus::FormerOwners const& former :
+             {janus::FormerOwners{{}, {other_->owner()}}, {{other_->owner()}}}) {
+            auto const owners = std::make_shared<janus::FormerOwners>(former);
+            fetch(keys, [&](StoreKey const& key, Store::Loaded done) {
+                store_->claim({.key = key, .from_any = owners}, done);
+            });
+        }
+    }
+
     std::vector<std::future<CommitResult>> start_writes(Keys const& keys, Change const& change)
     {
         return start_together<CommitResult>(*store_, keys.size(), [&](std::size_t i, auto done) {
@@ -299,6 +310,10 @@ private:
         each("hand over", [&] {
             claim(keys, other_->owner());
             claim(keys, 0);
+        });
+        each("claim blindly", [&] {
+            claim(keys, other_->owner());
+            claim_blindly(keys);
         });
         each("replace", [&] { write(keys); });
         each_write("change a column", [](StoreWrite& w) { w.columns = columns_of(w.key, 0); });
@@ -447,6 +462,9 @@ private:
                      [&] { sample_view::keys_from(*store_, {view, search}); });
             }
         }
+        step("find the backlogs", 1, [&] {
+            sample_view::keys_from(*store_, {indexed, FindBacklogs{{indexed, unfilled}}});
+        });
         step("fill columns", group_size, [&] {
             read(keys);
             FillColumns columns;
