@@ -30,8 +30,10 @@ constexpr char const* copy_to_piece_sql =
     "INSERT INTO pieces SELECT type, key, 0, bytes FROM grains"
     " WHERE type = ?1 AND key = ?2 AND bytes > x''";
 constexpr char const* empty_row_sql = "UPDATE grains SET bytes = x'' WHERE type = ?1 AND key = ?2";
+// After ANALYZE of a small table, SQLite would find the highest id by scanning an index.
 constexpr char const* move_to_end_sql =
-    "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains) WHERE type = ?1 AND key = ?2";
+    "UPDATE grains SET rowid = (SELECT max(rowid) + 1 FROM grains NOT INDEXED)"
+    " WHERE type = ?1 AND key = ?2";
 
 SqliteStatement& bind_key(SqliteStatement& statement, StoreKey const& key)
 {
@@ -146,11 +148,13 @@ ListResult GrainRows::list(StoreKey const& from, std::uint64_t limit)
     return keys_of(bind_key(list, from).bind(3, limit));
 }
 
+// After ANALYZE of a small table, SQLite would scan that table, or seek to the first lower bound.
 ListResult GrainRows::due(std::int64_t from, std::int64_t until, std::uint64_t limit)
 {
     SqliteStatement& due =
         tables_.union_of("SELECT type, key, next_reminder, 0, 0 FROM grains"
-                         " WHERE next_reminder > 0 AND next_reminder BETWEEN ?1 AND ?2",
+                         " INDEXED BY janus_grains_due"
+                         " WHERE next_reminder >= ?1 AND next_reminder <= ?2 AND next_reminder > 0",
                          "ORDER BY 3 LIMIT ?3");
     return keys_of(due.bind(1, from).bind(2, until).bind(3, limit));
 }

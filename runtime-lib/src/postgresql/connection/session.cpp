@@ -94,6 +94,7 @@ void Session::take_over(Session& other)
 void Session::plan_for_buckets()
 {
     server().queue("SET plan_cache_mode = force_custom_plan");
+    server().queue("SET enable_bitmapscan = off"); // it would read all due rows for one page
     server().queue("SET citus.enable_local_execution = on");
     server().queue("SET citus.propagate_set_commands = 'local'");
     server().queue("SET citus.shard_replication_factor = 1");

@@ -219,7 +219,7 @@ void Batch::queue_claims(Group const& claims)
 // A worker of Citus has no locks of owners, and asking its coordinator would take a round trip.
 void Batch::queue_blind_claims(FormerOwners const& former, Group const& claims)
 {
-    if (former.gone.empty() && former.if_dead.empty()) {
+    if (former.gone.empty() && (former.if_dead.empty() || tables_.has_buckets())) {
         return;
     }
     KeyArrays const rows(keys_, claims);
@@ -238,9 +238,11 @@ void Batch::queue_blind_claims(FormerOwners const& former, Group const& claims)
     queue("claim_vacant", {rows.types, rows.keys, new_owners, gone, if_dead});
 }
 
+// With buckets and no dead owner, the statement would change nothing. An empty array also lets the
+// planner walk any partial index.
 void Batch::queue_loads(Group const& loads)
 {
-    if (!loads.empty()) {
+    if (!loads.empty() && !(tables_.has_buckets() && dead_owners_.empty())) {
         KeyArrays const rows(keys_, loads);
         Array dead;
         for (std::uint64_t const owner : dead_owners_) {
