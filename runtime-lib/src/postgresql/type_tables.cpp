@@ -10,7 +10,8 @@ namespace janus::detail {
 namespace {
 
 // The function runs with the rights of the store's creator, so a program needs only the right to
-// insert into `janus_types`. The new table gets the owner and the grants of `janus_grains`. Unlike
+// insert into `janus_types`. It refuses the tables of another role, whose constraints would run
+// with those rights. The new table gets the grants of `janus_grains`. Unlike
 // CREATE TABLE ... PARTITION OF, attaching a table takes no lock that readers or writers wait for.
 // No plain write changes a column of the index for the purge, so it stays a heap-only update.
 constexpr char const* creating_function_sql = R"(
@@ -21,6 +22,11 @@ constexpr char const* creating_function_sql = R"(
         own text := format('%I.%I', TG_TABLE_SCHEMA, NEW.name);
         step text;
     BEGIN
+        IF EXISTS (SELECT FROM pg_class WHERE oid IN (parent, TG_RELID)
+                       AND pg_get_userbyid(relowner) <> current_user) THEN
+            RAISE insufficient_privilege USING MESSAGE =
+                'janus_grains, janus_types and janus_create_type_table() must have the same owner';
+        END IF;
         EXECUTE format('CREATE TABLE %s (LIKE %s INCLUDING ALL EXCLUDING INDEXES'
                        || ' EXCLUDING IDENTITY, PRIMARY KEY (type, key/*+, bucket*/))'
                        || ' WITH (fillfactor = 70)', own, parent);
@@ -30,9 +36,6 @@ constexpr char const* creating_function_sql = R"(
                        || ' WHERE purge_at > 0 OR indexed_fields = %L',
                        NEW.name || '_purge', own, '{}');
         FOR step IN
-            SELECT format('ALTER TABLE %s OWNER TO %s', own, relowner::regrole)
-            FROM pg_class WHERE oid = parent
-            UNION ALL
             SELECT format('GRANT %s ON %s TO %s', privilege_type, own,
                           CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
             FROM pg_class, aclexplode(relacl) WHERE oid = parent AND grantee <> relowner
@@ -76,7 +79,6 @@ std::string table_of_type(std::string_view type)
     return "janus_" + table_name_of(type);
 }
 
-// Without the REVOKE, any role could make the function a trigger of its own table.
 void queue_type_list(Pipeline& server, Tables const& tables)
 {
     server.queue(tables.sql(creating_function_sql).c_str());

@@ -110,6 +110,19 @@ void new_type_needs_no_right_to_create_tables(PostgresqlServer const& server, Pe
                     " 'EXECUTE')") == 0);
 }
 
+// A restore without grants lets every role use the function.
+void trigger_lends_no_rights(PostgresqlServer const& server, Person& admin)
+{
+    admin.sql("GRANT EXECUTE ON FUNCTION janus_create_type_table() TO PUBLIC");
+    Person other(server.url() + "&user=reader");
+    other.sql("CREATE TEMP TABLE janus_grains (LIKE public.janus_grains) PARTITION BY LIST (type)");
+    other.sql("CREATE TEMP TABLE janus_types (type text, name text)");
+    other.sql("CREATE TRIGGER borrowed AFTER INSERT ON pg_temp.janus_types FOR EACH ROW"
+              " EXECUTE FUNCTION janus_create_type_table()");
+    CHECK_THROWS_WITH(other.sql("INSERT INTO pg_temp.janus_types VALUES ('t', 't')"),
+                      ContainsSubstring("same owner"));
+}
+
 void creation_waits_alone(PostgresqlServer const& server, Person& admin)
 {
     auto const store = server.open();
@@ -151,6 +164,7 @@ TEST_CASE("PostgreSQL gets a table for a type when a grain needs it", "[store]")
     Person admin(server.url());
     only_a_claim_creates_a_table(server, admin);
     new_type_needs_no_right_to_create_tables(server, admin);
+    trigger_lends_no_rights(server, admin);
     creation_waits_alone(server, admin);
     missing_table_is_not_taken_for_an_empty_one(server, admin);
 }
