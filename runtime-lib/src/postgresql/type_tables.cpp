@@ -11,7 +11,7 @@ namespace {
 
 // The function runs with the rights of the store's creator, so a program needs only the right to
 // insert into `janus_types`. It refuses the tables of another role, whose constraints would run
-// with those rights. The new table gets the grants of `janus_grains`. Unlike
+// with those rights. The new table gets the grants of `janus_grains`, and no others. Unlike
 // CREATE TABLE ... PARTITION OF, attaching a table takes no lock that readers or writers wait for.
 // No plain write changes a column of the index for the purge, so it stays a heap-only update.
 constexpr char const* creating_function_sql = R"(
@@ -36,9 +36,11 @@ constexpr char const* creating_function_sql = R"(
                        || ' WHERE purge_at > 0 OR indexed_fields = %L',
                        NEW.name || '_purge', own, '{}');
         FOR step IN
-            SELECT format('GRANT %s ON %s TO %s', privilege_type, own,
+            SELECT format(CASE oid WHEN parent THEN 'GRANT %s ON %s TO %s'
+                                   ELSE 'REVOKE %s ON %s FROM %s' END, privilege_type, own,
                           CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
-            FROM pg_class, aclexplode(relacl) WHERE oid = parent AND grantee <> relowner
+            FROM pg_class, aclexplode(relacl)
+            WHERE oid IN (parent, own::regclass) AND grantee <> relowner ORDER BY oid = parent
         LOOP
             EXECUTE step;
         END LOOP;

@@ -101,11 +101,14 @@ void new_type_needs_no_right_to_create_tables(PostgresqlServer const& server, Pe
     server.tell("sql", "CREATE ROLE writer LOGIN; CREATE ROLE reader LOGIN;"
                        " GRANT SELECT ON ALL TABLES IN SCHEMA public TO writer, reader;"
                        " GRANT INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO writer");
+    admin.sql("ALTER DEFAULT PRIVILEGES GRANT SELECT, DELETE ON TABLES TO reader");
     StoreKey const key{R"(it's "new\)", "k"};
     auto const reader = janus::open_store(server.url() + "&user=reader", "test");
     CHECK_THAT(load(*reader, key).failure.text, ContainsSubstring("permission denied"));
     write_row(*janus::open_store(server.url() + "&user=writer", "test"), key);
     CHECK(read_row(*reader, key).row.bytes == "a");
+    CHECK(admin.sql(fmt::format("SELECT has_table_privilege('reader', '{}', 'DELETE')",
+                                table_of_type(key.type))) == 0);
     CHECK(admin.sql("SELECT has_function_privilege('writer', 'janus_create_type_table()',"
                     " 'EXECUTE')") == 0);
 }
