@@ -325,7 +325,10 @@ void Pipeline::add_result(pg_result* result)
     Rows rows(result);
     ExecStatusType const status = pq().resultStatus(result);
     if (status == PGRES_PIPELINE_SYNC) {
-        --transactions_in_flight_;
+        // An error during the commit is a result that belongs to no statement.
+        if (--transactions_in_flight_ == 0) {
+            result_count_ = queued_count_;
+        }
         return;
     }
     if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) {

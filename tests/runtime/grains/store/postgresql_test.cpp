@@ -137,6 +137,21 @@ TEST_CASE("a batch that the server has undone for a deadlock is repeated", "[sto
     CHECK(commit(*store, write_of(account, 0, 1, "a")).status == StoreStatus::done);
 }
 
+TEST_CASE("an error during a commit does not mix up the results of later statements", "[store]")
+{
+    PostgresqlServer const server;
+    janus::detail::Session session(std::make_shared<janus::detail::SessionGroup>(server.url()),
+                                   janus::seconds(60));
+    session.open();
+    janus::detail::Pipeline& pipeline = session.server();
+    pipeline.queue("CREATE TABLE late (number int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+    pipeline.queue("INSERT INTO late VALUES (1), (1)");
+    CHECK_THROWS_WITH(pipeline.run(), ContainsSubstring("duplicate key"));
+    pipeline.queue("SELECT 1");
+    pipeline.queue_cached("new", [] { return std::string("SELECT 2"); }, {});
+    CHECK(pipeline.run().at(0).count() == 1);
+}
+
 TEST_CASE("after a lossy failover, writes based on the lost state are refused", "[store]")
 {
     PostgresqlServer const first;
