@@ -13,17 +13,18 @@ namespace {
 constexpr std::uint64_t janus_mark = 0x4A414E55; // "JANU"
 
 // The name of a table in another schema would be qualified, and a number marks a shard of Citus.
-// Readers and VACUUM take only the two weak locks that are left out, which block no batch. A role
-// without special rights sees `wait_event` and `client_addr` only for its own sessions. A Janus
-// session of this role is left out unless it waits for its client, because it is making progress.
+// Readers and VACUUM take only the two weak locks that are left out, which block no batch. VACUUM
+// takes stronger ones on indexes, whose names must therefore not match. A role without special
+// rights sees `wait_event` and `client_addr` only for its own sessions. A Janus session of this
+// role is left out unless it waits for its client, because it is making progress.
 constexpr char const* holders_query = R"(
     WITH locks AS MATERIALIZED (
         SELECT pid, virtualtransaction, relation, mode, classid, objid, objsubid FROM pg_locks
         WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())),
     holders AS (
         SELECT DISTINCT pid, virtualtransaction FROM locks
-        WHERE relation::regclass::text
-                ~ '^janus_(members|heartbeats|format|types|catalog|grains.*|changes(_[0-9]+)?)$'
+        WHERE relation::regclass::text ~ ('^janus_(members|heartbeats|format|types|catalog|'
+                || '(grains(_.*_[0-9a-f]{8})?|changes)(_[0-9]+)?)$')
             AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock', 'SIReadLock')
             AND pid IS DISTINCT FROM pg_backend_pid()),
     sessions AS (
