@@ -105,6 +105,20 @@ TEST_CASE("a burst of calls through one node spreads its grains", "[cluster]")
     }
 }
 
+// Such a view can arrive from another timeline right after a lookup has checked the lease.
+TEST_CASE("a view in which this node is dead names no former owner", "[cluster]")
+{
+    Grains sim(5, 2);
+    janus::detail::Placement& placement = sim.world.member(0).placement();
+    janus::detail::MembershipView view = *placement.membership();
+    view.find(sim.world.peers(1).self())->status = Member::dead;
+    placement.set_membership(view);
+    CHECK(placement.former_owners()->gone.size() == 1);
+    view.find(sim.world.peers(0).self())->status = Member::dead;
+    placement.set_membership(view);
+    CHECK(placement.former_owners()->gone.empty());
+}
+
 TEST_CASE("a blind claim spares a member that has joined since the claim was sent", "[cluster]")
 {
     auto const violation = [](std::optional<janus::detail::PlantedBug> planted) {

@@ -76,13 +76,14 @@ void Placement::set_membership(MembershipView membership)
     LockGuard const guard(lock_);
     membership_ = std::make_shared<MembershipView>(std::move(membership));
     scanners_.clear();
+    FormerOwners former;
+    // Any other view may be from another timeline, whose dead members can be alive on this one.
     if (membership_->is_active(peers.self())) {
         active_ids_.insert(peers.self());
-    }
-    FormerOwners former;
-    for (Member const& member : membership_->members) {
-        if (!member.is_live()) {
-            former.gone.push_back(member.id);
+        for (Member const& member : membership_->members) {
+            if (!member.is_live()) {
+                former.gone.push_back(member.id);
+            }
         }
     }
     if (std::exchange(outsiders_found_by_, peers.self()) == peers.self()) {

@@ -33,8 +33,8 @@ public:
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
-    /// Returns the owners that are not members and never will be. Use the result only if this node
-    /// has just held its lease, because its view may otherwise be from another timeline.
+    /// Returns the owners that are not members and never will be. Former members are listed only
+    /// while this node is active. Use the result only if this node has just held its lease.
     std::shared_ptr<FormerOwners const> former_owners();
     /// Adds an owner of a grain's row that the view did not list after the row had been read. This
     /// node must have had a lease as `self` between the two.
