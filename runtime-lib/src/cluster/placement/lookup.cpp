@@ -92,7 +92,7 @@ PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
     // A subscriber is urgent, because its own node has admitted the work and has begun it.
     co_await until([&] {
-        return pass_store_gate(context_.grain, permit_, 1, context_.has_pending_subscribers()) ||
+        return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers()) ||
                !context_.is_needed();
     });
     if (!context_.is_needed()) {

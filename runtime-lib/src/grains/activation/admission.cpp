@@ -191,13 +191,12 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
     }
 }
 
-bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
-                     bool is_urgent)
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urgent)
 {
     StorePermit::State const before = permit.state;
     if (before == StorePermit::none) {
         permit.shard = static_cast<std::uint16_t>(grain.store_shard());
-        refuse_late_activations(grain, {requests, !is_urgent});
+        refuse_late_activations(grain, {.joins_line = !is_urgent});
     }
     if (before != StorePermit::held &&
         !grain.host().store_gates()[permit.shard].try_acquire(
@@ -206,7 +205,7 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64
         return false;
     }
     if (before == StorePermit::wanted) {
-        refuse_late_activations(grain, {requests, false});
+        refuse_late_activations(grain, {.joins_line = false});
     }
     return true;
 }

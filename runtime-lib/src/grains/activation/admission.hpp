@@ -49,12 +49,11 @@ void refuse_new_writes(GrainContext const& grain);
 /// commit them by their deadline. With `is_committing`, a write must first wait for another.
 void refuse_late_writes(GrainContext const& grain, bool is_committing);
 
-/// Returns true once the grain holds the permit for a lookup or a load, which needs `requests`
-/// requests to the store. Otherwise the cell is woken to call it again, and also when the caller of
-/// its first ask gives up. Asks that would be late fail with `Overloaded` before and after the
-/// wait, so check afterwards whether the grain is still needed. See StoreGate.
-bool pass_store_gate(GrainContext const& grain, StorePermit& permit, std::uint64_t requests,
-                     bool is_urgent = false);
+/// Returns true once the grain holds the permit for a lookup or a load. Otherwise the cell is woken
+/// to call it again, and also when the caller of its first ask gives up. Asks that would be late
+/// fail with `Overloaded` before and after the wait, so check afterwards whether the grain is still
+/// needed. See StoreGate.
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urgent = false);
 
 /// Destroys a message that is in no mailbox. An ask fails with `error`, and a send becomes a dead
 /// letter.

@@ -184,7 +184,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     auto const reads_row = [this] {
         return type().persist != Persist::never && (route() == nullptr || !route()->has_row());
     };
-    if (is_needed() && reads_row() && !pass_store_gate(*this, store_permit_, 1) && is_needed()) {
+    if (is_needed() && reads_row() && !pass_store_gate(*this, store_permit_) && is_needed()) {
         return Step::wait;
     }
     if (!is_needed()) {
