@@ -6,6 +6,7 @@
 
 #include "../../sim/sample_cluster.hpp"
 #include "commit/grain_bugs.hpp"
+#include "message/runtime.hpp"
 #include "player.hpp"
 #include "query_workload.hpp"
 
@@ -77,6 +78,31 @@ TEST_CASE("an idle backfill repairs a row in time for a query on any node", "[qu
         }
         CHECK(sim.world.node(node).run([] { return find_players<1>(by_score); }) == "1=10");
     }
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("the passes of a backfill add no cells to their node", "[query][cluster]")
+{
+    auto settings = Cluster::settings(2, "none");
+    settings.types = program<1>();
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    REQUIRE(sim.world.node(0).run([] { return tell_player<1>(1, 10); }));
+    auto const cells_after_ten_passes = [&] {
+        for (int pass = 0; pass < 10; ++pass) {
+            for (auto& [key, row] : sim.world.store().rows()) {
+                row.columns = {};
+            }
+            sim.world.run_for(janus::seconds(2));
+        }
+        int count = 0;
+        for (std::size_t const node : {0U, 1U}) {
+            sim.world.node(node).runtime().for_each_cell([&](auto&) { ++count; });
+        }
+        return count;
+    };
+    int const before = cells_after_ten_passes();
+    CHECK(cells_after_ten_passes() < before + 5);
     CHECK(sim.finish() == "");
 }
 

@@ -48,6 +48,7 @@ struct BackfillState {
     // a statement for each set of types.
     bool is_watched = false;
     std::atomic<bool> has_pass{false}; // while it is true, only the pass uses the members below
+    Cell* actor = nullptr;             // runs the passes, and is started for the first one
     SchemaCheck schema_check{};
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
@@ -64,30 +65,39 @@ Duration boot_time_of(GrainHost& host)
     return nanoseconds(host.runtime().clock().boot_nanoseconds());
 }
 
-// Brings one grain type up to date, and then ends.
-class BackfillPass final : public Body {
+// Brings one grain type up to date whenever `has_pass` is set. It stays between the passes, because
+// each start of a background scan adds a cell to the node.
+class Backfill final : public Body {
 public:
-    BackfillPass(GrainHost& host, std::shared_ptr<BackfillState> state)
+    Backfill(GrainHost& host, std::shared_ptr<BackfillState> state)
         : host_(host), state_(std::move(state))
+    {}
+    ~Backfill() override
     {
-        state_->has_pass = true;
+        state_->actor = nullptr;
+        state_->has_pass = false;
     }
-    ~BackfillPass() override { state_->has_pass = false; }
 
     std::string_view name() const noexcept override { return "backfill"; }
     Behaviour run() override
     {
-        if (!is_responsible()) {
-            co_return;
+        state_->actor = &current_cell();
+        for (;;) {
+            if (is_responsible()) {
+                Store& store = host_.store();
+                Task<> updating = update_schema(store);
+                co_await updating;
+                FindIncomplete search;
+                Task<bool> filling = fill_all(store, search);
+                co_await filling;
+                Task<> retrying = retry_failed(store);
+                co_await retrying;
+            }
+            state_->has_pass = false;
+            auto waiting =
+                until([this] { return state_->has_pass.load(); }, no_deadline, WaitsFor::work);
+            co_await waiting;
         }
-        Store& store = host_.store();
-        Task<> updating = update_schema(store);
-        co_await updating;
-        FindIncomplete search;
-        Task<bool> filling = fill_all(store, search);
-        co_await filling;
-        Task<> retrying = retry_failed(store);
-        co_await retrying;
     }
 
 private:
@@ -230,8 +240,15 @@ private:
 
     void start_pass(std::shared_ptr<BackfillState> const& state)
     {
-        if (!host_.is_stopping()) {
-            start_background_scan(host_, std::make_unique<BackfillPass>(host_, state));
+        if (host_.is_stopping()) {
+            return;
+        }
+        Cell* const actor = state->actor;
+        state->has_pass = true;
+        if (actor != nullptr) {
+            wake(*actor);
+        } else {
+            start_background_scan(host_, std::make_unique<Backfill>(host_, state));
         }
     }
 
