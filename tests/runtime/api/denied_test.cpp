@@ -122,6 +122,8 @@ public:
         Browser& eve = open("eve", door);
         send_calls(eve, type, key, 5);
         View const& view = eve.subscribe(fmt::format(R"("{}",["{}"],"All",{{}})", type, key));
+        // Each of the six requests may ask the store in turn, which is sometimes slow.
+        settle();
         settle();
         CHECK(view.status == "Forbidden");
         CHECK(count_frames(eve, ",403,") == 5);
