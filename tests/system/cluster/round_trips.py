@@ -17,6 +17,9 @@ from processes import expect, expect_equal
 
 SOCKET = ".s.PGSQL.5432"
 GRAINS = 6
+# The checks for a replaced store name the grain of an earlier write.
+CHECK = re.compile(rb"SELECT (1 / count|bytes IS NOT NULL)")
+CLAIM = re.compile(rb"INSERT INTO janus_grains")
 
 
 class Call:
@@ -33,14 +36,17 @@ def in_thread(function, *arguments):
 
 
 def transactions_from(client):
-    """Yields the messages up to each Sync, and their Bind messages except those of the guard."""
-    stream = client.makefile("rb")
+    """Yields the messages up to each Sync, and their statements with the values, except checks."""
+    stream, prepared = client.makefile("rb"), {}
     header, data, binds = stream.read(4), b"", b""  # the first message has no type
     while header:
         body = stream.read(int.from_bytes(header[-4:], "big") - 4)
         data += header + body
-        if header[:1] == b"B" and not re.match(rb"\0(guard|watched)", body):
-            binds += body
+        if header[:1] == b"P":
+            name, sql = body.split(b"\0")[:2]
+            prepared[name] = sql
+        elif header[:1] == b"B" and not CHECK.match(sql := prepared[body.split(b"\0")[1]]):
+            binds += sql + body
         if len(header) == 4 or header[:1] in b"SQX":
             yield data, binds
             data = binds = b""
@@ -56,7 +62,7 @@ def forward_requests(node, client, upstream, in_flight):
                 call.nodes.add(node)
                 in_flight.append((call, 1 if is_first_of_caller else call.trips + 1))
                 # The caller's read is held back, which shows that the claim does not wait for it.
-                call.has_claim.set() if b"\0claim" in binds else call.has_claim.wait(3)
+                call.has_claim.set() if CLAIM.search(binds) else call.has_claim.wait(3)
             upstream.sendall(data)
         upstream.shutdown(socket.SHUT_WR)
 
