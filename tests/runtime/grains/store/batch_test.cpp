@@ -16,6 +16,7 @@ Results call_at_random(Store& store, bool together, bool orders_listings)
 {
     Results results(1'000);
     auto const finish = [&] { store_calls::result_of<janus::ListResult>(store, &Store::flush); };
+    store_calls::load(store, {"t", "first"}); // `flush` does not wait for the creation of a table
     std::promise<void> gate;
     if (together) {
         store.read({}, [opened = gate.get_future().share()](auto const&) { opened.wait(); });
