@@ -100,7 +100,7 @@ std::string create_type_table_sql(std::string_view type)
                        quote_sql(type, '\''), table_of_type(type));
 }
 
-// Of two programs that create the same table, the second waits for the row of the first. A session
+// If two programs create the same table, the second waits for the row of the first. A session
 // for views commits asynchronously, after which the servers of Citus could disagree on the table.
 // The last statement undoes the row if the trigger has been dropped or disabled.
 void create_type_table(Pipeline& server, std::string_view type)

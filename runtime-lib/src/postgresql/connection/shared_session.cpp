@@ -8,7 +8,7 @@ namespace {
 constexpr Duration max_wait_for_shared_session = milliseconds(250);
 
 // A further session stays open for this long, so that each slow query need not open one.
-constexpr Duration surplus_idle_timeout = seconds(5);
+constexpr Duration extra_session_timeout = seconds(5);
 
 void open_for_views(Session& session, bool has_buckets)
 {
@@ -38,33 +38,33 @@ void SharedSession::Return::operator()(Session* session) const
     if (returned->is_usable()) {
         lender->idle_.push_back({std::move(returned), time_since_boot()});
     }
-    lender->watch_surplus();
+    lender->schedule_closing();
     lender->changes_.wake_all();
 }
 
 // The caller holds the lock.
-void SharedSession::watch_surplus()
+void SharedSession::schedule_closing()
 {
     if (idle_.size() <= 1) {
         return;
     }
     if (!closing_alarm_) {
         closing_alarm_.emplace([] { return time_since_boot().nanoseconds(); },
-                               [this] { close_surplus(); });
+                               [this] { close_extra_session(); });
     }
-    closing_alarm_->set((idle_.front().since + surplus_idle_timeout).millis() + 1);
+    closing_alarm_->set((idle_.front().since + extra_session_timeout).millis() + 1);
 }
 
-void SharedSession::close_surplus()
+void SharedSession::close_extra_session()
 {
     Idle closed;
     LockGuard const guard(lock_);
     if (idle_.size() + loan_count_ > 1 && !idle_.empty() &&
-        time_since_boot() - idle_.front().since >= surplus_idle_timeout) {
+        time_since_boot() - idle_.front().since >= extra_session_timeout) {
         closed = std::move(idle_.front());
         idle_.erase(idle_.begin());
     }
-    watch_surplus();
+    schedule_closing();
 }
 
 SharedSession::Loan SharedSession::borrow(ViewEngine::TimeLeft const& time_left)

@@ -37,8 +37,8 @@ private:
 
     Loan wait_for_session(ViewEngine::TimeLeft const& time_left, bool may_add_session);
     bool has_other_session();
-    void watch_surplus();
-    void close_surplus();
+    void schedule_closing();
+    void close_extra_session();
 
     std::shared_ptr<SessionGroup> const group_;
     EventCount changes_;
@@ -46,7 +46,7 @@ private:
     std::vector<Idle> idle_; // the last one was returned last, and is lent first
     std::size_t loan_count_ = 0;
     std::list<Duration> waiting_since_; // one entry for each caller that waits, the oldest first
-    std::optional<AlarmThread> closing_alarm_; // is created with the first surplus session
+    std::optional<AlarmThread> closing_alarm_; // is created with the first extra session
 };
 
 } // namespace janus::detail

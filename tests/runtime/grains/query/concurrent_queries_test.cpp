@@ -203,7 +203,7 @@ TEST_CASE("16 queries at once take two round trips, and are not parsed again", "
         }
         return proxy.take_counts();
     };
-    // A crowded machine can make a statement so slow that it is repeated outside its batch.
+    // A busy machine can make a statement so slow that it is repeated outside its batch.
     auto const best_of_five = [&](std::int64_t count) {
         std::vector<CountingProxy::Counts> attempts(5);
         std::ranges::generate(attempts, [&] { return run_at_once(count); });
