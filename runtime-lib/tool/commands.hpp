@@ -35,6 +35,8 @@ int manage_quarantine(Command const& command);
 int verify(Command const& command);
 int dump(Command const& command);
 int restore(Command const& command);
+/// Prints a line such as `2 restored, 1 already there`, or the same as JSON.
+void print_counts(Command const& command, json::object const& counts);
 
 // The commands of `janusc cluster`. They use only the store, so they work on any machine that can
 // reach it.

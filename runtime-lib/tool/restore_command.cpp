@@ -1,0 +1,134 @@
+// Implements `janusc state restore`.
+
+#include "commands.hpp"
+
+#include <iostream>
+
+#include <fmt/format.h>
+
+#include "dump_file.hpp"
+#include "store/runtime_rows.hpp"
+#include "workflow_diff.hpp"
+#include "workflow_repair.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+bool lacks_state(StoreRow const& present, StoreRow const& dumped)
+{
+    return !present.has_state || (!present.has_fields() && dumped.has_fields());
+}
+
+bool is_of_grain(StoreKey const& key)
+{
+    return !detail::is_runtime_row_type(key.type);
+}
+
+enum class IntactState : std::uint8_t { keep, replace };
+
+bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& present,
+               IntactState intact)
+{
+    return intact == IntactState::replace ||
+           (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
+                                                : is_of_grain(key));
+}
+
+// Returns the number of rows that it has written. It judges each row again when it owns the row,
+// because a running program may write the row until then.
+std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intact)
+{
+    DumpPage wanted;
+    std::vector<LoadResult> present = store.read(page.keys);
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (is_wanted(page.keys[i], page.rows[i], present[i], intact)) {
+            wanted.keys.push_back(page.keys[i]);
+            wanted.rows.push_back(page.rows[i]);
+        }
+    }
+    std::vector<StoreRow> const owned = store.own(wanted.keys, OpenStore::Purpose::replace);
+    present = store.read(wanted.keys);
+    DumpPage written;
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        if (!is_wanted(wanted.keys[i], wanted.rows[i], present[i], intact)) {
+            store.engine().release(wanted.keys[i]);
+            continue;
+        }
+        written.keys.push_back(wanted.keys[i]);
+        StoreRow& row = written.rows.emplace_back(wanted.rows[i]);
+        row.etag = owned[i].etag;
+        row.epoch = owned[i].epoch;
+        if (intact == IntactState::replace) {
+            require_restorable_step(present[i].row, row);
+            carry_over_joiners(present[i].row, row);
+        }
+        carry_over_posts(present[i].row, row);
+    }
+    store.write(written.keys, written.rows);
+    return written.keys.size();
+}
+
+// One write replaces the row, so that no caller finds the grain in its initial state meanwhile.
+int restore_grain(Command const& command)
+{
+    auto const grain = command.words.subspan(1);
+    StoreKey const wanted = key_of(command.store.schema_of(grain[0]), grain);
+    DumpPage found;
+    DumpFile(command.words[0]).for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
+        for (std::size_t i = 0; i < page.keys.size(); ++i) {
+            if (page.keys[i] == wanted) {
+                found = {{page.keys[i]}, {page.rows[i]}};
+            }
+        }
+    });
+    if (found.keys.empty()) {
+        throw Problem(fmt::format("'{}' has no such grain; use another dump, or `rm` to reset it",
+                                  command.words[0]));
+    }
+    print_counts(command, {{"restored", write_page(command.store, found, IntactState::replace)},
+                           {"already there", 0}});
+    return 0;
+}
+
+// Prints a line whenever the added rows pass a multiple of 10,000, which is every few seconds.
+void show_progress(std::size_t before, std::size_t added, std::size_t total)
+{
+    constexpr std::size_t rows_per_line = 10'000;
+    if (std::size_t const done = before + added; done / rows_per_line != before / rows_per_line) {
+        std::cerr << fmt::format("restoring: {} of {} rows ({} %)\n", done, total,
+                                 100 * done / total);
+    }
+}
+
+} // namespace
+
+// The restore of a whole dump never overwrites intact state, so it can be repeated after an
+// interruption.
+int restore(Command const& command)
+{
+    if (command.words.size() > 1) {
+        return restore_grain(command);
+    }
+    DumpFile const file(command.words[0]);
+    std::size_t grains = 0;
+    std::size_t restored = 0;
+    std::size_t done = 0;
+    file.for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
+        write_page(command.store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
+        DumpPage const of_grains = page.only(is_of_grain);
+        grains += of_grains.keys.size();
+        restored += write_page(command.store, of_grains, IntactState::keep);
+        show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), file.size());
+    });
+    print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
+    command.store.load_schemas();
+    if (std::ranges::any_of(command.store.schemas(), is_workflow)) {
+        std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
+                     "that starts again repeats its effects with new step ids; compare it with the "
+                     "records of other services before you start the program\n";
+    }
+    return 0;
+}
+
+} // namespace janus::tool
