@@ -56,7 +56,7 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
     if (command.as_json) {
         std::cout << text_of({{"type", sender.type},
                               {"key", from},
-                              {"number", number},
+                              {"number", digits_of(number)},
                               {"to_type", receiver},
                               {"to_key", to},
                               {"message", message},
@@ -66,8 +66,9 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
                   << '\n';
         return;
     }
-    std::cout << fmt::format("{} {} {}: {} to {} {}{}{}{}\n", sender.type, text_of(from), number,
-                             message, receiver, text_of(to), post.is_recalled ? ", recalled" : "",
+    std::cout << fmt::format("{} {} {}: {} to {} {}{}{}{}\n", sender.type, text_of(from),
+                             digits_of(number), message, receiver, text_of(to),
+                             post.is_recalled ? ", recalled" : "",
                              error.empty() ? "" : ", returned with " + error,
                              post.crashes == 0 ? "" : fmt::format(", crashes: {}", post.crashes));
 }
@@ -98,18 +99,19 @@ int change_post(Command const& command, PostTable table,
 {
     auto const grain = command.words.subspan(1, command.words.size() - 2);
     std::string const& digits = command.words.back();
-    PostNumber number = 0;
+    std::int64_t value = 0;
     if (char const* const end = digits.data() + digits.size();
-        std::from_chars(digits.data(), end, number).ptr != end) {
+        std::from_chars(digits.data(), end, value).ptr != end) {
         throw Problem(fmt::format("'{}' is not the number of a post; `ls` shows them", digits));
     }
+    PostNumber const number{value};
     StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
     command.store.own({&key, 1});
     StoreRow row = command.store.read(key);
     StoredPosts posts = posts_in(row).unwrap_or(StoredPosts());
     Option<StoredPost> const post = (posts.*table).remove(number);
     if (post.is_none()) {
-        throw Problem(fmt::format("this grain has no such post {}; `ls` lists the posts", number));
+        throw Problem(fmt::format("this grain has no such post {}; `ls` lists the posts", value));
     }
     change(posts, number, *post);
     replace_posts(row, posts);
@@ -167,8 +169,7 @@ int manage_dead_letters(Command const& command)
     return change_post(command, &StoredPosts::dead_letters,
                        [&](StoredPosts& posts, PostNumber, StoredPost const& post) {
                            detail::PostState state(posts);
-                           state.add_again(post,
-                                           nanoseconds(detail::RealClock().wall_nanoseconds()));
+                           state.add_again(post, detail::RealClock().wall_time());
                            posts = state.stored();
                        });
 }

@@ -70,7 +70,7 @@ void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts
     for (auto const joiners = workflow_in(removed).joiners; auto const& [parent, step] : joiners) {
         detail::PostState state(posts.unwrap_or(detail::StoredPosts()));
         state.add(detail::JoinNotice::of_removed_child(parent, step),
-                  nanoseconds(detail::RealClock().wall_nanoseconds()));
+                  detail::RealClock().wall_time());
         posts = state.stored();
     }
 }

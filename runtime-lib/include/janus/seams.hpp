@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include <janus/values/abi_check.hpp>
+#include <janus/values/time_values.hpp>
 
 namespace janus {
 
@@ -25,6 +26,8 @@ public:
     virtual std::int64_t coarse_error() const noexcept { return 0; }
     /// Returns the time since 1970-01-01 UTC.
     virtual std::int64_t wall_nanoseconds() noexcept = 0;
+    /// Returns the same time as a type that cannot be mixed with monotonic time.
+    Timestamp wall_time() { return Timestamp::from_microseconds(wall_nanoseconds() / 1'000); }
 };
 
 /// Provides random numbers, which need not be cryptographically secure. Any thread may call it.

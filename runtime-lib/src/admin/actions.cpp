@@ -115,12 +115,12 @@ Task<> repair_dead_letter(Inspector& inspector, StoreKey sender, std::int64_t nu
     if (find_grain_type(here.grains, sender.type)->persist != Persist::turn) {
         throw ApiError(ApiError::not_found, "grains of this type cannot have dead letters");
     }
-    start_function(
-        here.runtime,
-        run_repair(address_for_action(here, sender),
-                   DeadLetterCommand{.number = number, .retries = repair == Repair::retry},
-                   outcome.callback()),
-        true);
+    start_function(here.runtime,
+                   run_repair(address_for_action(here, sender),
+                              DeadLetterCommand{.number = PostNumber{number},
+                                                .retries = repair == Repair::retry},
+                              outcome.callback()),
+                   true);
     auto waiting = await_outcome(outcome);
     std::string const error = co_await waiting;
     if (!error.empty() && error != "not_found") {

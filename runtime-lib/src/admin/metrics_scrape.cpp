@@ -109,7 +109,7 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 
 MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
 {
-    runtime.get<GrainMetrics>().oldest_post.update(nanoseconds(runtime.clock().wall_nanoseconds()));
+    runtime.get<GrainMetrics>().oldest_post.update(runtime.clock().wall_time());
     std::vector<MetricValues> all = runtime.metrics.values();
     append_mailbox_metrics(all, runtime);
     append_process_metrics(all, runtime);

@@ -19,7 +19,7 @@ schema::json::array pending_posts_json(GrainHost const& host, StoreKey const& se
         StoreKey const receiver{post.receiver.type.to_std(), std::string(post.receiver.key.view())};
         all.push_back({{"sender", grain_json(host, sender)},
                        {"outbox", posts.outbox.len()},
-                       {"number", number},
+                       {"number", digits_of(number)},
                        {"made_at_ms", post.made_at.millis()},
                        {"receiver", grain_json(host, receiver)},
                        {"message", text_of_message(post.message)},

@@ -97,13 +97,15 @@ struct NewerFrames {
 // The post in the outbox has been returned, and becomes a dead letter when its sender runs.
 StoredPosts sample_posts()
 {
+    using janus::detail::PostNumber;
     auto const refused = TurnOutcome::refused(AskError{AskError::Unhandled{}});
     StoredPosts posts;
-    posts.clock = posts.recover_at = 9;
-    posts.outbox.set(9, {.receiver = strict_id(3), .message = {}, .outcome = refused});
-    posts.marks.set(strict_id(3), {1});
-    posts.marks.set(strict_id(4), {2, TurnOutcome::replied({})});
-    posts.marks.set(strict_id(5), {3, refused});
+    posts.clock = PostNumber{9};
+    posts.recover_at = 9;
+    posts.outbox.set(PostNumber{9}, {.receiver = strict_id(3), .message = {}, .outcome = refused});
+    posts.marks.set(strict_id(3), {PostNumber{1}});
+    posts.marks.set(strict_id(4), {PostNumber{2}, TurnOutcome::replied({})});
+    posts.marks.set(strict_id(5), {PostNumber{3}, refused});
     return posts;
 }
 

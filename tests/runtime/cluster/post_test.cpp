@@ -197,16 +197,16 @@ TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]"
     janus::String const type("bank.Wallet");
     janus::detail::GrainId const grain{type, janus::Bytes(std::string_view("key"))};
     janus::detail::StoredPosts posts;
-    posts.clock = INT64_MAX;
-    posts.floor = -1;
-    posts.marks.set(grain, {7});
+    posts.clock = janus::detail::PostNumber::max;
+    posts.floor = janus::detail::PostNumber{-1};
+    posts.marks.set(grain, {janus::detail::PostNumber{7}});
     for (std::size_t size = 0; size <= janus::large_value; ++size) {
         janus::Bytes const bytes{std::string_view(std::string(size, 'x'))};
-        posts.outbox.set(300, {grain,
-                               {type, 1, {}, bytes},
-                               janus::detail::PostKind::call,
-                               janus::Timestamp::from_milliseconds(5),
-                               200});
+        posts.outbox.set(janus::detail::PostNumber{300}, {grain,
+                                                          {type, 1, {}, bytes},
+                                                          janus::detail::PostKind::call,
+                                                          janus::Timestamp::from_milliseconds(5),
+                                                          200});
         janus::Option<janus::Bytes> const body = janus::detail::try_encode_small(posts);
         CAPTURE(size);
         if (body.is_some()) {
@@ -216,7 +216,7 @@ TEST_CASE("the encoder for small posts agrees with the general one", "[cluster]"
         }
     }
     posts.outbox = {};
-    posts.marks.set(grain, {7, janus::detail::TurnOutcome::replied({})});
+    posts.marks.set(grain, {janus::detail::PostNumber{7}, janus::detail::TurnOutcome::replied({})});
     CHECK(janus::detail::try_encode_small(posts).is_none());
 }
 
@@ -228,7 +228,7 @@ TEST_CASE("a metric shows the age of the oldest post that is being retried", "[c
     metric.enable({});
     auto const age_after = [&](janus::Duration time) {
         wallets.pass(time);
-        metric.update(janus::nanoseconds(wallets.runtime().clock().wall_nanoseconds()));
+        metric.update(wallets.runtime().clock().wall_time());
         return static_cast<int>(metric.values().series.at(0).value);
     };
     wallets.pay(WalletMsg::poisonous);
@@ -298,7 +298,7 @@ TEST_CASE("planted bugs of posts are found", "[cluster]")
 TEST_CASE("a post panics if the clock of its sender is exhausted", "[cluster][posts]")
 {
     janus::detail::PostState state;
-    state.raise_clock(INT64_MAX);
-    CHECK_THROWS(state.add({}, janus::seconds(1)));
+    state.raise_clock(janus::detail::PostNumber::max);
+    CHECK_THROWS(state.add({}, janus::Timestamp::from_seconds(1)));
     CHECK(state.stored().outbox.is_empty());
 }

@@ -299,7 +299,7 @@ private:
         auto const& [number, post] = *oldest;
         PostDelivery delivery{origin_of(sender), sender.posts.clock};
         if (world_.settings().faults.planted == janus::detail::bugs::delivers_unstored_clock) {
-            delivery.clock = sim_.clock.wall_nanoseconds() / 1'000;
+            delivery.clock = janus::detail::lowest_number_at(sim_.clock.wall_time());
         }
         delivery.posts.push(janus::detail::DeliveredPost::of(number, post));
         auto const receiver = janus::decode<std::tuple<std::int64_t>>(post.receiver.key.view());

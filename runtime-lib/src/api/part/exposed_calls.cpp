@@ -55,7 +55,7 @@ private:
 // The front end may have ended together with the grain, so only the client knows of a repetition.
 CallTerms PendingExposedCall::terms() const
 {
-    std::optional<Duration> repeated_since;
+    std::optional<Timestamp> repeated_since;
     if (call_.is_repeated || call_.sequence == 0) {
         repeated_since =
             wall_time(grain_) - (call_.is_repeated ? max_repetition_time : usual_repetition_time);
@@ -167,9 +167,9 @@ public:
         return request.operations == &payload_operations<ApiCall> ? RequestRole::call
                                                                   : RequestRole::none;
     }
-    std::optional<Duration> repeated_since(Envelope& request) const override
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
     {
-        return api_call_in(request).is_repeated ? std::optional(Duration()) : std::nullopt;
+        return api_call_in(request).is_repeated ? std::optional(Timestamp()) : std::nullopt;
     }
     std::string name_of_call(Envelope& request) const override
     {

@@ -333,12 +333,13 @@ public:
                                                                   : RequestRole::none;
     }
     // The activation for a subscription is recovered work, like the view itself.
-    std::optional<Duration> repeated_since(Envelope& request) const override
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
     {
         if (!static_cast<ApiPoll*>(request.payload())->is_subscription) {
             return std::nullopt;
         }
-        return milliseconds(wall_milliseconds(current_cell())) - resubscription_time;
+        return Timestamp::from_milliseconds(wall_milliseconds(current_cell())) -
+               resubscription_time;
     }
     bool screens(GrainType const& type) const override { return authorizes_before_hooks(type); }
     bool try_deny(GrainActivation& grain, Envelope& request) const override

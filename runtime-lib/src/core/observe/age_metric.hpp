@@ -14,7 +14,7 @@ public:
     /// Counts as waiting for as long as it exists. The metric must outlive it.
     class Item {
     public:
-        Item(AgeMetric& metric, Duration waiting_since) : metric_(metric)
+        Item(AgeMetric& metric, Timestamp waiting_since) : metric_(metric)
         {
             LockGuard const guard(metric_.items_lock_);
             entry_ = metric_.start_times_.insert(waiting_since);
@@ -29,25 +29,24 @@ public:
 
     private:
         AgeMetric& metric_;
-        std::multiset<Duration>::iterator entry_;
+        std::multiset<Timestamp>::iterator entry_;
     };
 
     AgeMetric(Registry& registry, std::string_view name, std::string_view help)
         : GaugeMetric(registry, name, help)
     {}
 
-    /// Sets the gauge to the age of the oldest item, or to 0 if there is none. `now` must be from
-    /// the same clock as the times of the items.
-    void update(Duration now)
+    /// Sets the gauge to the age of the oldest item, or to 0 if there is none.
+    void update(Timestamp now)
     {
         LockGuard const guard(items_lock_);
-        Duration const oldest = start_times_.empty() ? now : std::min(*start_times_.begin(), now);
+        Timestamp const oldest = start_times_.empty() ? now : std::min(*start_times_.begin(), now);
         set(static_cast<double>((now - oldest).millis()) / 1e3);
     }
 
 private:
     Lock items_lock_;
-    std::multiset<Duration> start_times_;
+    std::multiset<Timestamp> start_times_;
 };
 
 } // namespace janus::detail

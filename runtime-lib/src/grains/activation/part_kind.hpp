@@ -52,7 +52,7 @@ public:
     /// Returns the name of the message in a request with the role `call`, such as `Bank.Deposit`.
     virtual std::string name_of_call(Envelope&) const { return {}; }
     /// Returns the wall time since which the runtime may have been repeating a request, if it may.
-    virtual std::optional<Duration> repeated_since(Envelope&) const { return std::nullopt; }
+    virtual std::optional<Timestamp> repeated_since(Envelope&) const { return std::nullopt; }
     /// Returns how much due work of the node waits for this kind of part, which delays further
     /// work.
     virtual std::size_t queued_work(Runtime&) const { return 0; }

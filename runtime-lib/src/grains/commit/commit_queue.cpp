@@ -87,8 +87,8 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
             }
             if (found.status == StoreStatus::done && is_permanent) {
                 // Another process may have deleted the row, after which its etag starts again.
-                Duration const age =
-                    grain.runtime().get<PurgePeriod>().now() - milliseconds(write.stored_at);
+                Duration const age = grain.runtime().get<PurgePeriod>().now() -
+                                     Timestamp::from_milliseconds(write.stored_at);
                 may_be_stored = found.row.etag > write.expect_etag + 1 ||
                                 (found.row.owner != store.owner() && age >= min_row_lifetime);
             } else if (is_transient(found) && is_permanent) {

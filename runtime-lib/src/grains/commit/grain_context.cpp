@@ -42,9 +42,9 @@ void GrainContext::note_store_success(StoreAccess access) const
     storage_.outage().note_success(access, store_shard());
 }
 
-Duration wall_time(GrainContext const& grain)
+Timestamp wall_time(GrainContext const& grain)
 {
-    return nanoseconds(grain.runtime().clock().wall_nanoseconds());
+    return grain.runtime().clock().wall_time();
 }
 
 std::int64_t wall_milliseconds(Cell const& cell)

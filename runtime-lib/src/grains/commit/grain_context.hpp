@@ -64,8 +64,8 @@ inline StoreKey row_of(GrainContext const& grain)
     return {std::string(grain.type().name), grain.key()};
 }
 
-/// Returns the time since 1970.
-Duration wall_time(GrainContext const& grain);
+/// Returns the wall time of the node.
+Timestamp wall_time(GrainContext const& grain);
 /// Returns the same time in milliseconds, as rows hold it.
 std::int64_t wall_milliseconds(Cell const& cell);
 

@@ -2,10 +2,11 @@
 // AwaitedReport is the receiver's end of `PostReceipt::report`. The report wakes no cell, because
 // it is of use only at the receiver's next write. The receiver may therefore hibernate meanwhile.
 
-#include <cstdint>
 #include <utility>
 
 #include <janus/reply.hpp>
+
+#include "delivery/post_number.hpp"
 
 namespace janus::detail {
 
@@ -32,18 +33,18 @@ public:
     }
 
     /// Begins to wait for a new report, and returns the sender's end.
-    Reply<std::int64_t> request()
+    Reply<PostNumber> request()
     {
         *this = {};
-        slot_ = new ReplySlotOf<std::int64_t>;
+        slot_ = new ReplySlotOf<PostNumber>;
         begin_sending(*slot_, 2);
         slot_->is_asked = true;
-        return Reply<std::int64_t>::adopt(slot_);
+        return Reply<PostNumber>::adopt(slot_);
     }
     /// Returns true if the sender has neither reported nor dropped the request.
     bool is_pending() const { return slot_ != nullptr && !slot_->has_reply(); }
     /// Returns the clock that the sender has reported, if it has.
-    Option<std::int64_t> clock() const
+    Option<PostNumber> clock() const
     {
         if (slot_ == nullptr || !slot_->has_reply() || !slot_->result->is_ok()) {
             return none;
@@ -52,7 +53,7 @@ public:
     }
 
 private:
-    ReplySlotOf<std::int64_t>* slot_ = nullptr;
+    ReplySlotOf<PostNumber>* slot_ = nullptr;
 };
 
 } // namespace janus::detail

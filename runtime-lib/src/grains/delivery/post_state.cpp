@@ -64,11 +64,11 @@ void PostState::note_written()
     is_changed_ = false;
 }
 
-void PostState::add(StoredPost post, Duration wall_time)
+void PostState::add(StoredPost post, Timestamp wall_time)
 {
     // Following the wall clock keeps the clocks of all grains close, so that few are below a floor.
-    std::int64_t const now = wall_time.nanoseconds() / 1'000;
-    stored_.clock = std::max(janus::add(stored_.clock, 1), now);
+    PostNumber const next{janus::add(digits_of(stored_.clock), 1)};
+    stored_.clock = std::max(next, lowest_number_at(wall_time));
     post.made_at = Timestamp::from_milliseconds(wall_time.millis());
     // The time changes only once a second, because a change also updates an index of the store.
     stored_.recover_at = seconds(wall_time.seconds() + 1).millis();
@@ -80,7 +80,7 @@ void PostState::add(StoredPost post, Duration wall_time)
     is_changed_ = true;
 }
 
-void PostState::add_again(StoredPost post, Duration wall_time)
+void PostState::add_again(StoredPost post, Timestamp wall_time)
 {
     post.crashes = 0;
     post.retry_at = {};
@@ -136,7 +136,8 @@ void PostState::roll_back(StateReader& written)
 {
     StoredPosts ignored;
     written.read_hidden_field(StoredPosts::tag, ignored);
-    for (auto const& [number, post] : stored_.outbox.range(written_clock_ + 1, INT64_MAX)) {
+    PostNumber const first = successor_of(written_clock_);
+    for (auto const& [number, post] : stored_.outbox.range(first, PostNumber::max)) {
         remove(number);
     }
 }

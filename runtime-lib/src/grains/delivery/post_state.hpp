@@ -40,9 +40,9 @@ public:
     // -- As a sender
 
     /// Gives the post the next number, and adds it to the outbox.
-    void add(StoredPost post, Duration wall_time);
+    void add(StoredPost post, Timestamp wall_time);
     /// Adds a dead letter under a new number, because its receiver ignores the old one.
-    void add_again(StoredPost post, Duration wall_time);
+    void add_again(StoredPost post, Timestamp wall_time);
     /// Replaces a post in the outbox by one with the same message.
     void update(PostNumber number, StoredPost post);
     void remove(PostNumber number);
@@ -68,7 +68,7 @@ public:
 
 private:
     StoredPosts stored_;
-    PostNumber written_clock_ = 0;
+    PostNumber written_clock_ = {};
     std::size_t outbox_bytes_ = 0;
     std::size_t dead_letter_bytes_ = 0;
     bool is_changed_ = false;

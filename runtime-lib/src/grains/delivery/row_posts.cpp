@@ -18,7 +18,7 @@ bool has_settled(StoredPosts const& sender, MarkToCheck const& mark, PurgePeriod
 {
     if (sender.clock < mark.number) {
         return sender.outbox.is_empty() &&
-               mark.number / 1'000 <= period.now().millis() - period.length().millis() / 2;
+               time_that_passes(mark.number) <= period.now() - divide(period.length(), 2);
     }
     for (auto const& [number, post] : sender.outbox) {
         if (number <= mark.number && post.receiver == mark.receiver) {
@@ -69,7 +69,7 @@ void seal_folded_row(StoreRow& row)
 
 PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock)
 {
-    return std::max(clock, period.horizon().nanoseconds() / 1'000);
+    return std::max(clock, lowest_number_at(period.horizon()));
 }
 
 PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,

@@ -38,7 +38,7 @@ PostNumber floor_after_report(PurgePeriod const& period, PostNumber clock);
 struct MarkToCheck {
     GrainId sender;
     GrainId receiver;
-    PostNumber number = 0;
+    PostNumber number = {};
 };
 
 /// Reads the row of the mark's sender. Yields the floor that can replace the mark, or null if the

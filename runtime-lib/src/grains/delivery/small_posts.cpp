@@ -70,6 +70,8 @@ private:
             write_varint(static_cast<std::uint64_t>(value));
         } else if constexpr (std::is_same_v<T, std::int64_t>) {
             write_varint(static_cast<std::uint64_t>(zigzag(value)));
+        } else if constexpr (std::is_same_v<T, PostNumber>) {
+            write_value(digits_of(value));
         } else if constexpr (std::is_same_v<T, Timestamp>) {
             write_value(value.micros());
         } else if constexpr (TextShape<T>) {

@@ -14,12 +14,10 @@
 #include <janus/values/ask_error.hpp>
 
 #include "delivery/awaited_report.hpp"
+#include "delivery/post_number.hpp"
 #include "delivery/turn_outcome.hpp"
 
 namespace janus::detail {
-
-/// A value of the sender's logical clock, which identifies a post among those of its sender.
-using PostNumber = std::int64_t;
 
 /// A message in a form that another version of the program can read.
 struct StoredMessage {
@@ -77,7 +75,7 @@ struct StoredPost {
 
 /// The high-water mark of one sequence: the last post that the receiver has committed.
 struct PostMark {
-    PostNumber number = 0;
+    PostNumber number = {};
     TurnOutcome outcome = {};
     /// This member is not stored, and so setting it must not count as a change of the state.
     mutable AwaitedReport report = {};
@@ -96,7 +94,7 @@ struct StoredPosts {
     static constexpr std::uint32_t tag = field_tag("@posts");
 
     /// The logical clock, which is at least the number of every post that was made or handled.
-    PostNumber clock = 0;
+    PostNumber clock = {};
     /// When the reminder scan should activate the grain, in milliseconds since 1970. It is 0 only
     /// if the outbox is empty.
     std::int64_t recover_at = 0;
@@ -104,7 +102,7 @@ struct StoredPosts {
     SortedMap<PostNumber, StoredPost> dead_letters;
     HashMap<GrainId, PostMark> marks; ///< By sender.
     /// A delivery from a sender without a mark is stale unless its clock is above the floor.
-    PostNumber floor = 0;
+    PostNumber floor = {};
     NewerFields newer = {};
 
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.

@@ -6,7 +6,7 @@
 
 namespace janus::detail {
 
-bool is_recovered(GrainContext const& grain, Duration due)
+bool is_recovered(GrainContext const& grain, Timestamp due)
 {
     Quarantine const* const quarantine = grain.runtime().find<Quarantine>();
     return quarantine != nullptr && due <= quarantine->last_loss();

@@ -29,7 +29,7 @@ enum class AttemptVerdict : std::uint8_t {
 };
 
 /// Returns true if a process may have ended since the work became due at this wall time.
-bool is_recovered(GrainContext const& grain, Duration due);
+bool is_recovered(GrainContext const& grain, Timestamp due);
 /// Returns the state in which this node has last seen the work in the ledger, if it has.
 std::optional<LedgerEntry::State> listed_state(GrainContext const& grain, WorkKind kind,
                                                std::string_view name);

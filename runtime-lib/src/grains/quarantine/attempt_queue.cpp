@@ -49,7 +49,7 @@ void remove_stale_entries(AttemptLedger& ledger, AttemptQueue::Times const& now)
 {
     bool const is_large = ledger.size() > GrainThresholds::max_stale_attempts();
     std::erase_if(ledger, [&](LedgerEntry const& entry) {
-        Duration const age = now.wall - milliseconds(entry.at);
+        Duration const age = now.wall - Timestamp::from_milliseconds(entry.at);
         return entry.state != LedgerEntry::quarantined && age > stale_entry_time &&
                (is_large || now.elapsed > stale_entry_time);
     });
@@ -87,9 +87,11 @@ bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
 }
 
 // Returns how many recovered effects may be running once this suspect has started.
-std::size_t group_size_of(AttemptRequest const& suspect, AttemptLedger const& ledger, Duration wall)
+std::size_t group_size_of(AttemptRequest const& suspect, AttemptLedger const& ledger,
+                          Timestamp wall)
 {
-    if (!is_effect(suspect) || wall - milliseconds(suspect.entry.at) < max_wait_for_isolation) {
+    if (!is_effect(suspect) ||
+        wall - Timestamp::from_milliseconds(suspect.entry.at) < max_wait_for_isolation) {
         return 1;
     }
     auto const losses = static_cast<std::size_t>(
@@ -191,8 +193,8 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
             return found->state == LedgerEntry::dropped ? AttemptVerdict::skip
                                                         : AttemptVerdict::quarantined;
         }
-        Duration const lost_at = std::max(now.last_loss, milliseconds(found->at));
-        if (now.wall < std::min(lost_at, milliseconds(work.at)) + suspect_backoff) {
+        Timestamp const lost_at = std::max(now.last_loss, Timestamp::from_milliseconds(found->at));
+        if (now.wall < std::min(lost_at, Timestamp::from_milliseconds(work.at)) + suspect_backoff) {
             return AttemptVerdict::queued;
         }
         if (found->state == LedgerEntry::isolated && has_ended_processes(ledger, work)) {
@@ -208,7 +210,8 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
             return AttemptVerdict::queued;
         }
         request.is_suspect = group_size == 1;
-    } else if (now.wall < std::min(now.last_loss, milliseconds(work.at) + max_takeover_backoff)) {
+    } else if (now.wall < std::min(now.last_loss,
+                                   Timestamp::from_milliseconds(work.at) + max_takeover_backoff)) {
         return AttemptVerdict::queued;
     }
     if (request.scoreboard == nullptr) {

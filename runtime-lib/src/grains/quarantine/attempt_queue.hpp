@@ -35,9 +35,9 @@ struct AttemptRequest {
 class AttemptQueue {
 public:
     struct Times {
-        Duration elapsed;            ///< Since the start of this process.
-        Duration wall;               ///< Since 1970.
-        Duration last_loss;          ///< The wall time at which a process may last have ended.
+        Duration elapsed; ///< Since the start of this process.
+        Timestamp wall;
+        Timestamp last_loss;         ///< The time at which a process may last have ended.
         bool waits_for_main = false; ///< No work may run yet; see node/startup.hpp.
     };
 

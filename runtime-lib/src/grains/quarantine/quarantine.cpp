@@ -99,12 +99,12 @@ private:
 Quarantine::Quarantine(GrainHost& host)
     : host_(host), gauge_(host.runtime().metrics.registry(), "janus_quarantined",
                           "Messages and grains that are quarantined for having ended processes."),
-      last_loss_(host.runtime().clock().wall_nanoseconds()), queue_(host.runtime().random())
+      last_loss_(host.runtime().clock().wall_time()), queue_(host.runtime().random())
 {}
 
 void Quarantine::note_loss()
 {
-    last_loss_ = host_.runtime().clock().wall_nanoseconds() + loss_clock_margin.nanoseconds();
+    last_loss_ = host_.runtime().clock().wall_time() + loss_clock_margin;
     LockGuard const guard(lock_);
     request_round();
 }
@@ -184,8 +184,7 @@ AttemptLedger Quarantine::plan(AttemptLedger const& stored)
     bool const waits_for_main = poll_wait_for_main(runtime);
     LockGuard const guard(lock_);
     return queue_.plan(stored, {milliseconds(runtime.elapsed_milliseconds()),
-                                nanoseconds(runtime.clock().wall_nanoseconds()), last_loss(),
-                                waits_for_main});
+                                runtime.clock().wall_time(), last_loss(), waits_for_main});
 }
 
 // If the row is unusable for good, the work runs without a record, because it would never run else.

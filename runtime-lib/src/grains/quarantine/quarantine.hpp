@@ -19,7 +19,7 @@ public:
 
     /// Returns the latest wall time at which a process may have ended. That is at least the start
     /// of this process.
-    Duration last_loss() const { return nanoseconds(last_loss_.load()); }
+    Timestamp last_loss() const { return last_loss_; }
     /// Reports that another node may have ended.
     void note_loss();
     /// Reads the ledger in the background. The store must be open.
@@ -49,7 +49,7 @@ private:
 
     GrainHost& host_;
     GaugeMetric<0> gauge_;
-    std::atomic<std::int64_t> last_loss_; // nanoseconds since 1970
+    std::atomic<Timestamp> last_loss_;
     std::atomic<bool> has_entries_{false};
     std::atomic<bool> is_started_{false};
     std::atomic<bool> needs_round_{false};

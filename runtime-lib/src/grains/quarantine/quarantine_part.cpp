@@ -27,7 +27,7 @@ ActivationCause cause_in_mailbox(GrainContext const& grain)
     ActivationCause cause = ActivationCause::runtime;
     for (Envelope* message = grain.cell().queue; message != nullptr; message = message->next) {
         PartKind const* const kind = kind_for_request(*message);
-        std::optional<Duration> const due = kind ? kind->repeated_since(*message) : std::nullopt;
+        std::optional<Timestamp> const due = kind ? kind->repeated_since(*message) : std::nullopt;
         if (due && is_recovered(grain, *due)) {
             cause = ActivationCause::recovered_request;
         } else if (kind == nullptr || kind->role_of(*message) == RequestRole::call ||
@@ -55,10 +55,11 @@ public:
             refuse();
         }
         bool const is_overdue =
-            row.next_reminder != 0 && is_recovered(grain_, milliseconds(row.next_reminder));
-        bool const waits_for_main = row.has_state &&
-                                    is_recovered(grain_, milliseconds(row.stored_at)) &&
-                                    poll_wait_for_main(grain_.runtime());
+            row.next_reminder != 0 &&
+            is_recovered(grain_, Timestamp::from_milliseconds(row.next_reminder));
+        bool const waits_for_main =
+            row.has_state && is_recovered(grain_, Timestamp::from_milliseconds(row.stored_at)) &&
+            poll_wait_for_main(grain_.runtime());
         if (cause_ == ActivationCause::recovered_request ||
             (cause_ == ActivationCause::runtime && (state || is_overdue || waits_for_main))) {
             return await_permission();

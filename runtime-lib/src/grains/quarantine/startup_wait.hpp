@@ -15,7 +15,7 @@ namespace janus::detail {
 class StartupWait {
 public:
     /// Begins to wait if the work, which has existed since this wall time, must do so.
-    void begin(GrainContext const& grain, Duration since)
+    void begin(GrainContext const& grain, Timestamp since)
     {
         if (is_recovered(grain, since)) {
             wait_if_held(grain);

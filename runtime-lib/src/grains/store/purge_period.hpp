@@ -23,13 +23,12 @@ public:
         : clock_(clock), configured_(std::clamp(configured, minimum, max_timer_delay))
     {}
 
-    /// Returns the time since 1970.
-    Duration now() const { return nanoseconds(clock_.wall_nanoseconds()); }
+    Timestamp now() const { return clock_.wall_time(); }
     /// Returns the period that applies to this node's store.
     Duration length() const { return has_standby_ ? length_with_standby() : configured_; }
     Duration length_with_standby() const { return std::max(configured_, min_with_standby); }
-    /// Returns a time since 1970 that no logical clock in a deleted row had passed.
-    Duration horizon() const { return now() - milliseconds(configured_.millis() / 2); }
+    /// Returns a time that no logical clock in a deleted row had passed.
+    Timestamp horizon() const { return now() - milliseconds(configured_.millis() / 2); }
     /// Reports that the store of this node's cluster can fail over.
     void note_standby() { has_standby_ = true; }
     bool has_standby() const { return has_standby_; }

@@ -39,9 +39,9 @@ void run_read_only_turn(GrainActivation& grain, GrainTurn turn);
 /// Identifies the work of a turn in all processes.
 struct TurnWork {
     TurnCause cause;
-    std::string_view name;       ///< Tells the work from the grain's other work with this cause.
-    std::optional<Duration> due; ///< The wall time since which it may have been tried, if it may.
-    std::int64_t first = 0;      ///< With `last`, a range of post numbers.
+    std::string_view name;        ///< Tells the work from the grain's other work with this cause.
+    std::optional<Timestamp> due; ///< Since when it may have been tried, if it may.
+    std::int64_t first = 0;       ///< With `last`, a range of post numbers.
     std::int64_t last = 0;
     bool is_covered = false; ///< The handler of a post waits for it, and has an attempt of its own.
 };

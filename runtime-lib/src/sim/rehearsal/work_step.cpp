@@ -30,7 +30,7 @@ constexpr int max_workflow_waits = 32;
 // Returns the number of a post, given its `post_id()`.
 PostNumber number_in(std::string const& id)
 {
-    return std::stoll(id.substr(id.rfind('-') + 1));
+    return PostNumber{std::stoll(id.substr(id.rfind('-') + 1))};
 }
 
 class PendingWork final : Successor {

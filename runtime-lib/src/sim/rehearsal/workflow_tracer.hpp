@@ -53,7 +53,7 @@ private:
         std::vector<Entry> entries; // these follow `trace.actions`
         std::vector<Action> unstored_sends;
         StoredWorkflow stored;
-        PostNumber last_post = 0;
+        PostNumber last_post = {};
         std::int64_t signals = 0; // since the present step was entered
         Action result;
     };

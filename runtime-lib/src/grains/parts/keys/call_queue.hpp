@@ -38,7 +38,7 @@ struct CallTerms {
     Duration age = {};        ///< The time from the client's first attempt to this one.
     Duration retention;       ///< How long the reply stays stored.
     /// The wall time since which an earlier attempt may have ended a process, if one may have.
-    std::optional<Duration> repeated_since;
+    std::optional<Timestamp> repeated_since;
     bool is_exposed = false;
     PlantedBug ignores_key;
 };

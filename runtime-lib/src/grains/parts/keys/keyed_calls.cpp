@@ -22,9 +22,9 @@ KeyedCall& keyed_call_in(Envelope& request)
     return *static_cast<KeyedCall*>(request.payload());
 }
 
-std::optional<Duration> repetition_start(KeyedCall const& call)
+std::optional<Timestamp> repetition_start(KeyedCall const& call)
 {
-    return call.has_lost_node ? std::optional(Duration()) : std::nullopt;
+    return call.has_lost_node ? std::optional(Timestamp()) : std::nullopt;
 }
 
 class PendingKeyedCall final : public PendingCall {
@@ -119,7 +119,7 @@ public:
         return request.operations == &payload_operations<KeyedCall> ? RequestRole::call
                                                                     : RequestRole::none;
     }
-    std::optional<Duration> repeated_since(Envelope& request) const override
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
     {
         return repetition_start(keyed_call_in(request));
     }

@@ -24,7 +24,7 @@ public:
 
 private:
     struct Attempt {
-        PostNumber number = 0;
+        PostNumber number = {};
         std::uint32_t crashes = 0; // before this attempt
     };
 

@@ -7,7 +7,7 @@
 namespace janus::detail {
 
 struct DeadLetterCommand {
-    PostNumber number = 0;
+    PostNumber number = {};
     bool retries = false;   ///< Posts the message again. Otherwise the dead letter is only deleted.
     Reply<bool> reply = {}; ///< Is false if the grain has no such dead letter.
 

@@ -50,7 +50,7 @@ PolledTask<Option<OutboxReport>> await_report(GrainContext const& grain, Pending
     if (floor.is_none()) {
         co_return none;
     }
-    co_return OutboxReport{query.mark + 1, *floor};
+    co_return OutboxReport{successor_of(query.mark), *floor};
 }
 
 // Returns whether the mark was removed. A post that was handled after the report was made has
@@ -72,7 +72,7 @@ bool try_to_prune(GrainContext const& grain, PostState& state, GrainId const& se
 bool prune_reported(GrainContext const& grain, PostState& state, PostNumber max_mark)
 {
     std::vector<GrainId> settled;
-    PostNumber floor = 0;
+    PostNumber floor = {};
     for (auto const& [sender, mark] : state.stored().marks) {
         Option<PostNumber> clock = mark.report.clock();
         if (clock.is_none() && grain.runtime().should_inject(bugs::prunes_needed_mark)) {
@@ -151,7 +151,7 @@ void MarkPruning::prune_with_write()
 {
     if (state_.is_changed() &&
         state_.stored().marks.len() <= GrainThresholds::max_marks_pruned_with_write.as_signed()) {
-        prune_reported(grain_, state_, INT64_MAX);
+        prune_reported(grain_, state_, PostNumber::max);
     }
 }
 

@@ -22,11 +22,11 @@ struct PostReceipt {
     };
 
     std::uint8_t kind = committed;
-    PostNumber number = 0;
+    PostNumber number = {};
     TurnOutcome outcome = {};
     String reason = {};
     bool was_last_attempt = false; ///< With `crashed`, the next delivery returns the post.
-    PostNumber floor = 0;
+    PostNumber floor = {};
     /// With `committed`, the sender may reply here once the posts up to `number` have left its
     /// stored outbox. The value is a clock that no delivery of those posts exceeds.
     Reply<PostNumber> report = {};
@@ -44,7 +44,7 @@ struct PostReceipt {
 };
 
 struct DeliveredPost {
-    PostNumber number = 0;
+    PostNumber number = {};
     std::uint32_t crashes = 0;
     StoredMessage message;
     PostKind kind = PostKind::message;
@@ -69,7 +69,7 @@ struct DeliveredPost {
 /// Carries the oldest posts of one sequence that have not been acknowledged, without gaps.
 struct PostDelivery {
     GrainId sender;
-    PostNumber clock = 0; ///< The sender's clock.
+    PostNumber clock = {}; ///< The sender's clock.
     List<DeliveredPost> posts = {};
     Reply<PostReceipt> reply = {};
     bool is_sender_stalled = false; ///< The receiver must not pause; see OutboxBackpressure.
@@ -85,8 +85,8 @@ struct PostDelivery {
 };
 
 struct OutboxReport {
-    PostNumber oldest = 0; ///< The sender will never again deliver a post below this number.
-    PostNumber clock = 0;  ///< The sender's clock.
+    PostNumber oldest = {}; ///< The sender will never again deliver a post below this number.
+    PostNumber clock = {};  ///< The sender's clock.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

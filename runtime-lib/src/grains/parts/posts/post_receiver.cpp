@@ -101,10 +101,9 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     // beyond the horizon, because the next activation has a later one.
     if (mark.is_none() && !runtime.should_inject(bugs::ignores_purge_horizon)) {
         PurgePeriod const& period = runtime.get<PurgePeriod>();
-        horizon_ = horizon_.value_or(period.horizon().nanoseconds() / 1'000);
+        horizon_ = horizon_.value_or(lowest_number_at(period.horizon()));
         if (delivery.clock <= *horizon_) {
-            return PostReceipt{.kind = PostReceipt::stale,
-                               .floor = period.now().nanoseconds() / 1'000};
+            return PostReceipt{.kind = PostReceipt::stale, .floor = lowest_number_at(period.now())};
         }
     }
     if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {
@@ -199,11 +198,11 @@ std::optional<PostReceipt> PostReceiver::pass_notice_on(PostNumber mark)
 AttemptVerdict PostReceiver::request_attempt()
 {
     Accepted& delivery = deliveries_.front();
-    if (delivery.attempt.covers(chosen_->number)) {
+    if (delivery.attempt.covers(digits_of(chosen_->number))) {
         return delivery.attempt.verdict();
     }
     end_with_turn(grain_, delivery.attempt);
-    Duration const due = chosen_->made_at - Timestamp();
+    Timestamp const due = chosen_->made_at;
     if (!is_recovered(grain_, due)) {
         return AttemptVerdict::run; // even if the ledger lists earlier posts of the sequence
     }
@@ -213,7 +212,8 @@ AttemptVerdict PostReceiver::request_attempt()
         std::ranges::next(first, GrainThresholds::max_posts_per_attempt.as_signed(), posts.end());
     GrainId const& sender = delivery.sender;
     std::string const name = fmt::format("{} {}", sender.type.view(), sender.key.view());
-    TurnWork const work{TurnCause::post, name, due, chosen_->number, std::prev(end)->number};
+    TurnWork const work{TurnCause::post, name, due, digits_of(chosen_->number),
+                        digits_of(std::prev(end)->number)};
     return ask_quarantine(grain_, delivery.attempt, work, [&] {
         return fmt::format("the post {} from {} to", text_of_message(chosen_->message),
                            text_of_id(grain_.host(), sender));
@@ -238,7 +238,7 @@ GrainTurn PostReceiver::take_turn()
                                 .is_sender_stalled = delivery.is_sender_stalled},
             .record = [this](TurnResult result) { finish_turn(std::move(result.outcome)); },
             .attempt = &delivery.attempt,
-            .number = chosen_->number};
+            .number = digits_of(chosen_->number)};
 }
 
 void PostReceiver::send_receipt(PostReceipt receipt)
@@ -263,7 +263,7 @@ String PostReceiver::id_of_turn() const
     GrainId const& sender = deliveries_.front().sender;
     std::uint64_t const hash = checksum_of(sender.key.view(), checksum_of(sender.type.view()));
     auto const time = static_cast<std::uint64_t>(chosen_->made_at.millis());
-    return String(fmt::format("{:x}-{}", hash ^ time, chosen_->number));
+    return String(fmt::format("{:x}-{}", hash ^ time, digits_of(chosen_->number)));
 }
 
 void PostReceiver::finish_turn(TurnOutcome outcome)

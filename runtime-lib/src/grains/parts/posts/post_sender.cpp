@@ -30,8 +30,9 @@ Duration cleaning_tick_after(Duration time)
 
 void PostSender::on_post()
 {
-    // The logical clock follows the wall clock in microseconds.
-    Duration const gap = milliseconds((state_.stored().clock - state_.written_clock()) / 1'000);
+    // This estimate serves only to save a write.
+    Duration const gap =
+        time_that_passes(state_.stored().clock) - time_that_passes(state_.written_clock());
     expects_post_ = gap < outbox_cleaning_interval;
     last_post_at_ = grain_.now();
 }
@@ -174,7 +175,7 @@ OutboxReport PostSender::report_for(OutboxQuery const& query)
     remove_handled();
     distribute_new_posts();
     StoredPosts const& stored = state_.stored();
-    OutboxReport report{stored.clock + 1, stored.clock};
+    OutboxReport report{successor_of(stored.clock), stored.clock};
     if (auto const sequence = sequences_.find(query.receiver); sequence != sequences_.end()) {
         JANUS_ASSERT(!sequence->second.pending().empty());
         report.oldest = std::min(report.oldest, sequence->second.pending().front());

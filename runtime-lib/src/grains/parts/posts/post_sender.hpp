@@ -59,9 +59,9 @@ private:
     std::vector<GrainId> ready_;                       // the sequences that the next poll continues
     std::list<GrainId> unstarted_; // the sequences that have yet to deliver anything
     std::size_t recently_started_ = 0;
-    std::optional<Countdown> pacing_;  // while there are unstarted sequences
-    PostNumber distributed_up_to_ = 0; // a value of the clock
-    bool expects_post_ = false;        // another post is likely to come soon, and to cause a write
+    std::optional<Countdown> pacing_;   // while there are unstarted sequences
+    PostNumber distributed_up_to_ = {}; // a value of the clock
+    bool expects_post_ = false;         // another post is likely to come soon, and to cause a write
     Duration last_post_at_;
     std::optional<Countdown> cleaning_;
     Duration cleaning_at_; // when `cleaning_` ends

@@ -130,7 +130,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
     PostDelivery delivery{id_of(grain_), stored.clock};
     delivery.is_sender_stalled = progress_.is_stalled;
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
-        delivery.clock = std::max(delivery.clock, wall_time(grain_).nanoseconds() / 1'000);
+        delivery.clock = std::max(delivery.clock, lowest_number_at(wall_time(grain_)));
     }
     bool const is_alone = follows_failure || oldest().crashes != 0;
     std::size_t bytes = 0;
@@ -158,7 +158,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
 Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber last_delivered)
 {
     if (receipt.kind == PostReceipt::stale) {
-        state_.raise_clock(receipt.floor + 1);
+        state_.raise_clock(successor_of(receipt.floor));
         return none;
     }
     if (receipt.kind == PostReceipt::crashed) {
@@ -206,8 +206,7 @@ void PostSequence::report_delay()
 {
     delayed_post_.reset();
     if (backoff_.has_begun() || oldest().crashes != 0) {
-        delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post,
-                              oldest().made_at - Timestamp());
+        delayed_post_.emplace(grain_.runtime().get<GrainMetrics>().oldest_post, oldest().made_at);
     }
 }
 

@@ -324,14 +324,13 @@ public:
     {
         return type.posts ? ScanNeed::recovery : ScanNeed::none;
     }
-    std::optional<Duration> repeated_since(Envelope& request) const override
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
     {
         if (request.operations != &payload_operations<PostDelivery>) {
             return std::nullopt;
         }
         auto const& posts = static_cast<PostDelivery*>(request.payload())->posts;
-        return posts.is_empty() ? std::nullopt
-                                : std::optional(posts.begin()->made_at - Timestamp());
+        return posts.is_empty() ? std::nullopt : std::optional(posts.begin()->made_at);
     }
     RequestRole role_of(Envelope const& request) const override
     {

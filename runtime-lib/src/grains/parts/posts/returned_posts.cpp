@@ -17,7 +17,7 @@ DeadPostEvent describe_dead_post(GrainHost const& host, StoreKey const& sender, 
 {
     return {sender.type,
             sender.key,
-            number,
+            digits_of(number),
             post.made_at.millis(),
             text_of_id(host, post.receiver),
             text_of_message(post.message),
@@ -49,14 +49,15 @@ void ReturnedPosts::prepare_turn()
 
 void ReturnedPosts::request_attempt(PostNumber number)
 {
-    if (attempt_.covers(number)) {
+    if (attempt_.covers(digits_of(number))) {
         return;
     }
     attempt_ = {};
     if (needs_hook()) {
-        std::string const name = std::to_string(number);
+        std::string const name = std::to_string(digits_of(number));
         StoredPost const& post = state_.stored().outbox.at(number);
-        TurnWork const work{TurnCause::returned, name, post.made_at - Timestamp(), number, number};
+        TurnWork const work{TurnCause::returned, name, post.made_at, digits_of(number),
+                            digits_of(number)};
         ask_quarantine(grain_, attempt_, work, [&] {
             return fmt::format("`on_returned` for the post {} of", text_of_message(post.message));
         });
@@ -130,7 +131,7 @@ GrainTurn ReturnedPosts::take_turn(Grain& object)
             .code = object.on_returned(post.receiver, message_.release(), *post.outcome->refusal()),
             .record = [this](TurnResult) { state_.remove(chosen_); },
             .attempt = &attempt_,
-            .number = chosen_};
+            .number = digits_of(chosen_)};
 }
 
 } // namespace janus::detail

@@ -48,7 +48,7 @@ private:
     std::set<PostNumber> waiting_;
     std::optional<Countdown> retry_;
     Attempt attempt_; // for the post that is chosen, or will be next
-    PostNumber chosen_ = 0;
+    PostNumber chosen_ = {};
     OwnedEnvelope message_; // of the chosen post, until its hook begins
 };
 

@@ -63,12 +63,12 @@ public:
 
 private:
     // Holds the times at which owners were first seen dead.
-    using DeadOwners = std::map<std::uint64_t, Duration>;
+    using DeadOwners = std::map<std::uint64_t, Timestamp>;
     struct Round {
         std::int64_t start = 0;    // milliseconds since 1970
         std::int64_t finished = 0; // rows that were edited or are soon due
         std::int64_t skipped = 0;  // also counts a listing that has failed
-        std::optional<Duration> next_due;
+        std::optional<Timestamp> next_due;
         DeadOwners dead_owners;
     };
 
@@ -116,7 +116,7 @@ private:
             round_.skipped += page.status == StoreStatus::done ? 0 : 1;
             for (; !page.rows.empty() && page.rows.back().position.purge_at > now;
                  page.rows.pop_back()) {
-                round_.next_due = milliseconds(page.rows.back().position.purge_at);
+                round_.next_due = Timestamp::from_milliseconds(page.rows.back().position.purge_at);
             }
             Task<> purging = purge_page(page.rows);
             co_await purging;
@@ -197,9 +197,9 @@ private:
             return !row.is_owner_alive; // a store without a server is never wrong about that
         }
         // An old row needs no wait, so that programs which never run for long purge too.
-        Duration const now = context_.period.now();
+        Timestamp const now = context_.period.now();
         Duration const period = context_.period.length();
-        Duration const since = dead_owners_.try_emplace(row.owner, now).first->second;
+        Timestamp const since = dead_owners_.try_emplace(row.owner, now).first->second;
         round_.dead_owners[row.owner] = since;
         return now - since >= std::min(period, owner_reconnect_time) ||
                (row.stored_at != 0 && row.stored_at <= (now - period).millis());

@@ -259,10 +259,10 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
 std::int64_t RowPurge::deletion_time(StoredPosts const& posts) const
 {
     PostNumber const last_number = std::max(posts.clock, posts.floor);
-    if (last_number == 0 && context_.host.routes == nullptr) {
+    if (last_number == PostNumber::none && context_.host.routes == nullptr) {
         return plan_.row.stored_at + min_row_lifetime.millis();
     }
-    return std::max(plan_.row.stored_at, last_number / 1'000 + 1) + period_ms_;
+    return std::max(plan_.row.stored_at, time_that_passes(last_number).millis() + 1) + period_ms_;
 }
 
 void RowPurge::remove_at(std::int64_t time)

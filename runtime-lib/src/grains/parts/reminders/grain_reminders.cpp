@@ -89,7 +89,7 @@ public:
     }
     void set_after(String const& name, std::int64_t delay, std::int64_t period)
     {
-        std::int64_t const time = millis_rounded_up(Timestamp() + wall_time(grain_));
+        std::int64_t const time = millis_rounded_up(wall_time(grain_));
         if (!reminders().has_interval(name, delay, period) ||
             is_due_after(name, time + std::max(delay, period) + max_clock_difference.millis())) {
             reminders().set_after({name, time + delay, period}, time);
@@ -185,7 +185,7 @@ void RemindersPart::on_restore(StoreRow const& row)
     timer_.stored = {};
     reminders().note_stored();
     if (row.has_state && !reminders().is_empty()) {
-        startup_.begin(grain_, milliseconds(row.stored_at));
+        startup_.begin(grain_, Timestamp::from_milliseconds(row.stored_at));
     }
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
     quarantined_.clear();
@@ -260,7 +260,8 @@ GrainPart::Step RemindersPart::step_to_fire(Reminder due)
         timer_.hold(due, quarantined_reminder_pause);
         return Step::yield;
     }
-    TurnWork const work{TurnCause::reminder, due.name.view(), milliseconds(due.due)};
+    TurnWork const work{TurnCause::reminder, due.name.view(),
+                        Timestamp::from_milliseconds(due.due)};
     auto const describe = [&] { return fmt::format("the reminder '{}' of", work.name); };
     switch (ask_quarantine(grain_, attempt_, work, describe)) {
     case AttemptVerdict::recording:

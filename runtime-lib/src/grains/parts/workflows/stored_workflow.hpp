@@ -28,7 +28,7 @@ struct StoredStep {
     std::int64_t timeout_ms = 0;
     std::int64_t attempts = 0;
     std::int64_t max_attempts = 0;
-    PostNumber call = 0;
+    PostNumber call = {};
     Option<StoredPost> request = {}; ///< The post of a join, to be repeated.
     StepOutcome outcome = {};        ///< Before the step ends, the error of the last attempt.
     /// The last attempt has ended together with its process, or the reply to the call is lost.

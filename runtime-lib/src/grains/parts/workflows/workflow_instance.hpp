@@ -38,7 +38,7 @@ public:
     /// Copies the status, the step and the error to the grain's object.
     void update_columns() const;
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
-    Timestamp exact_now() const { return Timestamp() + wall_time(grain_); }
+    Timestamp exact_now() const { return wall_time(grain_); }
     /// Returns the stored due time of a wait that ends at `end`, or at once if that has passed.
     std::int64_t due_time_for(Timestamp end) const
     {

@@ -42,7 +42,7 @@ void WorkflowPart::on_restore(StoreRow const&)
     active_.emplace(grain_);
     active_->is_recovering = stored().is_live();
     if (stored().is_live()) {
-        active_->startup.begin(grain_, milliseconds(stored().started_at));
+        active_->startup.begin(grain_, Timestamp::from_milliseconds(stored().started_at));
     }
     if (attempt_ && attempt_->belongs_to(stored())) {
         attempt_->confirm();
@@ -225,7 +225,8 @@ bool WorkflowPart::try_get_permission()
     if (permission.is_empty() && active_->assign_input) {
         return true; // nothing repeats a `Start` that has yet to be committed
     }
-    TurnWork const work{TurnCause::segment, step.name.view(), milliseconds(step.due_at)};
+    TurnWork const work{TurnCause::segment, step.name.view(),
+                        Timestamp::from_milliseconds(step.due_at)};
     ask_quarantine(grain_, permission, work, [&] {
         return work.name.empty() ? "the start of"
                                  : fmt::format("the code after the step '{}' of", work.name);

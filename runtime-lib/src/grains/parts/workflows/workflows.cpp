@@ -54,10 +54,10 @@ public:
                                                                           : RequestRole::none;
     }
     // Every process tests the conditions again, so one that ends its process would end them all.
-    std::optional<Duration> repeated_since(Envelope& request) const override
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
     {
         auto const& command = *static_cast<WorkflowCommand const*>(request.payload());
-        return command.action == WorkflowCommand::test_condition ? std::optional(Duration())
+        return command.action == WorkflowCommand::test_condition ? std::optional(Timestamp())
                                                                  : std::nullopt;
     }
 
