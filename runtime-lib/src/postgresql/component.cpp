@@ -18,7 +18,8 @@ JANUS_COMPONENT(postgresql)
                       .without_passwords = url_without_passwords,
                       .dialect = postgresql_dialect,
                       .export_rows = export_postgresql_rows,
-                      .open_for_reading = open_postgresql_for_reading});
+                      .open_for_reading = open_postgresql_for_reading,
+                      .find_damage = find_postgresql_damage});
 }
 
 } // namespace janus::detail

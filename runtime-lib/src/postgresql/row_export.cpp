@@ -7,6 +7,7 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/stored_keys.hpp"
+#include "store/checksum.hpp"
 
 namespace janus::detail {
 
@@ -15,84 +16,200 @@ namespace {
 // One page of large states may keep the server silent for a while.
 constexpr Duration export_timeout = seconds(60);
 
-void visit_postgresql_rows(Pipeline& server, Tables tables, RowVisitor const& visit)
+// A check of all rows keeps the server silent for as long as it takes.
+constexpr Duration check_timeout = seconds(3'600);
+
+using TablesVisitor = std::function<void(Pipeline&, Tables)>;
+
+void for_each_result(Pipeline& server, Tables tables, std::string const& select,
+                     std::function<void(Pipeline::Rows const&, int)> const& visit)
 {
-    std::string const cursor = fmt::format(R"(
-        DECLARE exported CURSOR FOR
-        SELECT type, {}, bytes || coalesce((
-                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), ''),
-            etag, stored_at, revision, checksum, next_reminder
-        FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/)",
-                                           whole_key_sql());
-    server.queue(tables.sql(cursor).c_str());
+    server.queue(tables.sql("DECLARE exported CURSOR FOR " + select).c_str());
     for (;;) {
         server.queue("FETCH 256 FROM exported");
         Pipeline::Rows const page = server.run().back();
+        for (int at = 0; at < page.count(); ++at) {
+            visit(page, at);
+        }
         if (page.count() == 0) {
             server.queue("CLOSE exported");
             server.run();
             return;
         }
-        for (int at = 0; at < page.count(); ++at) {
-            visit({std::string(page.bytes(0, at)), std::string(page.bytes(1, at))},
-                  {.has_state = !page.is_null(2, at),
-                   .bytes = std::string(page.bytes(2, at)),
-                   .etag = page.number(3, at),
-                   .stored_at = static_cast<std::int64_t>(page.number(4, at)),
-                   .revision = static_cast<std::uint32_t>(page.number(5, at)),
-                   .checksum = page.number(6, at),
-                   .next_reminder = static_cast<std::int64_t>(page.number(7, at))});
-        }
     }
 }
 
-void begin_snapshot(Session& session)
+StoreKey key_in(Pipeline::Rows const& page, int at)
 {
-    session.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-    session.server().queue("SELECT 1"); // the first query takes the snapshot
-    session.server().run();
+    return {std::string(page.bytes(0, at)), std::string(page.bytes(1, at))};
 }
 
-void visit_rows_of_workers(std::shared_ptr<SessionGroup> const& group, RowVisitor const& visit)
+void visit_rows(Pipeline& server, Tables tables, char const* condition, RowVisitor const& visit)
+{
+    std::string const select = fmt::format(R"(
+        SELECT type, {}, bytes || coalesce((
+                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
+                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), ''),
+            etag, stored_at, revision, checksum, next_reminder
+        FROM janus_grains g WHERE (etag <> 0 OR checksum <> 0) AND {} /*+AND bucket = ?*/)",
+                                           whole_key_sql(), condition);
+    for_each_result(server, tables, select, [&](Pipeline::Rows const& page, int at) {
+        StoreKey const key = key_in(page, at);
+        StoreRow row{.has_state = !page.is_null(2, at),
+                     .bytes = std::string(page.bytes(2, at)),
+                     .etag = page.number(3, at),
+                     .stored_at = static_cast<std::int64_t>(page.number(4, at)),
+                     .revision = static_cast<std::uint32_t>(page.number(5, at)),
+                     .checksum = page.number(6, at),
+                     .next_reminder = static_cast<std::int64_t>(page.number(7, at))};
+        row.checksum = written_checksum(key, row);
+        visit(key, std::move(row));
+    });
+}
+
+// The session forbids scans of tables, so the inner queries below use the indexes. An outer query
+// has no condition that an index could serve, except for the bucket.
+void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>& found)
+{
+    auto const report = [&](char const* problem, std::string const& select) {
+        for_each_result(server, tables, select, [&](Pipeline::Rows const& page, int at) {
+            found.push_back({problem, key_in(page, at)});
+        });
+    };
+    report("the store cannot find its row",
+           fmt::format(R"(
+        SELECT type, {0} FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/
+            AND (g.key <> {1} OR ARRAY[g.etag] <> ARRAY(
+                SELECT i.etag FROM janus_grains i
+                WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/)))",
+                       whole_key_sql(), stored_key_sql(whole_key_sql())));
+    report("the index of reminders is damaged at the time of its reminder",
+           fmt::format(R"(
+        SELECT type, {} FROM (
+            SELECT type, key, next_reminder, count(*) OVER same AS rows_at_time,
+                row_number() OVER same AS place
+            FROM janus_grains WHERE next_reminder + etag * 0 > 0 /*+AND bucket = ?*/
+            WINDOW same AS (PARTITION BY next_reminder)) g
+        WHERE CASE WHEN place = 1 THEN rows_at_time <> (
+            SELECT count(*) FROM janus_grains i
+            WHERE i.next_reminder > 0 AND i.next_reminder = g.next_reminder
+                /*+AND i.bucket = ?*/) END)",
+                       whole_key_sql()));
+    report(orphaned_changes_text, R"(
+        SELECT DISTINCT type, key FROM janus_changes c WHERE type <> '' /*+AND bucket = ?*/
+            AND (SELECT bool_or(g.bytes IS NOT NULL) FROM janus_grains g
+                 WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/) IS NOT TRUE)");
+}
+
+// With buckets, the outer queries may read through the primary key, and would miss what it lacks.
+bool lacks_index_entries(Pipeline& server, Tables tables)
+{
+    std::string const count =
+        tables.sql("SELECT count(etag) FROM janus_grains WHERE type >= '' /*+AND bucket = ?*/");
+    for (std::string_view const scans : {"on", "off"}) {
+        server.queue("SELECT set_config('enable_seqscan', $1, true),"
+                     " set_config('enable_indexscan', (NOT $1::bool)::text, true),"
+                     " set_config('enable_bitmapscan', 'off', true)",
+                     {scans});
+        server.queue(count.c_str());
+    }
+    std::vector<Pipeline::Rows> const results = server.run();
+    return results[1].number(0) != results[3].number(0);
+}
+
+void begin_snapshot(Pipeline& server)
+{
+    server.queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    server.queue("SELECT 1"); // the first query takes the snapshot
+    server.run();
+}
+
+// Whether the workers' snapshots must show one instant, for which writes are paused.
+enum class Snapshots : std::uint8_t { simultaneous, independent };
+
+void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshots, Duration timeout,
+                  TablesVisitor const& visit)
 {
     Coordinator coordinator(group);
     ShardMap const map = coordinator.read_map();
     std::map<std::uint64_t, Session> workers;
     for (auto const& [number, address] : map.workers) {
-        workers.try_emplace(number, coordinator.make_worker_group(address), export_timeout)
+        workers.try_emplace(number, coordinator.make_worker_group(address), timeout)
             .first->second.open();
     }
-    coordinator.pause_writes([&] {
+    auto const begin_snapshots = [&] {
         for (auto& [number, session] : workers) {
-            begin_snapshot(session);
+            begin_snapshot(session.server());
         }
-    });
+    };
+    if (snapshots == Snapshots::simultaneous) {
+        coordinator.pause_writes(begin_snapshots);
+    } else {
+        begin_snapshots();
+    }
     for (ShardMap::Shard const& shard : map.shards) {
-        visit_postgresql_rows(workers.at(shard.group).server(), Tables::of_bucket(shard.bucket),
-                              visit);
+        visit(workers.at(shard.group).server(), Tables::of_bucket(shard.bucket));
     }
     coordinator.require_unmoved(map);
+}
+
+void visit_tables(std::string const& address, Snapshots snapshots, Duration timeout,
+                  TablesVisitor const& visit)
+try {
+    std::string const name = url_without_passwords(address);
+    auto const group = std::make_shared<SessionGroup>(address);
+    Session session(group, timeout);
+    session.open();
+    Pipeline& server = session.server();
+    begin_snapshot(server);
+    require_tables(server, name);
+    group->has_buckets = has_bucket_column(server);
+    visit(server, group->has_buckets ? Tables::catalog() : Tables::plain());
+    if (group->has_buckets) {
+        visit_shards(group, snapshots, timeout, visit);
+    }
+} catch (PostgresError const& error) {
+    throw StoreError(log_line_for(address, error));
 }
 
 } // namespace
 
 void export_postgresql_rows(std::string const& address, RowVisitor const& visit)
-try {
-    std::string const name = url_without_passwords(address);
-    auto const group = std::make_shared<SessionGroup>(address);
-    Session session(group, export_timeout);
-    session.open();
-    Pipeline& server = session.server();
-    begin_snapshot(session);
-    require_tables(server, name);
-    group->has_buckets = has_bucket_column(server);
-    visit_postgresql_rows(server, group->has_buckets ? Tables::catalog() : Tables::plain(), visit);
-    if (group->has_buckets) {
-        visit_rows_of_workers(group, visit);
-    }
-} catch (PostgresError const& error) {
-    throw StoreError(log_line_for(address, error));
+{
+    visit_tables(address, Snapshots::simultaneous, export_timeout,
+                 [&](Pipeline& server, Tables tables) {
+                     server.queue("SET LOCAL enable_seqscan = on"); // an index may be damaged
+                     visit_rows(server, tables, "true", visit);
+                 });
+}
+
+// A listing leaves out the erased rows, so their checksums are checked here.
+std::vector<StoreDamage> find_postgresql_damage(std::string const& address)
+{
+    std::vector<StoreDamage> found;
+    auto const check_erased = [&](StoreKey const& key, StoreRow const& row) {
+        if (row.checksum != 0) {
+            found.push_back({false_erasure_text, key});
+        }
+    };
+    visit_tables(address, Snapshots::independent, check_timeout,
+                 [&](Pipeline& server, Tables tables) {
+                     try {
+                         visit_rows(server, tables, "bytes IS NULL", check_erased);
+                         find_hidden_rows(server, tables, found);
+                         if (lacks_index_entries(server, tables)) {
+                             found.push_back({"the index of the rows does not match their table"});
+                         }
+                     } catch (PostgresError const& error) {
+                         if (!error.sqlstate().starts_with("XX")) { // the class of damaged data
+                             throw;
+                         }
+                         found.push_back({log_line_for(address, error)});
+                         server.queue("ROLLBACK");
+                         begin_snapshot(server);
+                     }
+                 });
+    return found;
 }
 
 } // namespace janus::detail

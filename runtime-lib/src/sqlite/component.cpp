@@ -1,4 +1,5 @@
 #include "node/component.hpp"
+#include "sqlite/damage_search.hpp"
 #include "sqlite/row_export.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
@@ -18,7 +19,8 @@ JANUS_COMPONENT(sqlite)
                       .open = open_sqlite_store,
                       .dialect = sqlite_dialect,
                       .export_rows = export_sqlite_rows,
-                      .open_for_reading = open_sqlite_for_reading});
+                      .open_for_reading = open_sqlite_for_reading,
+                      .find_damage = find_sqlite_damage});
 }
 
 } // namespace janus::detail

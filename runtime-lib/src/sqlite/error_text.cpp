@@ -34,8 +34,7 @@ Explanation explain(SqliteError const& error)
         return {"the file is not an SQLite database",
                 "It was not changed. Choose another file with --store PATH, or --store memory."};
     case SQLITE_CORRUPT:
-        return {"the file is damaged",
-                "Restore it from a backup, or choose another file with --store PATH."};
+        return {"the file is damaged", damage_hint};
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
         return {"it is locked by another program",

@@ -7,6 +7,10 @@
 
 namespace janus::detail {
 
+inline constexpr char const* damage_hint =
+    "Restore it from a backup. `janusc state verify` names the damaged grains, and `janusc state "
+    "dump` rescues the others.";
+
 struct Explanation {
     std::string why;
     std::string hint;

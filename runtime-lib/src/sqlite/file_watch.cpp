@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 #include <sqlite3.h>
-#include <unistd.h>
 
 #include "platform/platform.hpp"
+#include "sqlite/log_index.hpp"
 
 namespace janus::detail {
 
@@ -44,6 +44,12 @@ FileWatch::FileWatch(SqliteConnection& connection, std::string const& path)
     connection.try_run("PRAGMA wal_checkpoint(PASSIVE)");
     log_ = status_of(log_path_).value_or(Status());
     status_ = status_of(path_).value_or(Status());
+    companions_ = {{resolved_path_ + "-shm", "index of the write-ahead log"},
+                   {log_path_, "write-ahead log"},
+                   {path_ + ".processes", "lock file"}};
+    for (Companion& file : companions_) {
+        file.status = status_of(file.path);
+    }
 }
 
 // Returns nothing after an error that says nothing about the file, such as a lack of memory.
@@ -59,23 +65,14 @@ std::optional<FileWatch::Status> FileWatch::status_of(std::string const& path)
                   (std::int64_t{time.tv_sec} & 0xFFFF'FFFF) * 1'000'000'000 + time.tv_nsec};
 }
 
-// Returns nothing while a checkpoint of any process runs. The positions are those of the words in
-// the log's shared index; see https://sqlite.org/walformat.html. Like SQLite, it reads them
-// without a lock.
-[[gnu::no_sanitize_thread]] std::optional<FileWatch::Checkpoints> FileWatch::finished_checkpoints()
-    const
+// Returns nothing while a checkpoint of any process runs.
+std::optional<FileWatch::Checkpoints> FileWatch::finished_checkpoints() const
 {
-    constexpr int region_bytes = 32'768;
-    constexpr std::size_t salts = 8, copied_frames = 24, attempted_frames = 32;
-    void volatile* region = nullptr;
-    if (file_->pMethods->xShmMap(file_, 0, region_bytes, 0, &region) != SQLITE_OK ||
-        region == nullptr) {
+    std::optional<LogIndex> const index = LogIndex::of(connection_);
+    if (!index || index->attempted_frames != index->copied_frames) {
         return std::nullopt;
     }
-    file_->pMethods->xShmBarrier(file_);
-    auto const* const words = static_cast<std::uint32_t const volatile*>(region);
-    Checkpoints const found{words[salts], words[salts + 1], words[copied_frames]};
-    return words[attempted_frames] == found[2] ? std::optional(found) : std::nullopt;
+    return Checkpoints{index->salts[0], index->salts[1], index->copied_frames};
 }
 
 // It reads through SQLite's descriptor, because closing another one would release SQLite's locks.
@@ -121,7 +118,6 @@ std::string FileWatch::find_change()
     if (!status) {
         return {};
     }
-    bool const has_log = ::access(log_path_.c_str(), F_OK) == 0 || errno != ENOENT;
     if (status->identity != status_.identity) {
         // The former file may still exist under another name, and should then be complete.
         connection_.try_run("PRAGMA wal_checkpoint(FULL)");
@@ -130,12 +126,26 @@ std::string FileWatch::find_change()
             status_of(resolved_path_).value_or(Status()).identity == status_.identity;
         return has_only_link_changed ? reason : set_log_aside(reason);
     }
+    // SQLite has mapped the index into memory, and could not even read a part that was cut off.
+    Companion const& index = companions_.front();
+    if (auto const present = status_of(index.path); present && index.status &&
+                                                    present->identity == index.status->identity &&
+                                                    present->size < index.status->size) {
+        return fmt::format("its {} was cut off", index.name);
+    }
     if (*status != status_ || has_new_checkpoint()) {
         if (std::string change = find_overwrite(); !change.empty()) {
             return change;
         }
     }
-    return has_log ? "" : "its write-ahead log was deleted";
+    // A process that starts now would not share the locks and the log of this one.
+    for (Companion const& file : companions_) {
+        std::optional<Status> const present = status_of(file.path);
+        if (present && present->identity != file.status.value_or(*present).identity) {
+            return fmt::format("its {} was deleted or replaced", file.name);
+        }
+    }
+    return lacks_last_commit(connection_) ? "its write-ahead log was cut off or overwritten" : "";
 }
 
 // In WAL mode, only a checkpoint writes to the file. A new modification time alone proves nothing,

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sqlite/sqlite_connection.hpp"
 
@@ -19,7 +20,7 @@ public:
     FileWatch(SqliteConnection& connection, std::string const& path);
 
     /// Returns what has happened to the file, or an empty string. After any other result the
-    /// connection must not be used again. It normally costs two system calls.
+    /// connection must not be used again. It normally costs six system calls.
     std::string find_change();
     /// Returns whether a checkpoint may have run since `find_change`. It makes no system call.
     bool has_new_checkpoint() const
@@ -44,6 +45,11 @@ private:
 
         friend bool operator==(Status const&, Status const&) = default;
     };
+    struct Companion {
+        std::string path;
+        char const* name;
+        std::optional<Status> status = {}; // as of the constructor
+    };
     // The two salts of the log, and the number of its frames that checkpoints have copied.
     using Checkpoints = std::array<std::uint32_t, 3>;
 
@@ -63,6 +69,7 @@ private:
     bool is_stamp_damaged_ = false;
     sqlite3_file* file_ = nullptr;
     Status log_;
+    std::vector<Companion> companions_; // the other files of the store, the log's index first
     Status status_;
     std::string head_;                       // the first pages and the stamp, as of `status_`
     std::optional<Checkpoints> checkpoints_; // as of `status_`; empty if one was running

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include <sqlite3.h>
+
+#include "store/checksum.hpp"
 #include "store/key_hash.hpp"
 #include "store/memory_row.hpp"
 #include "store/view/columns.hpp"
@@ -12,9 +15,12 @@ namespace {
 
 constexpr std::size_t cached_row_ids = 32'768;
 
+// The last column shows whether the index has led to the row of this key.
 constexpr char const* select_sql =
     "SELECT etag, epoch, owner, write_id, revision, stored_at, bytes, checksum,"
-    " next_reminder, indexed_fields, plain_fields FROM grains WHERE type = ? AND key = ?";
+    " next_reminder, indexed_fields, plain_fields,"
+    " (SELECT type = ?1 AND key = ?2 FROM grains WHERE rowid = found.rowid)"
+    " FROM grains AS found WHERE type = ?1 AND key = ?2";
 constexpr char const* insert_sql =
     "INSERT INTO grains (type, key, etag, epoch, owner, write_id, revision, stored_at,"
     " bytes, checksum, next_reminder, indexed_fields, plain_fields)"
@@ -85,6 +91,8 @@ GrainRows::GrainRows(StoreFile& file, RowTables& tables)
                     "UPDATE OR FAIL pieces SET bytes = CAST(bytes || ?3 AS BLOB) WHERE rowid ="
                     " (SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2"
                     " ORDER BY etag DESC LIMIT 1) AND length(bytes) < ?4"),
+      was_stored_(file.connection(), "SELECT 1 FROM stored_keys WHERE type = ?1 AND key = ?2"),
+      add_key_(file.connection(), "INSERT OR IGNORE INTO stored_keys VALUES (?1, ?2)"),
       claimant_(file.connection(), "SELECT owner, epoch FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(),
              "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
@@ -164,7 +172,8 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     statement.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key);
     statement.bind(3, write.epoch).bind(4, own_number());
     statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
-    statement.bind(7, write.stored_at).bind(9, write.checksum).bind(10, write.next_reminder);
+    statement.bind(7, write.stored_at).bind(9, stored_checksum(write));
+    statement.bind(10, write.next_reminder);
     write.erase ? statement.bind_null(8)
                 : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
     bind_json(statement, 13, columns_after(write).indexed);
@@ -224,6 +233,9 @@ CommitResult GrainRows::write(StoreWrite const& write)
     if (!is_fast && !write_slowly()) {
         return {StoreStatus::conflict, write.expect_etag};
     }
+    if (first) {
+        bind_key(add_key_, write.key).run();
+    }
     if (write.appends && try_extend_last_piece(write)) {
         return done;
     }
@@ -276,6 +288,9 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
     if (!select.step()) {
         return read_claim(key);
     }
+    if (select.number(11) == 0) {
+        throw SqliteError(SQLITE_CORRUPT, "the index leads to another row");
+    }
     StoreRow row;
     row.etag = static_cast<std::uint64_t>(select.number(0));
     row.epoch = static_cast<std::uint64_t>(select.number(1));
@@ -289,6 +304,7 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
     row.checksum = static_cast<std::uint64_t>(select.number(7));
     row.columns = {select.bytes(9), select.bytes(10)};
     select.reset();
+    row.checksum = written_checksum(key, row);
     return row;
 }
 
@@ -306,6 +322,11 @@ StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
 
 StoreRow GrainRows::read_claim(StoreKey const& key)
 {
+    bool const was_stored = bind_key(was_stored_, key).step();
+    was_stored_.reset();
+    if (was_stored) {
+        throw SqliteError(SQLITE_CORRUPT, "a row is missing");
+    }
     StoreRow row;
     if (bind_key(claimant_, key).step()) {
         row.owner = static_cast<std::uint64_t>(claimant_.number(0));
@@ -324,7 +345,7 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
+         {&was_stored_, &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
         statement->reset();
     }
     tables_.reset();

@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include "platform/platform.hpp"
 
@@ -35,6 +36,23 @@ void ProcessLock::release(std::int64_t number)
 bool ProcessLock::is_held(std::int64_t number) const
 {
     return platform::is_byte_locked(fd_, number);
+}
+
+std::string ProcessLock::read(std::size_t size) const
+{
+    std::string bytes(size, '\0');
+    ssize_t const count = ::pread(fd_, bytes.data(), size, 0);
+    if (count < 0) {
+        throw std::system_error(errno, std::generic_category(), "read");
+    }
+    bytes.resize(static_cast<std::size_t>(count));
+    return bytes;
+}
+
+bool ProcessLock::try_write(std::size_t offset, std::string_view bytes)
+{
+    return ::pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset)) ==
+           static_cast<ssize_t>(bytes.size());
 }
 
 } // namespace janus::detail

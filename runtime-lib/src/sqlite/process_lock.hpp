@@ -2,9 +2,11 @@
 // ProcessLock lets the processes that share a store see which of them are alive. Each process locks
 // one byte of a file, at the offset of its number. The operating system releases the lock when the
 // process ends, even after a crash. Any thread may use it.
+// The contents of the file are independent of the locks; see `StoreProgress`.
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace janus::detail {
 
@@ -20,6 +22,10 @@ public:
     bool hold(std::int64_t number);
     void release(std::int64_t number);
     bool is_held(std::int64_t number) const;
+
+    // Returns the first bytes of the file, which may be fewer. Throws std::system_error.
+    std::string read(std::size_t size) const;
+    bool try_write(std::size_t offset, std::string_view bytes);
 
 private:
     int fd_ = -1;

@@ -3,41 +3,98 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
 #include "sqlite/store_file.hpp"
+#include "store/checksum.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-void visit_sqlite_rows(SqliteConnection& connection, RowVisitor const& visit)
-{
-    RowTables tables(connection);
-    tables.refresh();
-    SqliteStatement& rows = tables.union_of(
-        "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains");
-    SqliteStatement pieces(connection,
-                           "SELECT bytes FROM pieces WHERE type = ? AND key = ? ORDER BY etag");
-    while (rows.step()) {
-        StoreKey const key{rows.bytes(0), rows.bytes(1)};
-        StoreRow row{.has_state = !rows.is_null(2),
-                     .bytes = rows.bytes(2),
-                     .etag = static_cast<std::uint64_t>(rows.number(3)),
-                     .stored_at = rows.number(4),
-                     .revision = static_cast<std::uint32_t>(rows.number(5)),
-                     .checksum = static_cast<std::uint64_t>(rows.number(6)),
-                     .next_reminder = rows.number(7)};
-        if (row.has_state && row.bytes.empty()) {
-            for (pieces.bind(1, std::string_view(key.type)).bind_blob(2, key.key); pieces.step();) {
-                row.bytes += pieces.bytes(0);
-            }
-            pieces.reset();
+constexpr char const* exported_rows_sql =
+    "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains";
+
+class RowExport {
+public:
+    RowExport(SqliteConnection& connection, RowVisitor const& visit)
+        : connection_(connection), visit_(visit)
+    {}
+
+    void run()
+    {
+        tables_.refresh();
+        std::int64_t const scanned = visit_all(tables_.union_of(exported_rows_sql));
+        if (error_ || scanned < connection_.number("SELECT count(*) FROM stored_keys")) {
+            visit_by_keys();
+            throw error_.value_or(SqliteError(SQLITE_CORRUPT, "rows are missing"));
         }
-        visit(key, std::move(row));
     }
-}
+
+private:
+    // A scan ends at the first damaged page, but the index still leads to the rows after that page.
+    void visit_by_keys()
+    {
+        static std::string const sql =
+            std::string(exported_rows_sql) + " WHERE type = ? AND key = ?";
+        for (SqliteStatement keys(connection_, "SELECT type, key FROM stored_keys"); keys.step();) {
+            StoreKey const key{keys.bytes(0), keys.bytes(1)};
+            SqliteStatement& row = tables_.statement(key.type, sql.c_str());
+            visit_all(row.bind(1, std::string_view(key.type)).bind_blob(2, key.key));
+        }
+    }
+
+    // Returns the number of rows.
+    std::int64_t visit_all(SqliteStatement& rows)
+    {
+        std::int64_t count = 0;
+        for (; try_step(rows); ++count) {
+            StoreKey const key{rows.bytes(0), rows.bytes(1)};
+            StoreRow row{.has_state = !rows.is_null(2),
+                         .bytes = rows.bytes(2),
+                         .etag = static_cast<std::uint64_t>(rows.number(3)),
+                         .stored_at = rows.number(4),
+                         .revision = static_cast<std::uint32_t>(rows.number(5)),
+                         .checksum = static_cast<std::uint64_t>(rows.number(6)),
+                         .next_reminder = rows.number(7)};
+            row.checksum = written_checksum(key, row);
+            if (row.has_state && row.bytes.empty()) {
+                pieces_.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+                while (try_step(pieces_)) {
+                    row.bytes += pieces_.bytes(0);
+                }
+            }
+            visit_(key, std::move(row));
+        }
+        return count;
+    }
+
+    // Resets the statement at its end, and at a damaged page.
+    bool try_step(SqliteStatement& statement)
+    {
+        try {
+            if (statement.step()) {
+                return true;
+            }
+        } catch (SqliteError const& error) {
+            if (error.code() != SQLITE_CORRUPT) {
+                throw;
+            }
+            error_ = error;
+        }
+        statement.reset();
+        return false;
+    }
+
+    SqliteConnection& connection_;
+    RowVisitor const& visit_;
+    RowTables tables_{connection_};
+    SqliteStatement pieces_{connection_,
+                            "SELECT bytes FROM pieces WHERE type = ? AND key = ? ORDER BY etag"};
+    std::optional<SqliteError> error_;
+};
 
 } // namespace
 
@@ -51,7 +108,7 @@ try {
     connection.forbid_changes();
     connection.run("BEGIN");
     require_sqlite_store(connection, address);
-    visit_sqlite_rows(connection, visit);
+    RowExport(connection, visit).run();
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(address, error));
 }

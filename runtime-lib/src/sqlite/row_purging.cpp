@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "store/checksum.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -24,7 +26,9 @@ RowPurging::RowPurging(StoreFile& file, RowTables& tables)
       remove_claim_(
           file.connection(),
           "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
-      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2")
+      drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
+      drop_key_(file.connection(), "DELETE FROM stored_keys WHERE type = ?1 AND key = ?2"),
+      drop_last_write_(file.connection(), "DELETE FROM progress WHERE type = ?1 AND value = ?2")
 {}
 
 std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
@@ -80,7 +84,7 @@ SqliteStatement& RowPurging::statement_for(RowEdit const& change)
     return prepared(rewrite)
         .bind(7, row.purge_at)
         .bind_blob(8, row.bytes)
-        .bind(9, row.checksum)
+        .bind(9, stored_checksum_of_rewrite(change.key, row))
         .bind(10, std::uint64_t{row.revision})
         .bind(11, row.stored_at);
 }
@@ -97,6 +101,10 @@ CommitResult RowPurging::edit(RowEdit const& change)
     }
     if (change.kind != RowEdit::Kind::postpone && change.row.etag != 0) {
         for_row(drop_pieces_, change.key).run();
+    }
+    if (change.kind == RowEdit::Kind::remove && change.row.etag != 0) {
+        for_row(drop_key_, change.key).run();
+        for_row(drop_last_write_, change.key).run();
     }
     return {StoreStatus::done};
 }

@@ -23,6 +23,8 @@ private:
     RowTables& tables_;
     SqliteStatement remove_claim_;
     SqliteStatement drop_pieces_;
+    SqliteStatement drop_key_;
+    SqliteStatement drop_last_write_;
 };
 
 } // namespace janus::detail

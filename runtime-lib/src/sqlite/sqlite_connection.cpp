@@ -78,6 +78,11 @@ int SqliteConnection::changes() const
     return sqlite3_changes(handle_);
 }
 
+int SqliteConnection::total_changes() const
+{
+    return sqlite3_total_changes(handle_);
+}
+
 bool SqliteConnection::in_transaction() const
 {
     return sqlite3_get_autocommit(handle_) == 0;

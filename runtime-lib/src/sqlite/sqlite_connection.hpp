@@ -46,6 +46,8 @@ public:
     bool try_run(char const* sql) noexcept;
     std::int64_t number(char const* sql);
     int changes() const;
+    // Returns a number that differs after any statement that has changed a row.
+    int total_changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;
     // Makes statements retry for about five seconds while another connection is writing.

@@ -12,6 +12,7 @@
 #include "sqlite/gathered_writes.hpp"
 #include "sqlite/stored_types.hpp"
 #include "store/boot_time.hpp"
+#include "store/replaced_store.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -91,7 +92,7 @@ void SqliteStore::run(Requests requests)
             run_one(requests[reached]);
         }
         stage = Stage::commit;
-        commit_transaction();
+        commit_transaction(requests);
         if (watch_) {
             watch_->note(requests);
             watch_->after_commit();
@@ -183,15 +184,46 @@ void SqliteStore::begin(Requests requests)
         }
     }
     tables_.refresh();
+    if (std::string const loss = watch_ ? file_.progress().find_new_loss() : ""; !loss.empty()) {
+        exit_for_replaced_store(*watch_log_, watched_path_, loss);
+    }
+    changes_at_begin_ = file_.connection().total_changes();
 }
 
-void SqliteStore::commit_transaction()
+// A later edit of the purge may delete the row again, so a type with such an edit is left out.
+void SqliteStore::note_last_writes(Requests requests)
 {
+    std::vector<std::string_view> types;
+    for (auto request = requests.rbegin(); request != requests.rend(); ++request) {
+        if (!request->committed || request->commit_result.status != StoreStatus::done) {
+            continue;
+        }
+        std::string_view const type = request->write.key.type;
+        if (std::ranges::find(types, type) == types.end()) {
+            types.push_back(type);
+            if (request->call == Call::commit) {
+                file_.progress().note_last_write(request->write);
+            }
+        }
+    }
+}
+
+void SqliteStore::commit_transaction(Requests requests)
+{
+    if (file_.connection().total_changes() == changes_at_begin_) {
+        return commit_.run();
+    }
+    note_last_writes(requests);
+    file_.progress().advance();
     std::optional<GatheredWrites> gathered;
     if (*syncs_) {
         gathered.emplace(file_.connection().handle(), log_buffer_);
     }
     commit_.run();
+    ProgressMark const mark = file_.progress().confirm();
+    if (*syncs_) {
+        file_.acknowledge(mark);
+    }
 }
 
 void SqliteStore::run_one(Request& request)
@@ -252,8 +284,10 @@ void SqliteStore::roll_back()
 }
 
 std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path)
-{
+try {
     return std::make_unique<SqliteStore>(path, StoreFile::Mode::read);
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(path, error));
 }
 
 } // namespace janus::detail

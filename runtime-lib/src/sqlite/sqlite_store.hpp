@@ -44,7 +44,8 @@ private:
     void run_each(Requests requests, bool was_outcome_unknown);
     void begin(Requests requests);
     void run_one(Request& request);
-    void commit_transaction();
+    void commit_transaction(Requests requests);
+    void note_last_writes(Requests requests);
     void roll_back();
     void wake_watch();
     RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_, tables_); }
@@ -57,6 +58,7 @@ private:
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
     std::string log_buffer_;
+    int changes_at_begin_ = 0;         // `total_changes` at the start of the transaction
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <map>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -68,7 +69,80 @@ bool has_tables(SqliteConnection& connection)
     return connection.number("SELECT count(*) FROM sqlite_master") != 0;
 }
 
+// FileWatch uses the table `stamp`.
+void create_tables(SqliteConnection& connection)
+{
+    create_shared_table(connection);
+    connection.run(R"(
+        CREATE TABLE janus_format (version INTEGER NOT NULL);
+        CREATE TABLE processes (
+            number INTEGER PRIMARY KEY AUTOINCREMENT, program TEXT, types TEXT, first INTEGER,
+            process_id INTEGER NOT NULL);
+        CREATE TABLE claims (
+            type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,
+            epoch INTEGER NOT NULL DEFAULT 1, PRIMARY KEY (type, key)) WITHOUT ROWID;
+        CREATE TABLE stored_keys (
+            type TEXT NOT NULL, key BLOB NOT NULL, PRIMARY KEY (type, key)) WITHOUT ROWID;
+        CREATE TABLE pieces (
+            type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
+            UNIQUE (type, key, etag));
+        CREATE TABLE stamp (value BLOB))");
+    connection.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
+    StoreProgress::create_table(connection);
+}
+
+// Maps the name of each table and index to its SQL, without white space.
+std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
+{
+    std::map<std::string, std::string> all;
+    for (SqliteStatement found(connection, "SELECT name, sql FROM sqlite_master"); found.step();) {
+        std::string& sql = all[found.bytes(0)] = found.bytes(1);
+        std::erase_if(sql, [](char letter) { return letter == ' ' || letter == '\n'; });
+    }
+    return all;
+}
+
+[[noreturn]] void refuse_for_loss(std::string const& path, std::string const& why)
+{
+    refuse(path, why,
+           fmt::format("It was not changed. Put back the store's own file and log. If you have "
+                       "restored a backup or want to begin again, delete '{}.processes'.",
+                       path));
+}
+
+// This precedes the connection, which would create a missing file and delete the log of an empty
+// one.
+std::vector<ProgressMark> read_marks_of(std::string const& path)
+try {
+    std::error_code error;
+    if (!std::filesystem::exists(path + ".processes", error)) {
+        return {};
+    }
+    std::vector<ProgressMark> marks = read_marks(ProcessLock(path + ".processes"));
+    if (!marks.empty() && (std::filesystem::file_size(path, error) == 0 || error)) {
+        refuse_for_loss(path, fmt::format("it has held grains, but its file is {}",
+                                          error ? "missing" : "empty"));
+    }
+    return marks;
+} catch (std::system_error const& error) {
+    refuse(path, fmt::format("cannot read its lock file: {}", error.what()),
+           "Check the permissions of the file, or choose another store with --store PATH.");
+}
+
 } // namespace
+
+std::string find_unfitting_part(SqliteConnection& connection)
+{
+    SqliteConnection model(":memory:");
+    create_tables(model);
+    std::map<std::string, std::string> const present = definitions_in(connection);
+    for (auto const& [name, sql] : definitions_in(model)) {
+        if (auto const found = present.find(name); found == present.end() || found->second != sql) {
+            return fmt::format("its table or index `{}` is missing or was changed", name);
+        }
+    }
+    return StoreProgress(connection).find_stale_part();
+}
 
 // The tables identify a store and its format, because a copy through SQL text, as `sqlite3 .dump`
 // makes it, has lost the application id and the user version.
@@ -92,11 +166,15 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
 }
 
 StoreFile::StoreFile(std::string const& path, Mode mode)
-try : connection_(checked_path(path)) {
+    : StoreFile(path, mode, read_marks_of(checked_path(path)))
+{}
+
+StoreFile::StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks)
+try : connection_(path) {
     connection_.wait_when_busy();
     connection_.forbid_changes(); // so that a file that is refused stays unchanged
-    if (mode == Mode::read || has_tables(connection_)) {
-        require_sqlite_store(connection_, path);
+    if (mode == Mode::read || has_tables(connection_) || !marks.empty()) {
+        require_whole(path, mode, marks);
     }
     if (mode == Mode::read) {
         return;
@@ -104,12 +182,41 @@ try : connection_(checked_path(path)) {
     connection_.allow_changes();
     prepare(path);
     lock_.emplace(path + ".processes");
+    progress_.emplace(connection_);
+    has_file_ = ::access(path.c_str(), F_OK) == 0;
     take_number();
 } catch (SqliteError const& error) {
     refuse(path, error);
 } catch (std::system_error const& error) {
     refuse(path, fmt::format("cannot create its lock file: {}", error.what()),
            "Check the permissions of the folder, or choose another file with --store PATH.");
+}
+
+// A reader may open a store whose parts do not fit, so that it can rescue what is left.
+void StoreFile::require_whole(std::string const& path, Mode mode,
+                              std::span<ProgressMark const> marks)
+{
+    connection_.run("BEGIN");
+    if (!marks.empty() && !has_tables(connection_)) {
+        refuse_for_loss(path, "it has held grains, but now has no tables");
+    }
+    require_sqlite_store(connection_, path);
+    if (std::string const part = mode == Mode::write ? find_unfitting_part(connection_) : "";
+        !part.empty()) {
+        refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
+    }
+    if (std::string const loss = marks.empty() ? "" : StoreProgress(connection_).find_loss(marks);
+        !loss.empty()) {
+        refuse_for_loss(path, loss);
+    }
+    connection_.run("COMMIT");
+}
+
+void StoreFile::acknowledge(ProgressMark mark)
+{
+    if (has_file_) {
+        write_mark(lock_.value(), own_number_, mark);
+    }
 }
 
 void StoreFile::prepare(std::string const& path)
@@ -123,7 +230,7 @@ void StoreFile::prepare(std::string const& path)
         if (has_tables(connection_)) { // another process may have created them just now
             require_sqlite_store(connection_, path);
         } else {
-            create_tables();
+            create_tables(connection_);
         }
         if (connection_.number("PRAGMA user_version") != store_format) {
             connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
@@ -157,25 +264,6 @@ void StoreFile::use_write_ahead_log()
     }
 }
 
-// FileWatch uses the table `stamp`.
-void StoreFile::create_tables()
-{
-    create_shared_table(connection_);
-    connection_.run(R"(
-        CREATE TABLE janus_format (version INTEGER NOT NULL);
-        CREATE TABLE processes (
-            number INTEGER PRIMARY KEY AUTOINCREMENT, program TEXT, types TEXT, first INTEGER,
-            process_id INTEGER NOT NULL);
-        CREATE TABLE claims (
-            type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,
-            epoch INTEGER NOT NULL DEFAULT 1, PRIMARY KEY (type, key)) WITHOUT ROWID;
-        CREATE TABLE pieces (
-            type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
-            UNIQUE (type, key, etag));
-        CREATE TABLE stamp (value BLOB))");
-    connection_.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
-}
-
 // The lock is taken before the commit, so that a process that sees the number also sees the lock. A
 // number can already be locked if the store was deleted while another process was using it.
 void StoreFile::take_number()
@@ -187,7 +275,9 @@ void StoreFile::take_number()
         connection_.run(insert.c_str());
         own_number_ = connection_.last_row_id();
         if (lock_->hold(own_number_)) {
+            progress_->advance();
             connection_.run("COMMIT");
+            progress_->confirm();
             return;
         }
     }

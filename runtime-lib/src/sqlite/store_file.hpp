@@ -9,6 +9,7 @@
 
 #include "sqlite/process_lock.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "sqlite/store_progress.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +18,10 @@ inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
 
 /// Throws StoreError unless the file is a store of the present format. It only reads.
 void require_sqlite_store(SqliteConnection& connection, std::string const& path);
+
+/// Returns which table, index or file of a store does not fit the rest, or an empty string. It
+/// reads only a few rows. Call it in a transaction. Throws SqliteError.
+std::string find_unfitting_part(SqliteConnection& connection);
 
 class StoreFile {
 public:
@@ -36,15 +41,22 @@ public:
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
     // Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
+    // Only a file that is not read-only has a `StoreProgress`.
+    StoreProgress& progress() { return progress_.value(); }
+    // Records outside the file that the writes of this transaction are about to be acknowledged.
+    void acknowledge(ProgressMark mark);
 
 private:
+    StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks);
+    void require_whole(std::string const& path, Mode mode, std::span<ProgressMark const> marks);
     void prepare(std::string const& path);
     void use_write_ahead_log();
-    void create_tables();
     void take_number();
 
     SqliteConnection connection_;
     std::optional<ProcessLock> lock_;
+    std::optional<StoreProgress> progress_;
+    bool has_file_ = false; // SQLite takes some names for databases in memory
     std::atomic<std::int64_t> own_number_{0};
 };
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from nodes import ANY_PORT, Node, configure, join
 from postgresql import Server
 from processes import attempt, expect, expect_equal, expect_output, run, wait_until
-from sqlite_store import on_grains
+from sqlite_store import metadata_checksum, on_grains, set_times
 
 SOURCE = Path(__file__).with_name("purge.jan")
 SHORT_PERIOD = {"JANUS_PURGE_AFTER": "1s"}
@@ -34,6 +34,18 @@ class Store:
             return on_grains(self.file, statement)
         with closing(sqlite3.connect(self.file, timeout=60, isolation_level=None)) as database:
             return (database.execute(statement).fetchone() or [None])[0]
+
+    def set_due_after(self, delay, condition):
+        if not self.server:
+            return set_times(self.file, "stored_at", f"stored_at + {delay}", condition)
+        columns = "type, encode(key, 'hex'), etag, revision, stored_at, next_reminder"
+        for row in self.sql(f"SELECT {columns} FROM grains WHERE {condition}").splitlines():
+            name, key, *numbers = row.split("|")
+            etag, revision, stored_at, due = map(int, numbers)
+            kept = name, bytes.fromhex(key), 1, etag, revision, stored_at
+            change = metadata_checksum(*kept, due) ^ metadata_checksum(*kept, stored_at + delay)
+            self.sql(f"UPDATE grains SET next_reminder = {stored_at + delay}, checksum ="
+                     f" checksum # {change} WHERE type = '{name}' AND key = '\\x{key}'")
 
     def count(self, condition):
         return int(self.sql(f"SELECT count(*) FROM grains WHERE {condition}"))
@@ -65,8 +77,7 @@ def check_queries(store):
     expired_at = int(store.sql("SELECT max(stored_at) FROM grains")) / 1000 + 1.2
     wait_until(lambda: time.time() > expired_at, "the visits have expired")
     # The rows with a reminder look overdue too, as they would after a long downtime.
-    store.sql("UPDATE grains SET next_reminder = stored_at + 1001"
-              " WHERE next_reminder > stored_at + 60000")
+    store.set_due_after(1001, "next_reminder > stored_at + 60000")
     expect_output("[5000, 5001] 1 3", "./purge", "query")
 
 

@@ -33,6 +33,7 @@ def expect_noticed(shop, is_idle=False):
     shop.await_log("was replaced or set back|ann has .*lost")
     expect(not shop.logged("ann has .*lost"), "a write was acknowledged")
     shop.expect_exit(1)
+    Path(FILE + ".processes").unlink(missing_ok=True)  # accepts the backup
     expect("bob" not in expect_output("[ann: apples]", "shop", input="show\n"), "bob is back")
 
 

@@ -41,8 +41,9 @@ TEXT
 # age DAYS: makes the row look as if it had been written that much earlier.
 age() {
     local age=$(($1 * 86400000))
-    sql carts.db "UPDATE grains SET stored_at = stored_at - $age WHERE type = 'cart.Cart';
-        UPDATE grains SET next_reminder = next_reminder - $age WHERE next_reminder > 0"
+    PYTHONPATH=$here/../../harness python3 -B -c \
+        'import sqlite_store, sys; sqlite_store.set_times(*sys.argv[1:])' \
+        carts.db "stored_at - $age" "max(next_reminder - $age, 0)" "type = 'cart.Cart'"
 }
 
 short='@lifecycle(expiry: 8.days)'

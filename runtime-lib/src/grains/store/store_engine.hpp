@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,6 +23,15 @@ enum class StoreKind : std::uint8_t {
 };
 
 using RowVisitor = std::function<void(StoreKey const&, StoreRow)>;
+
+/// Describes a damaged row, or another damaged part of a store.
+struct StoreDamage {
+    std::string text;
+    std::optional<StoreKey> key = {}; ///< The row, if the damage concerns one.
+};
+
+inline constexpr char const* false_erasure_text = "its row looks erased, but is damaged";
+inline constexpr char const* orphaned_changes_text = "the store has changes that belong to no row";
 
 /// Describes an engine. Its strings must be literals, and any thread may call its functions.
 struct StoreEngine {
@@ -43,11 +53,16 @@ struct StoreEngine {
     /// Returns its SQL for views. It is null if the engine has no SQL.
     SqlDialect const& (*dialect)() = nullptr;
     /// Visits every row that was ever written, as of one moment, and changes nothing in the store.
-    /// The rows lack their owner, epoch, write id and columns. Throws StoreError. It may be null.
+    /// The rows lack their owner, epoch, write id and columns. It may be null.
+    /// Throws StoreError. If the store is damaged, it first visits the rows that it can reach, and
+    /// may visit some of them twice.
     void (*export_rows)(std::string const& address, RowVisitor const& visit) = nullptr;
     /// Works like `open` for a caller that only reads, but does not create the store.
     /// If it is null, such a caller uses `open`.
     std::unique_ptr<Store> (*open_for_reading)(std::string const& address) = nullptr;
+    /// Finds the damage that listing and reading all rows would not reveal, such as a row that an
+    /// index hides. It changes nothing. Throws StoreError. It needs `export_rows`, and may be null.
+    std::vector<StoreDamage> (*find_damage)(std::string const& address) = nullptr;
 };
 
 /// Registers an engine, whose name and schemes must be new. Call it before `main` begins.

@@ -6,6 +6,7 @@
 #include "postgresql/connection/session.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
+#include "store/checksum.hpp"
 #include "store/view/columns.hpp"
 
 namespace janus::detail {
@@ -264,7 +265,9 @@ void Batch::queue_reads(Group const& reads)
     }
     queue("read", {rows.types, rows.keys, readers}, [reads](Rows const& found) {
         for (int row = 0; row < found.count(); ++row) {
-            reads[found.number(9, row) - 1]->load_result.row = row_in(found, row);
+            Request& one = *reads[found.number(9, row) - 1];
+            one.load_result.row = row_in(found, row);
+            one.load_result.row.checksum = written_checksum(one.write.key, one.load_result.row);
         }
     });
 }
@@ -286,7 +289,7 @@ void Batch::queue_commits(Group const& commits)
         ids.add(write.write_id);
         revisions.add(write.revision);
         times.add(static_cast<std::uint64_t>(write.stored_at));
-        checksums.add(write.checksum);
+        checksums.add(stored_checksum(write));
         bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
         reminders.add(static_cast<std::uint64_t>(write.next_reminder));
         indexed.add(json_or_null(columns_after(write).indexed));
@@ -317,7 +320,7 @@ void Batch::queue_alone(Request& request)
               : write.appends ? "append"
                               : "replace",
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
-               static_cast<std::uint64_t>(write.stored_at), write.checksum,
+               static_cast<std::uint64_t>(write.stored_at), stored_checksum(write),
                write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
                json_or_null(columns_after(write).indexed),
                json_or_null(columns_after(write).plain)},

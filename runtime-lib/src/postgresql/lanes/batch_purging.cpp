@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/lanes/batch.hpp"
+#include "store/checksum.hpp"
 
 namespace janus::detail {
 
@@ -157,7 +158,7 @@ void Batch::queue_edits_with(std::string_view sql, Group const& edits)
         spares.add(std::uint64_t{must_test_lock(edit.only_if_owner_dead, edit.row.owner)});
         due.add(static_cast<std::uint64_t>(edit.row.purge_at));
         bytes.add(edit.kind == RowEdit::Kind::rewrite ? edit.row.bytes : Pipeline::Value(nullptr));
-        checksums.add(edit.row.checksum);
+        checksums.add(stored_checksum_of_rewrite(edit.key, edit.row));
         revisions.add(edit.row.revision);
         times.add(static_cast<std::uint64_t>(edit.row.stored_at));
     }

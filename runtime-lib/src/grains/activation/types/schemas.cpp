@@ -102,7 +102,9 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
                      std::string(type) + ' ' + std::to_string(write.checksum)};
         write.stored_at = now_milliseconds;
         store.load(write.key, [&store, write](LoadResult found) mutable {
-            if (found.status == StoreStatus::done && found.row.etag == 0) {
+            if (found.status == StoreStatus::done &&
+                (found.row.bytes != write.bytes || found.row.checksum != write.checksum)) {
+                write.expect_etag = found.row.etag; // a damaged record is replaced
                 write.epoch = found.row.epoch;
                 store.commit(std::move(write), [](CommitResult) {});
             }

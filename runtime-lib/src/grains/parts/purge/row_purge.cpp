@@ -116,7 +116,8 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     plan_ = {RowEdit::Kind::postpone, candidate_.key, *std::move(row)};
     plan_.row.purge_at = now_ + period_ms_; // unless a rule below knows a better time
     if (plan_.row.etag == 0) {
-        plan_.kind = RowEdit::Kind::remove;
+        bool const is_damaged = plan_.row.checksum != 0;
+        plan_.kind = is_damaged ? RowEdit::Kind::postpone : RowEdit::Kind::remove;
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
     } else {

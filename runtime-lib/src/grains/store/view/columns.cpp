@@ -310,10 +310,14 @@ std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnVa
     auto const plain = decode_columns(view, {.plain = stored.plain});
     auto const indexed = decode_columns(view, {.indexed = stored.indexed});
     auto const wanted = decode_columns(view, {.indexed = encode_columns(view, values).indexed});
+    bool const is_complete = find_json_member(stored.indexed, completeness_mark(view)) &&
+                             !has_failed_backfill(view, stored);
     std::vector<std::string_view> stale;
     for (std::size_t i = 0; i < values.size(); ++i) {
+        bool const is_present =
+            (view.columns[i].role == ColumnRole::plain ? plain : indexed)[i].has_value();
         bool const differs =
-            (plain[i] && *plain[i] != as_storable(values[i])) ||
+            (is_complete && !is_present) || (plain[i] && *plain[i] != as_storable(values[i])) ||
             (indexed[i] && *indexed[i] != wanted[i].value_or(as_indexed(values[i])));
         if (differs && view.columns[i].type != ColumnType::opaque) {
             stale.push_back(view.columns[i].name);

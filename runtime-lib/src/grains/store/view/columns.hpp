@@ -88,7 +88,8 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
 bool lacks_column(StoreColumns const& columns, std::string_view name);
 
 /// Returns the names of the columns whose stored value differs from the one in `values`, for
-/// `janusc state verify`. A column that the row lacks does not differ, because it awaits backfill.
+/// `janusc state verify`. A column that the row lacks differs only if the row has the mark of a
+/// complete row, because it otherwise awaits backfill.
 std::vector<std::string_view> find_stale_columns(GrainView const& view, ColumnValues const& values,
                                                  StoreColumns const& stored);
 

@@ -1,0 +1,141 @@
+#include "sqlite/damage_search.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sqlite/error_text.hpp"
+#include "sqlite/row_tables.hpp"
+#include "sqlite/store_file.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+class DamageSearch {
+public:
+    explicit DamageSearch(SqliteConnection& connection) : connection_(connection) {}
+
+    std::vector<StoreDamage> run()
+    {
+        for (auto const check :
+             {&DamageSearch::check_parts, &DamageSearch::check_pages, &DamageSearch::check_keys,
+              &DamageSearch::check_rows, &DamageSearch::check_pieces}) {
+            try {
+                tables_.refresh();
+                (this->*check)();
+            } catch (SqliteError const& error) {
+                tables_.reset();
+                found_.push_back({fmt::format("a check could not finish: {}", error.what())});
+            }
+        }
+        return std::move(found_);
+    }
+
+private:
+    void check_parts()
+    {
+        if (std::string const part = find_unfitting_part(connection_); !part.empty()) {
+            found_.push_back({fmt::format("the store is damaged: {}", part)});
+        }
+    }
+
+    // This compares each index with its table too.
+    void check_pages()
+    {
+        for (SqliteStatement check(connection_, "PRAGMA integrity_check(10)"); check.step();) {
+            if (std::string line = check.bytes(0); line != "ok") {
+                std::ranges::replace(line, '\n', ' ');
+                found_.push_back({fmt::format("the file is damaged: {}", line)});
+            }
+        }
+    }
+
+    bool has_row(char const* sql, StoreKey const& key)
+    try {
+        SqliteStatement& find = tables_.statement(key.type, sql);
+        bool const is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
+        find.reset();
+        return is_found;
+    } catch (SqliteError const&) {
+        tables_.reset();
+        return false;
+    }
+
+    void require_rows(char const* keys_sql, char const* row_sql, char const* problem)
+    {
+        for (SqliteStatement keys(connection_, keys_sql); keys.step();) {
+            if (StoreKey key{keys.bytes(0), keys.bytes(1)}; !has_row(row_sql, key)) {
+                found_.push_back({problem, std::move(key)});
+            }
+        }
+    }
+
+    void check_keys()
+    {
+        require_rows("SELECT type, key FROM stored_keys",
+                     "SELECT 1 FROM grains AS found WHERE type = ?1 AND key = ?2 AND"
+                     " (SELECT type = ?1 AND key = ?2 FROM grains WHERE rowid = found.rowid)",
+                     "the store cannot find its row");
+    }
+
+    // A listing leaves out the erased rows, so their checksums are checked here.
+    void check_rows()
+    {
+        SqliteStatement& rows = tables_.union_of(
+            "SELECT type, key, typeof(bytes) = 'null', etag, stored_at, revision, checksum,"
+            " next_reminder FROM grains NOT INDEXED");
+        while (rows.step()) {
+            StoreKey const key{rows.bytes(0), rows.bytes(1)};
+            StoreRow const row{.bytes = {},
+                               .etag = static_cast<std::uint64_t>(rows.number(3)),
+                               .stored_at = rows.number(4),
+                               .revision = static_cast<std::uint32_t>(rows.number(5)),
+                               .checksum = static_cast<std::uint64_t>(rows.number(6)),
+                               .next_reminder = rows.number(7)};
+            if (rows.number(2) != 0 && written_checksum(key, row) != 0) {
+                found_.push_back({false_erasure_text, key});
+            } else if (!is_key_stored(key)) {
+                found_.push_back({"the list of stored keys lacks its key", key});
+            }
+        }
+        rows.reset();
+    }
+
+    bool is_key_stored(StoreKey const& key)
+    {
+        SqliteStatement& find =
+            tables_.statement(key.type, "SELECT 1 FROM stored_keys WHERE type = ?1 AND key = ?2");
+        bool const is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
+        find.reset();
+        return is_found;
+    }
+
+    // Missing or reordered pieces fail the checksum of their row.
+    void check_pieces()
+    {
+        require_rows("SELECT DISTINCT type, key FROM pieces",
+                     "SELECT 1 FROM grains WHERE type = ?1 AND key = ?2 AND length(bytes) = 0",
+                     orphaned_changes_text);
+    }
+
+    SqliteConnection& connection_;
+    RowTables tables_{connection_};
+    std::vector<StoreDamage> found_;
+};
+
+} // namespace
+
+std::vector<StoreDamage> find_sqlite_damage(std::string const& address)
+try {
+    SqliteConnection connection(address);
+    connection.wait_when_busy();
+    connection.forbid_changes();
+    connection.run("BEGIN");
+    return DamageSearch(connection).run();
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(address, error));
+}
+
+} // namespace janus::detail

@@ -1,0 +1,264 @@
+#include "sqlite/store_progress.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/endian/conversion.hpp>
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "sqlite/log_index.hpp"
+#include "store/checksum.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t number_bytes = 8;
+constexpr std::size_t mark_bytes = 3 * number_bytes;
+constexpr std::size_t record_bytes = 5 * number_bytes;
+// Each process has a slot of its own as a rule, so that a slow one overwrites no later mark.
+constexpr std::size_t mark_slots = 16;
+
+std::string with_checksum(std::initializer_list<std::uint64_t> numbers)
+{
+    std::string bytes;
+    auto const add = [&](std::uint64_t number) {
+        boost::endian::native_to_little_inplace(number);
+        bytes.append(reinterpret_cast<char const*>(&number), number_bytes);
+    };
+    std::ranges::for_each(numbers, add);
+    add(checksum_of(bytes));
+    return bytes;
+}
+
+std::uint64_t number_at(std::string_view bytes, std::size_t index)
+{
+    return boost::endian::load_little_u64(
+        reinterpret_cast<unsigned char const*>(bytes.data() + index * number_bytes));
+}
+
+bool has_checksum(std::string_view bytes)
+{
+    std::size_t const count = bytes.size() / number_bytes - 1;
+    return number_at(bytes, count) == checksum_of(bytes.substr(0, count * number_bytes));
+}
+
+constexpr char const* missing_record = "its record of its own progress is missing or damaged";
+
+} // namespace
+
+std::vector<ProgressMark> read_marks(ProcessLock const& lock_file)
+{
+    std::string const slots = lock_file.read(mark_slots * mark_bytes);
+    std::vector<ProgressMark> marks;
+    for (std::size_t at = 0; at + mark_bytes <= slots.size(); at += mark_bytes) {
+        if (auto const slot = std::string_view(slots).substr(at, mark_bytes); has_checksum(slot)) {
+            marks.push_back({number_at(slot, 0), number_at(slot, 1)});
+        }
+    }
+    return marks;
+}
+
+// The mark is not synced. After a loss of power it may be older, which only proves less.
+void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMark mark)
+{
+    lock_file.try_write(static_cast<std::size_t>(process_number) % mark_slots * mark_bytes,
+                        with_checksum({mark.store_id, mark.transactions}));
+}
+
+// The row 1 has the record. Each other row has the key of the last write of one type.
+void StoreProgress::create_table(SqliteConnection& connection)
+{
+    connection.run("CREATE TABLE progress (id INTEGER PRIMARY KEY, value BLOB NOT NULL,"
+                   " type TEXT, etag INTEGER, write_id INTEGER)");
+    auto const store_id = static_cast<std::uint64_t>(connection.number("SELECT random()"));
+    std::string const record = encode({{store_id, 0}});
+    SqliteStatement(connection, "INSERT INTO progress (id, value) VALUES (1, ?)")
+        .bind_blob(1, record)
+        .run();
+}
+
+StoreProgress::StoreProgress(SqliteConnection& connection)
+    : connection_(connection), tables_(connection),
+      read_(connection, "SELECT value FROM progress WHERE id = 1"),
+      write_(connection, "UPDATE OR FAIL progress SET value = ? WHERE id = 1"),
+      note_(connection, "REPLACE INTO progress VALUES (?, ?, ?, ?, ?)")
+{}
+
+std::optional<StoreProgress::Record> StoreProgress::decode(std::string_view bytes)
+{
+    if (bytes.size() != record_bytes || !has_checksum(bytes)) {
+        return std::nullopt;
+    }
+    return Record{
+        {number_at(bytes, 0), number_at(bytes, 1)}, number_at(bytes, 2), number_at(bytes, 3)};
+}
+
+std::string StoreProgress::encode(Record const& record)
+{
+    return with_checksum(
+        {record.mark.store_id, record.mark.transactions, record.checkpointed, record.page});
+}
+
+std::optional<StoreProgress::Record> StoreProgress::read()
+{
+    read_.reset(); // an earlier step may have failed
+    std::string const bytes = read_.step() ? read_.bytes(0) : std::string();
+    read_.reset();
+    return decode(bytes);
+}
+
+std::uint64_t StoreProgress::root_page()
+{
+    return static_cast<std::uint64_t>(
+        connection_.number("SELECT rootpage FROM sqlite_master WHERE name = 'progress'"));
+}
+
+unsigned StoreProgress::data_version() const
+{
+    unsigned version = 0;
+    sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_DATA_VERSION, &version);
+    return version;
+}
+
+std::string StoreProgress::find_loss(std::span<ProgressMark const> marks)
+{
+    std::optional<Record> const record = read();
+    for (ProgressMark const& mark : marks) {
+        if (!record) {
+            return missing_record;
+        }
+        if (mark.store_id != record->mark.store_id) {
+            return "it is another store than the one that was used under this name";
+        }
+        if (mark.transactions > record->mark.transactions) {
+            return "it lacks writes that were acknowledged, because it is an older copy, or "
+                   "because its write-ahead log was lost or damaged";
+        }
+    }
+    return {};
+}
+
+std::string StoreProgress::find_stale_part()
+{
+    std::optional<Record> const record = read();
+    if (!record) {
+        return missing_record;
+    }
+    // A checkpoint of another process can tear one read, but hardly two.
+    if (is_file_older_than_log(*record) && is_file_older_than_log(*record)) {
+        return "its file does not belong to its write-ahead log, or is damaged";
+    }
+    return find_stale_table();
+}
+
+// If the count has risen, another process has made the same checks before its commit.
+std::string StoreProgress::find_new_loss()
+{
+    if (data_version() == known_data_version_) {
+        return {};
+    }
+    std::string loss = find_loss(std::span(&known_, 1));
+    if (loss.empty()) {
+        ProgressMark const before = std::exchange(known_, read().value().mark);
+        loss = before.transactions == known_.transactions ? find_stale_table() : "";
+        known_data_version_ = data_version();
+    }
+    return loss;
+}
+
+// SQLite applies a log to any file, so this reads the record from the file itself. It uses
+// SQLite's descriptor, because closing another one would release SQLite's locks.
+bool StoreProgress::is_file_older_than_log(Record const& record)
+{
+    constexpr char interior_page = 5; // the record is then in some other page
+    if (record.checkpointed == 0 || record.page != root_page()) { // VACUUM moves tables
+        return false;
+    }
+    std::int64_t const size = connection_.number("PRAGMA page_size");
+    std::string page(static_cast<std::size_t>(size), '\0');
+    sqlite3_file* file = nullptr;
+    sqlite3_file_control(connection_.handle(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
+    int const code = file->pMethods->xRead(file, page.data(), static_cast<int>(size),
+                                           static_cast<std::int64_t>(record.page - 1) * size);
+    if (code != SQLITE_OK && code != SQLITE_IOERR_SHORT_READ) {
+        throw SqliteError(SQLITE_IOERR, "its file cannot be read");
+    }
+    std::string const store_id = encode(record).substr(0, number_bytes);
+    for (auto at = page.find(store_id); at != page.npos; at = page.find(store_id, at + 1)) {
+        std::optional<Record> const found = decode(std::string_view(page).substr(at, record_bytes));
+        if (found && found->mark.transactions >= record.checkpointed) {
+            return false;
+        }
+    }
+    return page[0] != interior_page;
+}
+
+std::string StoreProgress::find_stale_table()
+{
+    tables_.refresh();
+    SqliteStatement last(connection_,
+                         "SELECT type, value, etag, write_id FROM progress WHERE id <> 1");
+    while (last.step()) {
+        if (!has_write({last.bytes(0), last.bytes(1)}, last.number(2), last.number(3))) {
+            return fmt::format("it lacks the last write of {}, because rows were deleted or "
+                               "replaced by older ones",
+                               last.bytes(0));
+        }
+    }
+    return {};
+}
+
+// Damage to this one row or to its page must fail only the requests that need it. The scan finds
+// the row if its key, its etag or the index is damaged.
+bool StoreProgress::has_write(StoreKey const& key, std::int64_t etag, std::int64_t write_id)
+try {
+    constexpr char const* sql = "SELECT 1 FROM grains WHERE type = ?1 AND key = ?2 AND etag >= ?3"
+                                " UNION ALL SELECT 1 FROM grains NOT INDEXED WHERE write_id = ?4";
+    SqliteStatement& find = tables_.statement(key.type, sql);
+    find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).bind(3, etag).bind(4, write_id);
+    bool const is_found = find.step();
+    find.reset();
+    return is_found;
+} catch (SqliteError const& error) {
+    tables_.reset();
+    if (error.code() != SQLITE_CORRUPT) {
+        throw;
+    }
+    return true;
+}
+
+void StoreProgress::note_last_write(StoreWrite const& write)
+{
+    note_.bind(1, checksum_of(write.key.type)).bind_blob(2, write.key.key);
+    note_.bind(3, std::string_view(write.key.type)).bind(4, write.expect_etag + 1);
+    note_.bind(5, write.write_id).run();
+}
+
+// SQLite syncs the file after a checkpoint that has copied the whole log.
+void StoreProgress::advance()
+{
+    std::optional<Record> record = read();
+    if (!record) {
+        throw SqliteError(SQLITE_CORRUPT, missing_record);
+    }
+    bool const has_file = *sqlite3_db_filename(connection_.handle(), "main") != '\0';
+    std::optional<LogIndex> const index = has_file ? LogIndex::of(connection_) : std::nullopt;
+    if (index && index->copied_frames == index->frames) {
+        record->checkpointed = record->mark.transactions;
+        record->page = root_page();
+    }
+    ++record->mark.transactions;
+    std::string const bytes = encode(*record);
+    write_.bind_blob(1, bytes).run();
+    pending_ = record->mark;
+}
+
+ProgressMark StoreProgress::confirm()
+{
+    known_data_version_ = data_version();
+    return known_ = pending_;
+}
+
+} // namespace janus::detail

@@ -1,0 +1,81 @@
+#pragma once
+// StoreProgress records how far an SQLite store has got, so that a part of the store that was lost
+// or set back cannot pass for a store with fewer writes. See docs/internals/damage.md. Only the
+// connection's thread may use it. Its methods throw SqliteError.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <janus/store.hpp>
+
+#include "sqlite/process_lock.hpp"
+#include "sqlite/row_tables.hpp"
+
+namespace janus::detail {
+
+/// Identifies one transaction of one store.
+struct ProgressMark {
+    std::uint64_t store_id = 0;     ///< A random number, which copies of the store share.
+    std::uint64_t transactions = 0; ///< How many transactions have changed the store.
+};
+
+/// Returns the marks of acknowledged writes that the lock file holds. Read them before the
+/// transaction that compares them with the store.
+std::vector<ProgressMark> read_marks(ProcessLock const& lock_file);
+/// Records a mark that is on the disk. Call it before any write of its transaction is reported.
+void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMark mark);
+
+class StoreProgress {
+public:
+    static void create_table(SqliteConnection& connection);
+
+    /// The table must exist.
+    explicit StoreProgress(SqliteConnection& connection);
+
+    /// Returns why the store lacks one of these transactions, or an empty string.
+    std::string find_loss(std::span<ProgressMark const> marks);
+    /// Returns which part of the store is older than the rest, or an empty string.
+    std::string find_stale_part();
+    /// Returns what the store has lost since this connection's last transaction, or an empty
+    /// string. Call it after the first read of a transaction. It runs no statement unless another
+    /// connection has committed since.
+    std::string find_new_loss();
+
+    /// Records that the table of the write's type has this write. The last call for a type counts.
+    void note_last_write(StoreWrite const& write);
+    /// Counts the open transaction, just before its commit. The file must be in WAL mode.
+    void advance();
+    /// Call it after the commit that follows `advance`. Returns the mark of that transaction.
+    ProgressMark confirm();
+
+private:
+    // The value of the table's first row.
+    struct Record {
+        ProgressMark mark;
+        std::uint64_t checkpointed = 0; // the file has this many transactions without its log
+        std::uint64_t page = 0;         // the table's root page when `checkpointed` was set
+    };
+
+    static std::optional<Record> decode(std::string_view bytes);
+    static std::string encode(Record const& record);
+    std::optional<Record> read();
+    std::uint64_t root_page();
+    unsigned data_version() const;
+    bool is_file_older_than_log(Record const& record);
+    std::string find_stale_table();
+    bool has_write(StoreKey const& key, std::int64_t etag, std::int64_t write_id);
+
+    SqliteConnection& connection_;
+    RowTables tables_;
+    SqliteStatement read_;
+    SqliteStatement write_;
+    SqliteStatement note_;
+    ProgressMark known_;              // the last transaction that this connection has seen
+    ProgressMark pending_;            // of the open transaction
+    unsigned known_data_version_ = 0; // as of `known_`
+};
+
+} // namespace janus::detail
