@@ -47,11 +47,21 @@ template <class Result> Result& succeeded(Result& result)
     return result.status == StoreStatus::done ? result : throw Problem(result.failure.text);
 }
 
-// Folds the row's changes into its snapshot. Returns false if the row is damaged.
-bool fold_and_verify(StoreKey const& key, StoreRow& row)
+// The structure of the store is damaged, and not only one row.
+struct DamagedListing : Problem {
+    using Problem::Problem;
+};
+
+// A damaged index could otherwise lead a listing in a circle.
+ListResult const& require_ordered(ListResult const& listed, StoreKey const& from)
 {
-    return key.type == detail::schema_type ? row.checksum == detail::checksum_of(row.bytes)
-                                           : detail::StoredState().load(row);
+    if (listed.failure.is_row_specific) {
+        throw DamagedListing(listed.failure.text);
+    }
+    if (!listed.keys.empty() && listed.keys.back() < from) {
+        throw DamagedListing("an index of the store is damaged; see `janusc state verify`");
+    }
+    return succeeded(listed);
 }
 
 bool is_any_elsewhere(std::vector<LoadResult> const& results)
@@ -61,7 +71,14 @@ bool is_any_elsewhere(std::vector<LoadResult> const& results)
 
 } // namespace
 
-OpenStore::OpenStore(std::string const& where, Access access)
+bool fold_and_verify(StoreKey const& key, StoreRow& row)
+{
+    return key.type == detail::schema_type && row.has_state
+               ? row.checksum == detail::checksum_of(row.bytes)
+               : detail::StoredState().load(row);
+}
+
+OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
 {
     auto const [engine, location] = detail::parse_store_address(where);
     if (where.empty() || engine.kind == detail::StoreKind::memory) {
@@ -87,17 +104,34 @@ void OpenStore::load_schemas()
 {
     schemas_.clear();
     std::vector<StoreRow> rows;
-    for_each_page(std::string(detail::schema_type), [&](Keys keys) {
-        for (LoadResult& found : read(keys)) {
-            if (found.status == StoreStatus::done) {
-                rows.push_back(std::move(found.row));
+    try {
+        for_each_page(std::string(detail::schema_type), [&](Keys keys) {
+            for (LoadResult& found : read(keys)) {
+                if (found.status == StoreStatus::done && found.row.has_state) {
+                    rows.push_back(std::move(found.row));
+                }
             }
-        }
-    });
+        });
+    } catch (DamagedListing const& problem) { // `verify` and `dump` work without schemas
+        std::cerr << "janusc: warning: the schemas cannot be read: " << problem.what() << '\n';
+    }
     std::ranges::sort(rows, std::greater(), &StoreRow::stored_at);
     for (StoreRow const& row : rows) {
         schemas_.push_back({parse(row.bytes)});
     }
+}
+
+std::vector<detail::StoreDamage> OpenStore::find_damage() const
+{
+    auto const [engine, location] = detail::parse_store_address(where_);
+    return engine.find_damage != nullptr ? engine.find_damage(location)
+                                         : std::vector<detail::StoreDamage>();
+}
+
+void OpenStore::scan(detail::RowVisitor const& visit) const
+{
+    auto const [engine, location] = detail::parse_store_address(where_);
+    engine.export_rows(location, visit);
 }
 
 void OpenStore::read_from_snapshot()
@@ -167,7 +201,7 @@ void OpenStore::for_each_page(std::string const& type, std::function<void(Keys)>
         auto found = all_at_once<ListResult>(1, [&](auto, auto done) {
             std::invoke(type.empty() ? &Store::list : &Store::list_type, *store_, from, page, done);
         });
-        ListResult const& listed = succeeded(found[0]);
+        ListResult const& listed = require_ordered(found[0], from);
         auto const is_of_type = [&](StoreKey const& key) {
             return type.empty() || key.type == type;
         };
@@ -191,12 +225,8 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
     auto all = all_at_once<LoadResult>(
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (!all[i].failure.is_row_specific && succeeded(all[i]).row.etag != 0 &&
-            !fold_and_verify(keys[i], all[i].row)) {
-            all[i] = {StoreStatus::unavailable,
-                      {},
-                      0,
-                      {"the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`", true}};
+        if (!all[i].failure.is_row_specific && !fold_and_verify(keys[i], succeeded(all[i]).row)) {
+            all[i] = {StoreStatus::unavailable, {}, 0, {damaged_state_text, true}};
         }
     }
     return all;

@@ -9,10 +9,17 @@
 
 #include "schema/schema.hpp"
 #include "store/member_table.hpp"
+#include "store/store_engine.hpp"
 
 namespace janus::tool {
 
 using namespace janus::schema;
+
+inline constexpr char const* damaged_state_text =
+    "the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`";
+
+/// Folds the row's changes into its snapshot. Returns false if the row is damaged.
+bool fold_and_verify(StoreKey const& key, StoreRow& row);
 
 class OpenStore {
 public:
@@ -43,6 +50,11 @@ public:
     /// Returns how many rows a command should read or write at once.
     std::size_t page_rows() const;
 
+    /// Calls `StoreEngine::find_damage`, if the engine has it.
+    std::vector<detail::StoreDamage> find_damage() const;
+    /// Calls `StoreEngine::export_rows`. Use it only after `find_damage` has found some.
+    void scan(detail::RowVisitor const& visit) const;
+
     // Returns the store itself, for a row that is not owned in the way of a grain.
     Store& engine() { return *store_; }
 
@@ -63,6 +75,7 @@ private:
     std::vector<LoadResult> try_to_own(Keys keys);
     void take_from_owners(Keys keys, Purpose purpose);
 
+    std::string where_;
     std::unique_ptr<Store> store_;
     std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first

@@ -11,46 +11,12 @@
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
 #include "dump_file.hpp"
+#include "row_survey.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
 #include "store/store_format.hpp"
 
 namespace janus::tool {
-
-namespace {
-
-using Keys = OpenStore::Keys;
-
-void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
-                   std::string const& problem)
-{
-    json::value const parts = json_of_row_key(command, command.store.schema_of(key.type), key);
-    report << (command.as_json ? text_of({{"type", key.type}, {"key", parts}, {"problem", problem}})
-                               : fmt::format("{} {}: {}", key.type, text_of(parts), problem))
-           << '\n';
-}
-
-// Visits the intact rows, reports the damaged ones to `report`, and returns how many are damaged.
-std::size_t for_each_row(Command const& command, std::ostream& report,
-                         std::function<void(StoreKey const&, StoreRow const&)> const& visit)
-{
-    std::size_t damaged = 0;
-    command.store.for_each_page("", [&](Keys keys) {
-        auto key = keys.begin();
-        for (LoadResult const& found : command.store.read(keys)) {
-            if (found.status != StoreStatus::done) {
-                ++damaged;
-                report_damage(command, report, *key, found.failure.text);
-            } else if (found.row.has_state) { // a row without state was erased after the listing
-                visit(*key, found.row);
-            }
-            ++key;
-        }
-    });
-    return damaged;
-}
-
-} // namespace
 
 void print_counts(Command const& command, json::object const& counts)
 {
@@ -85,10 +51,10 @@ int verify(Command const& command)
                                   "columns computed again",
                                   fmt::join(columns, "`, `")));
     };
-    std::size_t const unreadable = for_each_row(command, std::cout, check);
+    std::size_t const unreadable = for_each_row(command, std::cout, UnusableRows::skip, check);
     std::size_t const damaged = unreadable + stale;
     print_counts(command, {{"intact", intact}, {"unverified", unverified}, {"damaged", damaged}});
-    return damaged == 0 ? 0 : 1;
+    return damaged + unverified == 0 ? 0 : 1;
 }
 
 // A dump of rows from different moments could hold a post twice or not at all.
@@ -96,8 +62,8 @@ int dump(Command const& command)
 {
     command.store.read_from_snapshot();
     std::size_t count = 0;
-    std::size_t const damaged =
-        for_each_row(command, std::cerr, [&](StoreKey const& key, StoreRow row) {
+    std::size_t const damaged = for_each_row(
+        command, std::cerr, UnusableRows::rescue, [&](StoreKey const& key, StoreRow row) {
             ++count;
             row.bytes += detail::layout_trailer(row.layout);
             std::cout << json::value{{"type", key.type},

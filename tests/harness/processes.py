@@ -128,12 +128,13 @@ class Process:
     def await_log(self, pattern):
         """Waits for a match in the log, and returns it or its group. Fails if the process ends."""
         what = f"{self.name} logs {pattern!r}"
-        wait_until(
-            lambda: self.logged(pattern) or not self.is_running(), what, interval=QUICK_INTERVAL
-        )
+        self.await_end_or(lambda: self.logged(pattern), what)
         matches = self.logged(pattern)
         expect(matches, f"expected that {what}, but it has ended with {self._process.returncode}")
         return matches[0]
+
+    def await_end_or(self, condition, what):
+        wait_until(lambda: condition() or not self.is_running(), what, interval=QUICK_INTERVAL)
 
     def is_running(self):
         return self._process.poll() is None

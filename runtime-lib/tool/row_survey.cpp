@@ -1,0 +1,139 @@
+#include "row_survey.hpp"
+
+#include <map>
+
+#include <fmt/format.h>
+
+namespace janus::tool {
+
+namespace {
+
+using Visitor = std::function<void(StoreKey const&, StoreRow const&)>;
+
+json::value json_of_damaged_key(Command const& command, StoreKey const& key)
+try {
+    return json_of_row_key(command, command.store.schema_of(key.type), key);
+} catch (Problem const&) {
+    return "(a key that cannot be decoded)";
+}
+
+std::size_t visit_listed_rows(Command const& command, std::ostream& report, Visitor const& visit)
+{
+    std::size_t damaged = 0;
+    command.store.for_each_page("", [&](OpenStore::Keys keys) {
+        auto key = keys.begin();
+        for (LoadResult const& found : command.store.read(keys)) {
+            if (found.status != StoreStatus::done) {
+                ++damaged;
+                report_damage(command, report, *key, found.failure.text);
+            } else if (found.row.has_state) { // a row without state was erased after the listing
+                visit(*key, found.row);
+            }
+            ++key;
+        }
+    });
+    return damaged;
+}
+
+// Reads a store whose indexes cannot be trusted. The checksum of a row covers its key, so each row
+// that a scan finds proves itself.
+class Rescue {
+public:
+    Rescue(Command const& command, std::ostream& report) : command_(command), report_(report) {}
+
+    void add(detail::StoreDamage const& damage)
+    {
+        if (damage.key) {
+            damaged_rows_.try_emplace(*damage.key, damage.text);
+            return;
+        }
+        ++damaged_parts_;
+        report_ << (command_.as_json ? text_of({{"problem", damage.text}}) : damage.text) << '\n';
+    }
+
+    std::size_t run(UnusableRows unusable, Visitor const& visit)
+    {
+        try {
+            command_.store.scan([&](StoreKey const& key, StoreRow row) {
+                if (!is_new_and_intact(key, row)) {
+                    return;
+                }
+                if (unusable == UnusableRows::skip) {
+                    visit_if_usable(key, visit);
+                    return;
+                }
+                if (auto const named = damaged_rows_.find(key); named != damaged_rows_.end()) {
+                    named->second += "; its state was rescued";
+                }
+                visit(key, row);
+            });
+        } catch (StoreError const& error) {
+            add({fmt::format("not all rows could be read: {}", error.what())});
+        }
+        for (auto const& [key, text] : damaged_rows_) {
+            report_damage(command_, report_, key, text);
+        }
+        return damaged_parts_ + damaged_rows_.size();
+    }
+
+private:
+    // Returns false for an erased row too.
+    bool is_new_and_intact(StoreKey const& key, StoreRow& row)
+    {
+        if (!fold_and_verify(key, row)) {
+            add({damaged_state_text, key});
+            return false;
+        }
+        auto const [first, is_new] = checksums_.try_emplace(key, row.checksum);
+        if (first->second != row.checksum) {
+            damaged_rows_[key] = "it has two rows, and the one that was read may be the wrong one";
+        }
+        return is_new && row.has_state;
+    }
+
+    void visit_if_usable(StoreKey const& key, Visitor const& visit)
+    {
+        if (damaged_rows_.contains(key)) {
+            return;
+        }
+        LoadResult const found = command_.store.read(OpenStore::Keys(&key, 1))[0];
+        if (found.status != StoreStatus::done) {
+            add({found.failure.text, key});
+        } else if (found.row.has_state) {
+            visit(key, found.row);
+        }
+    }
+
+    Command const& command_;
+    std::ostream& report_;
+    std::size_t damaged_parts_ = 0;
+    std::map<StoreKey, std::string> damaged_rows_;
+    std::map<StoreKey, std::uint64_t> checksums_; // of the intact rows so far
+};
+
+} // namespace
+
+void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
+                   std::string const& problem)
+{
+    json::value const parts = json_of_damaged_key(command, key);
+    report << (command.as_json ? text_of({{"type", key.type}, {"key", parts}, {"problem", problem}})
+                               : fmt::format("{} {}: {}", key.type, text_of(parts), problem))
+           << '\n';
+}
+
+std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
+                         Visitor const& visit)
+{
+    std::vector<detail::StoreDamage> const found = command.store.find_damage();
+    if (found.empty()) {
+        return visit_listed_rows(command, report, visit);
+    }
+    Rescue rescue(command, report);
+    for (detail::StoreDamage const& damage : found) {
+        rescue.add(damage);
+    }
+    return rescue.run(unusable, visit);
+}
+
+} // namespace janus::tool
