@@ -26,6 +26,7 @@ from services import Adder, Load, Payer, Service
 COUNTERS = range(200)
 FEATURE_TESTS = [["cluster/posts", "3"], ["workflows/orders", "3"]]
 FEATURE_TESTS += [["cluster/queries"], ["cluster/purge"], ["cluster/repair"]]
+FEATURE_TESTS += [["cluster/damage", "citus"]]
 
 
 def numbers_on(service, worker):

@@ -1,6 +1,6 @@
 """Damages each table and each file of a store. No grain may then lose a write without a refusal.
 
-The argument is `sample`, `postgresql`, or `matrix=ROUNDS` for all damage to an SQLite store.
+The argument is `sample`, `postgresql`, `citus`, or `matrix=ROUNDS` for all damage to an SQLite store.
 """
 
 import contextlib
@@ -22,6 +22,7 @@ FILE = Path("data/shop.db")
 FILES = [Path(f"{FILE}{ending}") for ending in ("", "-wal", "-shm", ".processes")]
 # The states of the last three carts have a change log. Together the carts fill several pages.
 ITEMS = {f"cart{number:02}": "x" * (300 if number < 27 else 6000) for number in range(30)}
+CHANGES = "y" * 1100, "z" * 1100  # too large to share a piece
 REFUSAL = "Restore|restore|delete '|Choose another|choose another"
 
 
@@ -215,11 +216,10 @@ def check_columns(store, execute, rows, changes, is_key):
     carts = list(ITEMS)
     for cart, update in zip(carts, updates):
         execute(f"UPDATE {rows} SET {update} WHERE {is_key(cart)}")
-    last = f"(SELECT max(etag) FROM {changes} WHERE {is_key('cart27')})"
-    execute(f"DELETE FROM {changes} WHERE {is_key('cart27')} AND etag = {last}")
+    execute(f"DELETE FROM {changes} WHERE {is_key('cart27')} AND etag = 5")
     execute(f"UPDATE {changes} SET etag = 100 - etag WHERE {is_key('cart28')}")
     damaged = {*carts[: len(updates)], "cart27", "cart28"}
-    known = {cart: [item, "a", "b", "x" * 1100] for cart, item in ITEMS.items()}
+    known = {cart: [item, "a", "b", *CHANGES] for cart, item in ITEMS.items()}
     expect_equal(check_stopped(store, known), (damaged, set(carts) - damaged))
 
 
@@ -239,7 +239,7 @@ def check_sample():
     expect_equal(named | rescued, set(ITEMS))
 
     begin("stopped")
-    fill(FILE, "x" * 1100)
+    fill(FILE, *CHANGES)
     check_columns(FILE, sql, "grains", "pieces", lambda cart: f"instr(key, CAST('{cart}' AS BLOB))")
 
     check(FILE, "older", "killed")
@@ -252,10 +252,7 @@ def check_sample():
     expect_output("ann has figs", "shop", "--store", FILE, input="add ann figs\n")
 
 
-def check_postgresql():
-    server = Server().create().start()
-    fill(server.url(), None, "a", "b", "x" * 1100)
-    expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", server.url())
+def check_index(server):
     path = server.sql(
         "SELECT pg_relation_filepath(indexrelid) FROM pg_index WHERE indisprimary AND indrelid ="
         " (SELECT tableoid FROM janus_grains WHERE type LIKE '%Cart' LIMIT 1)")
@@ -268,14 +265,22 @@ def check_postgresql():
     dumped = attempt(*STATE, "dump", "--store", server.url())
     expect(dumped.returncode == 1 and b"cart08".hex() in dumped.stdout, "cart08 is not rescued")
     server.sql("REINDEX TABLE janus_grains")
+
+
+def check_postgresql(has_files):
+    server = Server().create().start()
+    fill(server.url(), None, "a", "b", *CHANGES)
+    expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", server.url())
+    if has_files:
+        check_index(server)
     tables = "janus_grains", "janus_changes"
     check_columns(server.url(), server.sql, *tables, lambda cart: f"position('{cart}' IN key) > 0")
 
 
 configure(log_level="warn")
 mode, _, rounds = sys.argv[1].partition("=")
-if mode == "postgresql":
-    check_postgresql()
+if mode in ("postgresql", "citus"):
+    check_postgresql(has_files=mode == "postgresql")
 else:
     prepare_copies()
 if mode == "sample":
