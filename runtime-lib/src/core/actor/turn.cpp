@@ -102,9 +102,31 @@ bool park(Cell& cell, InboxTag how) noexcept
     }
 }
 
+// The senders of a flooded `drop_oldest` mailbox post the next `trim` signal while the last one is
+// being handled. Such a signal must therefore neither keep the actor from its work nor on its
+// worker. It has no order with respect to messages, so it can wait for one step.
+bool has_only_trim_signal(Cell const& cell) noexcept
+{
+    Signal const* const newest = cell.signals.load(std::memory_order_acquire);
+    return newest != nullptr && newest->kind == Signal::Kind::trim && newest->next == nullptr;
+}
+
+// Returns whether a signal must be handled before the next message.
+bool has_urgent_signal(Cell const& cell) noexcept
+{
+    return cell.signals.load(std::memory_order_relaxed) != nullptr && !has_only_trim_signal(cell);
+}
+
 Turn park_or_continue(Cell& cell, bool receives) noexcept
 {
-    return park(cell, receives ? receiving : waiting) ? Turn::over : Turn::continues;
+    if (park(cell, receives ? receiving : waiting)) {
+        return Turn::over;
+    }
+    if (!receives && has_only_trim_signal(cell)) [[unlikely]] {
+        requeue(cell);
+        return Turn::over;
+    }
+    return Turn::continues;
 }
 
 Turn resume(Cell& cell)
@@ -219,7 +241,7 @@ Turn yield_turn(Cell& cell)
         }
         return park_or_continue(cell, waiter.receives);
     }
-    if (waiter.receives && cell.signals.load(std::memory_order_relaxed) != nullptr) [[unlikely]] {
+    if (waiter.receives && has_urgent_signal(cell)) [[unlikely]] {
         return Turn::continues; // an end marker may have come just now
     }
     if (cell.messages_left.load(std::memory_order_relaxed) == 0) {
@@ -241,7 +263,7 @@ Turn yield_turn(Cell& cell)
 bool has_reached_end_marker(Cell& cell) noexcept
 {
     has_message(cell);
-    return cell.signals.load(std::memory_order_relaxed) != nullptr;
+    return has_urgent_signal(cell);
 }
 
 // Handles a suspended behaviour, and resumes it if its condition is met.
@@ -317,11 +339,19 @@ Turn step_inactive(Cell& cell, Activation& grain)
 }
 
 // Performs one step of any kind. Plain messages take the faster `take_messages` instead.
-[[gnu::noinline]] Turn step(Cell& cell)
+// `has_handled_signals` describes the previous step, and is updated for the next one.
+[[gnu::noinline]] Turn step(Cell& cell, bool& has_handled_signals)
 {
     if (cell.signals.load(std::memory_order_acquire) != nullptr) [[unlikely]] {
-        return handle_signals(cell);
+        if (!std::exchange(has_handled_signals, true) || !has_only_trim_signal(cell)) {
+            return handle_signals(cell);
+        }
+        // Trimming takes long in a large mailbox, so the turn ends after one more message.
+        if (cell.messages_left.load(std::memory_order_relaxed) > 1) {
+            cell.messages_left.store(1, std::memory_order_relaxed);
+        }
     }
+    has_handled_signals = false;
     if (cell.waiter != nullptr) {
         return wait_step(cell);
     }
@@ -453,7 +483,9 @@ void run_turn(Cell& cell, TurnLimits limits) noexcept
     }
     cell.messages_left.store(single ? 1 : limits.messages, std::memory_order_relaxed);
     cell.iterations_left.store(std::min(iterations, limits.iterations), std::memory_order_relaxed);
-    while (take_messages(cell) == Turn::continues && step(cell) == Turn::continues) {
+    bool has_handled_signals = false;
+    while (take_messages(cell) == Turn::continues &&
+           step(cell, has_handled_signals) == Turn::continues) {
     }
     now.cell = nullptr;
     now.effects = nullptr;
