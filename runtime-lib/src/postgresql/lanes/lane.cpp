@@ -381,10 +381,7 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
                    Locks locks)
 {
     if (error.kind() == PostgresError::Kind::locked) {
-        Requests const others =
-            locked_.hold_locked(session_.server(), tables_of(requests[0]), keys, requests);
-        return others.size() < requests.size() ? execute(others, locks)
-                                               : execute_halves(requests, Locks::expected);
+        return recover_from_lock(requests, keys, locks);
     }
     if (needs_guard() && DatabaseWatch::may_be_from_guard(error)) {
         check_server();
@@ -401,6 +398,27 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
     BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
                         false);
+}
+
+// The lock may cover the whole table of one type, so the types are separated first.
+void Lane::recover_from_lock(Requests requests, StoredKeys const& keys, Locks locks)
+{
+    std::string const type = requests[0].write.key.type;
+    bool const is_listing = requests[0].listed != nullptr;
+    Requests const rest = std::ranges::stable_partition(requests, [&](Request const& request) {
+        return request.listed ? is_listing : !is_listing && request.write.key.type == type;
+    });
+    if (!rest.empty()) {
+        execute(requests.first(requests.size() - rest.size()), Locks::expected);
+        return execute(rest, Locks::expected);
+    }
+    Tables const tables = types_.narrow(tables_of(requests[0]), type);
+    Requests const others = locked_.hold_locked(session_.server(), tables, keys, requests);
+    if (others.size() < requests.size()) {
+        execute(others, locks);
+    } else {
+        execute_halves(requests, Locks::expected);
+    }
 }
 
 // Narrows an error down to the requests that cause it.

@@ -1,6 +1,7 @@
 // Tests a store that shares its server with other clients. The checks of a test case share one
 // server, because starting it takes longer than most of them.
 
+#include "postgresql/type_tables.hpp"
 #include "postgresql_clients.hpp"
 
 namespace postgresql_locks_test {
@@ -113,6 +114,22 @@ void locked_table_delays_writes_but_no_reads(Setting& s)
     CHECK(wait_for(std::move(write)).status == StoreStatus::done);
 }
 
+void locked_table_of_one_type_delays_no_other_type(Setting& s)
+{
+    StoreKey const locked{"u", "k"}, free = s.owned("other type");
+    REQUIRE(load(*s.store, locked).status == StoreStatus::done);
+    s.person.begin(("LOCK " + janus::detail::table_of_type("u")).c_str());
+    std::promise<void> gate; // makes the next two requests form one batch
+    s.store->read(free, [opened = gate.get_future().share()](auto const&) { opened.wait(); });
+    auto blocked = start_commit(*s.store, write_of(locked, 0, 1, "a"));
+    auto unrelated = start_commit(*s.store, write_of(free, 0, 1, "a"));
+    gate.set_value();
+    CHECK(wait_for(std::move(unrelated)).status == StoreStatus::done);
+    CHECK(is_pending(blocked));
+    s.person.sql("COMMIT");
+    CHECK(wait_for(std::move(blocked)).status == StoreStatus::done);
+}
+
 void frozen_node_loses_its_row_locks(Setting& s)
 {
     StoreKey const key = s.owned("frozen");
@@ -153,6 +170,7 @@ TEST_CASE("a lock of another client delays only the rows that it covers", "[stor
     blind_claim_passes_the_writer_of_a_row_that_it_leaves(setting);
     uncommitted_insert_delays_only_its_own_row(setting);
     locked_table_delays_writes_but_no_reads(setting);
+    locked_table_of_one_type_delays_no_other_type(setting);
     frozen_node_loses_its_row_locks(setting);
     frozen_node_cannot_block_its_removal(setting);
     closing_the_store_ends_the_wait_for_a_lock(setting);
