@@ -295,4 +295,40 @@ TEST_CASE("a flood of slow queries delays one batch, and refuses no other query"
     CHECK(succeeded == ViewThreads::max_waiting);
 }
 
+TEST_CASE("a batch that outlasts its oldest query fails no younger one", "[query][timeout]")
+{
+    using janus::Duration;
+    using RunBatch = std::function<ViewResult(ViewEngine::TimeLeft const&)>;
+    struct Engine final : ViewEngine {
+        explicit Engine(RunBatch const& script_) : script(script_) {}
+        ViewResult run(ViewRequest const&, TimeLeft const&) override { return {StoreStatus::done}; }
+        std::vector<ViewResult> run_batch(Batch queries, TimeLeft const& time_left) override
+        {
+            return std::vector(queries.size(), script(time_left));
+        }
+        RunBatch const& script;
+    };
+    std::promise<ViewResult> older, younger;
+    RunBatch script;
+    ViewThreads threads([&] { return std::make_unique<Engine>(script); });
+    script = [&, is_first = true](ViewEngine::TimeLeft const& time_left) mutable -> ViewResult {
+        auto const work_until = [&](Duration left) {
+            while (time_left() > left) {
+                ::poll(nullptr, 0, 10);
+            }
+        };
+        if (!std::exchange(is_first, false)) {
+            work_until(Duration());
+            return {.failure = {"the server has not responded in time"}};
+        }
+        threads.submit(all_by(city), [&](ViewResult const& found) { older.set_value(found); });
+        work_until(janus::seconds(2));
+        threads.submit(all_by(city), [&](ViewResult const& found) { younger.set_value(found); });
+        return {StoreStatus::done};
+    };
+    threads.submit(all_by(city), [](ViewResult const&) {});
+    CHECK(older.get_future().get().refusal == ViewResult::Refusal::timed_out);
+    CHECK(younger.get_future().get().status == StoreStatus::done);
+}
+
 } // namespace sample_view

@@ -133,6 +133,10 @@ bool ViewThreads::run_next(Worker& worker)
     std::vector<ViewResult> results;
     if (has_time && worker.lane == Lane::batched) {
         results = worker.engine->run_batch(work.requests, time_left);
+        // The earliest deadline has ended the batch, and the younger queries still have time.
+        while (!results.empty() && has_failed(results.back()) && time_left() <= Duration()) {
+            results.pop_back();
+        }
         if (results.size() < work.requests.size()) {
             work.changing_lane = work.queues[results.size()];
         }
