@@ -50,6 +50,7 @@ struct BackfillState {
     std::atomic<bool> has_pass{false}; // while it is true, only the pass uses the members below
     Cell* actor = nullptr;             // runs the passes, and is started for the first one
     SchemaCheck schema_check{};
+    bool has_search_failed = false; // in the last pass
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
 };
@@ -150,6 +151,9 @@ private:
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
             ViewResult const found = co_await searching;
+            if (!search.lists_failed) {
+                state_->has_search_failed = found.status != StoreStatus::done;
+            }
             if (found.status != StoreStatus::done) {
                 state_->recheck_schema();
             }
@@ -263,6 +267,9 @@ private:
             if (!is_responsible_for(host_, state->type)) {
                 state->schema_check = {};
                 state->is_watched = false;
+            } else if (state->has_search_failed) {
+                state->is_watched = false; // it would make the search for all types fail
+                start_pass(state);
             } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search) {
                 start_pass(state);
             } else {
