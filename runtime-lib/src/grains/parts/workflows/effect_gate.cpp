@@ -8,6 +8,7 @@
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
@@ -27,7 +28,8 @@ void wake_all(std::vector<Cell*> const& cells)
 
 } // namespace
 
-// Runs while the effects of one type wait. It reports them, and keeps their queue moving.
+// Runs while the effects of one type wait. It reports them, and keeps their queue moving. It stays
+// when none wait, because each start of a background scan adds a cell to the node.
 class EffectGate::Watch final : public Body {
 public:
     Watch(GrainHost& host, GrainType const& type)
@@ -37,13 +39,26 @@ public:
     std::string_view name() const noexcept override { return "effect gate"; }
     Behaviour run() override
     {
-        for (bool is_first = true; !host_.is_stopping() && inspect(is_first); is_first = false) {
-            auto sleeping = sleep(stall_interval);
-            co_await sleeping;
+        for (;;) {
+            for (bool is_first = true; inspect(is_first); is_first = false) {
+                auto sleeping = sleep(stall_interval);
+                co_await sleeping;
+                if (host_.is_stopping()) {
+                    co_return;
+                }
+            }
+            auto waiting = until([this] { return is_wanted(); }, no_deadline, WaitsFor::work);
+            co_await waiting;
         }
     }
 
 private:
+    bool is_wanted() const
+    {
+        LockGuard const guard(gate_.lock_);
+        return gate_.lanes_.at(&type_).is_watched;
+    }
+
     // Returns false if the watch has ended. The first inspection never ends it, which limits the
     // rate of its warnings.
     bool inspect(bool is_first)
@@ -58,6 +73,7 @@ private:
             running = lane.running;
             if (!is_first && (waiting == 0 || gate_.is_closed_)) {
                 lane.is_watched = false;
+                lane.watch = &current_cell();
                 return false;
             }
             if (!std::exchange(lane.has_moved, false) && !is_first) {
@@ -84,6 +100,7 @@ private:
 EffectGate::Permit::Permit(GrainContext const& grain)
     : gate_(grain.runtime().get<EffectGate>()), cell_(grain.cell())
 {
+    Cell* watch = nullptr;
     {
         LockGuard const guard(gate_.lock_);
         lane_ = &gate_.lanes_[&grain.type()];
@@ -96,8 +113,13 @@ EffectGate::Permit::Permit(GrainContext const& grain)
         if (gate_.is_closed_ || std::exchange(lane_->is_watched, true)) {
             return;
         }
+        watch = lane_->watch;
     }
-    start_background_scan(grain.host(), std::make_unique<Watch>(grain.host(), grain.type()));
+    if (watch != nullptr) {
+        wake(*watch);
+    } else {
+        start_background_scan(grain.host(), std::make_unique<Watch>(grain.host(), grain.type()));
+    }
 }
 
 EffectGate::Permit::~Permit()

@@ -57,6 +57,7 @@ private:
         std::size_t extra_permits = 0; // raises the bound until the queue is empty
         bool has_moved = false;        // an effect has left the queue since the last inspection
         bool is_watched = false;
+        Cell* watch = nullptr; // is set when the Watch first pauses
     };
 
     // The caller of these two holds the lock. It wakes the returned cells after releasing the lock.
