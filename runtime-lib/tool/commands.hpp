@@ -28,6 +28,8 @@ void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 bool keep_only_posts(StoreRow& row);
 /// Returns whether a folded row has replies to calls with a key, which `keep_only_posts` removes.
 bool has_stored_replies(StoreRow const& row);
+/// Returns whether the purge has work in a folded row, now or later.
+bool needs_purge(StoreRow const& row);
 
 // Takes `ls`, `release ID` or `drop ID`.
 int manage_quarantine(Command const& command);

@@ -292,19 +292,18 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
         StoreRow const& row = rows[i];
         std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
-        store_->commit(
-            {.key = keys[i],
-             .expect_etag = row.etag,
-             .epoch = row.epoch,
-             .write_id = random.next(),
-             .stored_at = row.stored_at,
-             .revision = row.revision,
-             .next_reminder = row.has_state ? row.next_reminder : 0,
-             .erase = !row.has_state,
-             .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
-             .bytes = bytes,
-             .purge_at = !row.has_fields() || has_stored_replies(row) ? detail::purge_at_once : 0},
-            done);
+        store_->commit({.key = keys[i],
+                        .expect_etag = row.etag,
+                        .epoch = row.epoch,
+                        .write_id = random.next(),
+                        .stored_at = row.stored_at,
+                        .revision = row.revision,
+                        .next_reminder = row.has_state ? row.next_reminder : 0,
+                        .erase = !row.has_state,
+                        .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
+                        .bytes = bytes,
+                        .purge_at = needs_purge(row) ? detail::purge_at_once : 0},
+                       done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);
 }

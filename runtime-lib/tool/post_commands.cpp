@@ -191,6 +191,13 @@ bool has_stored_replies(StoreRow const& row)
     return replies.is_some() && !replies->is_empty();
 }
 
+bool needs_purge(StoreRow const& row)
+{
+    Option<StoredPosts> const posts = detail::decode_posts(row.bytes);
+    return !row.has_fields() || has_stored_replies(row) ||
+           (posts.is_some() && posts->has_outcomes());
+}
+
 bool keep_only_posts(StoreRow& row)
 {
     Option<StoredPosts> posts = posts_in(row);

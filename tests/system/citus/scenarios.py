@@ -27,6 +27,7 @@ COUNTERS = range(200)
 FEATURE_TESTS = [["cluster/posts", "3"], ["workflows/orders", "3"]]
 FEATURE_TESTS += [["cluster/queries"], ["cluster/purge"], ["cluster/repair"]]
 FEATURE_TESTS += [["cluster/damage", "citus"]]
+FEATURE_TESTS += [["cluster/deleted_values"]]
 
 
 def numbers_on(service, worker):

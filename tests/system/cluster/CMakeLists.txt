@@ -32,6 +32,14 @@ foreach(part sample postgresql matrix=3)
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 3600 SKIP_RETURN_CODE 77)
 endforeach()
 
+foreach(engine sqlite postgresql)
+  set(test "${JANUS_TEST_PREFIX}cluster/deleted_values_${engine}")
+  add_test(NAME "${test}"
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/deleted_values.py" ${engine})
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77
+    ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+endforeach()
+
 # A hundred unoptimised nodes would need more than a few cores only to probe each other.
 add_executable(many_nodes EXCLUDE_FROM_ALL)
 janus_add_sources(many_nodes SOURCES many_nodes.jan)

@@ -204,6 +204,11 @@ std::string layout_trailer(std::string_view layout)
     return trailer;
 }
 
+bool has_changes(std::string_view stored)
+{
+    return !find_encoded_field(stored, change_tag).bytes.empty();
+}
+
 Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* numbers)
 {
     bool has_trailer = false;

@@ -40,6 +40,9 @@ std::string layout_trailer(std::string_view layout);
 /// collection. The elements of a collection without an entry were numbered from 0.
 using ElementNumbers = std::map<std::vector<std::uint32_t>, std::vector<std::int64_t>>;
 
+/// Returns whether a stored state has changes, and so may hold values that these have removed.
+bool has_changes(std::string_view stored);
+
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
 // Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a

@@ -82,7 +82,9 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
             Completion<LoadResult> reading(grain.cell());
             store.read(write.key, reading.callback());
             LoadResult const found = co_await reading;
-            if (found.status == StoreStatus::done && found.row.write_id == write.write_id) {
+            // The write that removes a change log has the id of the write before it.
+            if (found.status == StoreStatus::done && found.row.write_id == write.write_id &&
+                found.row.etag > write.expect_etag) {
                 break;
             }
             if (found.status == StoreStatus::done && is_permanent) {

@@ -17,6 +17,7 @@
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
 #include "spans/span_recorder.hpp"
+#include "store/purge_period.hpp"
 
 namespace janus::detail {
 
@@ -179,6 +180,35 @@ void Committer::save_now()
     if (is_save_requested_ && commit(Moment::mid_turn, true)) {
         has_committed_mid_turn_ = true;
     }
+}
+
+// The write keeps the row's write id, which tells whether a change of the session was committed.
+void Committer::remove_change_log(StoreRow folded)
+{
+    if (snapshot_at_ &&
+        grain_.now() - *snapshot_at_ < grain_.runtime().get<PurgePeriod>().cleanup_interval()) {
+        return;
+    }
+    state_.row.contents.require_snapshot(); // folding renumbers the elements
+    if (has_unstored_turns()) {
+        return;
+    }
+    collect();
+    if (folded.etag != state_.row.etag || folded.epoch != state_.row.epoch) {
+        return;
+    }
+    Commit commit{StoreWrite{.key = row_of(grain_),
+                             .epoch = folded.epoch,
+                             .write_id = folded.write_id,
+                             .stored_at = folded.stored_at,
+                             .revision = folded.revision,
+                             .next_reminder = folded.next_reminder,
+                             .checksum = folded.checksum,
+                             .bytes = std::move(folded.bytes),
+                             .columns = std::move(folded.columns)}};
+    EffectBuffer no_effects;
+    queue_ = std::make_shared<CommitQueue>(grain_, &grain_.storage().store(), state_.row.etag);
+    queue_->add(std::move(commit), no_effects);
 }
 
 void Committer::begin_turn(TurnCause cause, bool is_send)
@@ -377,6 +407,7 @@ bool Committer::commit(Moment moment, bool includes_changes)
         part->add_to_commit(commit);
     }
     if (commit.row) {
+        schedule_cleanup(*commit.row);
         state_.row.stored_at = commit.stores_fields()
                                    ? Timestamp::from_milliseconds(commit.row->stored_at)
                                    : Option<Timestamp>();
@@ -434,6 +465,23 @@ void Committer::complete_row_write(StoreWrite& write)
     write.revision = state_.stores_only_bookkeeping()
                          ? no_fields_revision
                          : std::max(grain_.type().revision, state_.newer_revision);
+}
+
+// Setting the time costs the store a statement. Once is enough, because the purge keeps examining
+// the row for as long as the grain is active.
+void Committer::schedule_cleanup(StoreWrite& write)
+{
+    StoredState const& contents = state_.row.contents;
+    if (!write.appends && !contents.is_small()) {
+        snapshot_at_ = grain_.now();
+    }
+    if (!is_cleanup_scheduled_ &&
+        (contents.has_written_change() || state_.hidden.any(&HiddenField::needs_cleanup))) {
+        is_cleanup_scheduled_ = true;
+        PurgePeriod const& period = grain_.runtime().get<PurgePeriod>();
+        write.purge_at =
+            earliest_due_time(write.purge_at, (period.now() + period.cleanup_interval()).millis());
+    }
 }
 
 } // namespace janus::detail

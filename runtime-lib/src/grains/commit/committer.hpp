@@ -3,6 +3,7 @@
 // of its turns back until then. Only the grain's turns use it.
 
 #include <memory>
+#include <optional>
 
 #include <janus/detail/message/timer.hpp>
 
@@ -45,6 +46,10 @@ public:
     void request_save();
     /// Starts to store the state in the middle of a turn.
     void save_now();
+    /// Stores `folded`, which is the grain's row as it was read, but without its change log. If the
+    /// grain has written since, its next write is a snapshot instead. A recent log is left alone.
+    /// The state in memory is not stored, so this may be called at any wait of a running grain.
+    void remove_change_log(StoreRow folded);
     /// Between these two, any attempt to store the turn's changes panics.
     void begin_atomic_turn();
     void end_atomic_turn();
@@ -96,6 +101,7 @@ private:
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;
     void complete_row_write(StoreWrite& write);
+    void schedule_cleanup(StoreWrite& write);
 
     GrainContext const& grain_;
     GrainState& state_;
@@ -109,7 +115,9 @@ private:
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;
+    std::optional<Duration> snapshot_at_; // `GrainContext::now` at the last large snapshot
     OpenTurn turn_;
+    bool is_cleanup_scheduled_ = false;
     bool commits_every_turn_ = false;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message

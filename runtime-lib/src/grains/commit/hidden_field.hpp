@@ -33,6 +33,8 @@ public:
     virtual bool only_waits() const { return false; }
     /// Returns when the grain must be activated, in milliseconds since 1970, or 0 for never.
     virtual std::int64_t due_time() const = 0;
+    /// Returns true if the field has stored values of the program that only the purge removes.
+    virtual bool needs_cleanup() const { return false; }
     /// Returns about how many bytes the encoding has at least, without encoding the field.
     virtual std::size_t min_bytes() const { return 0; }
 

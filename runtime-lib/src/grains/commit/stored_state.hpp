@@ -48,6 +48,8 @@ public:
     {
         return log_ == nullptr && snapshot_.size() < GrainThresholds::large_state_bytes();
     }
+    /// Returns true if a change has been written since the last snapshot.
+    bool has_written_change() const { return log_ != nullptr && log_->count != 0; }
     // Returns the last stored state as one snapshot, and discards the change log.
     std::string const& rewind();
     /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.

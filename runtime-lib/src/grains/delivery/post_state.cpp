@@ -166,6 +166,7 @@ bool PostState::is_full(GrainType const& type, std::int64_t factor) const
 void PostState::set_mark(GrainId const& sender, PostMark mark)
 {
     raise_clock(mark.number);
+    has_stored_outcome_ |= !mark.outcome.is_handled();
     stored_.marks.set(sender, std::move(mark));
     is_changed_ = true;
 }

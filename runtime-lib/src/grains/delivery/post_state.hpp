@@ -30,6 +30,7 @@ public:
     bool is_changed() const override { return is_changed_; }
     bool has_pending_work() const override { return !stored_.outbox.is_empty(); }
     std::int64_t due_time() const override { return stored_.next_activation(0); }
+    bool needs_cleanup() const override { return has_stored_outcome_; }
     void write(StateWriter& writer) const override;
     void show(StateParts& parts) const override;
     void note_written() override;
@@ -66,6 +67,9 @@ public:
     /// Forgets a sender that had no pending post for this grain at the time `clock`.
     void prune_mark(GrainId const& sender, PostNumber clock);
 
+    /// Asks for one round of pruning, however few marks there are.
+    bool is_pruning_requested = false;
+
 private:
     StoredPosts stored_;
     PostNumber written_clock_ = {};
@@ -73,6 +77,7 @@ private:
     std::size_t dead_letter_bytes_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;
+    bool has_stored_outcome_ = false; // in this activation
 };
 
 } // namespace janus::detail

@@ -3,6 +3,7 @@
 // has handled. The field is part of the grain's row, so it is committed together with the other
 // fields. docs/internals/posts.md describes the protocol.
 
+#include <algorithm>
 #include <cstdint>
 
 #include <janus/detail/codec/codec_format.hpp>
@@ -105,6 +106,13 @@ struct StoredPosts {
     PostNumber floor = {};
     NewerFields newer = {};
 
+    /// Returns true if a mark holds a reply or an error.
+    bool has_outcomes() const
+    {
+        return std::any_of(marks.begin(), marks.end(), [](auto const& entry) {
+            return !std::get<1>(entry).outcome.is_handled();
+        });
+    }
     /// Returns the row's `next_reminder`, given the grain's earliest reminder or 0.
     std::int64_t next_activation(std::int64_t reminder) const
     {

@@ -29,6 +29,9 @@ public:
     Duration length_with_standby() const { return std::max(configured_, min_with_standby); }
     /// Returns a time that no logical clock in a deleted row had passed.
     Timestamp horizon() const { return now() - milliseconds(configured_.millis() / 2); }
+    /// Returns how long a row keeps obsolete data before the purge examines it. The rest of the
+    /// period allows for the pauses of the scan, and for a second attempt at an active grain.
+    Duration cleanup_interval() const { return milliseconds(configured_.millis() / 4); }
     /// Reports that the store of this node's cluster can fail over.
     void note_standby() { has_standby_ = true; }
     bool has_standby() const { return has_standby_; }

@@ -128,6 +128,7 @@ PolledTask<> prune_in_rounds(GrainContext const& grain, PostState& state, bool b
         }
         PolledTask<bool> round = prune_once(grain, state, idle_up_to);
         bool const has_pruned = co_await round;
+        state.is_pruning_requested = false;
         interval = has_pruned ? min_pruning_interval
                               : exponential_delay(interval, max_pruning_interval, 1);
     }
@@ -157,7 +158,8 @@ void MarkPruning::prune_with_write()
 
 bool needs_pruning(PostState const& state)
 {
-    return state.stored().marks.len() > GrainThresholds::max_unpruned_marks.as_signed();
+    return state.is_pruning_requested ||
+           state.stored().marks.len() > GrainThresholds::max_unpruned_marks.as_signed();
 }
 
 } // namespace janus::detail

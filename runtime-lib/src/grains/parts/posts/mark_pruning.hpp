@@ -30,7 +30,8 @@ private:
     bool was_polled_ = false;
 };
 
-/// Returns true if there are so many marks that they are worth queries and a write of their own.
+/// Returns true if the marks are worth queries and a write of their own, because there are many or
+/// because the purge has found an outcome in them.
 bool needs_pruning(PostState const& state);
 
 } // namespace janus::detail

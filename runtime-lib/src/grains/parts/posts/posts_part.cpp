@@ -94,6 +94,12 @@ private:
     Committer& committer() const { return grain_.incarnation().committer(); }
     bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
     bool is_in_post() const { return active_ && active_->receiver.is_in_turn(); }
+    // A grain that has hibernated has its hidden field, but no protocol.
+    bool is_pruning_requested() const
+    {
+        auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+        return field != nullptr && field->is_pruning_requested;
+    }
     bool may_send() const;
     bool counts_as_crash(IncarnationEnd const& end) const;
     bool try_end_call(PostNumber number);
@@ -156,10 +162,10 @@ bool PostsPart::may_send() const
 
 void PostsPart::before_commit()
 {
-    if (!active_ || grain_.phase() != Phase::running) {
+    if (grain_.phase() != Phase::running || !(active_ || is_pruning_requested())) {
         return;
     }
-    PostProtocol& posts = *active_;
+    PostProtocol& posts = protocol();
     // The deliveries of a node that is ending wait in the store for the next start.
     bool const sends = may_send() && !grain_.host().is_stopping();
     if (sends) {

@@ -23,6 +23,10 @@ constexpr Duration max_idle_purge_interval = seconds(16);
 constexpr std::size_t max_purge_page_growth = 16;
 // Each round lists the skipped rows again, so many of them make the rounds rarer.
 constexpr Duration pause_per_skipped_row = milliseconds(2);
+// A listing does not show how large the rows are. Each round therefore begins with a few rows at a
+// time, and doubles their number while they fit into this much memory.
+constexpr std::size_t first_rows_at_once = 16;
+constexpr std::size_t max_row_bytes_at_once = std::size_t{32} << 20;
 // A locked row must not hold up the other rows for long.
 constexpr Duration purge_page_timeout = seconds(30);
 // A process counts as dead while it reconnects to a server. The purge allows it this time.
@@ -70,6 +74,8 @@ private:
         std::int64_t skipped = 0;  // also counts a listing that has failed
         std::optional<Timestamp> next_due;
         DeadOwners dead_owners;
+        std::size_t rows_at_once = first_rows_at_once;
+        std::size_t max_row_bytes = 1; // among the rows that were last read together
     };
 
     Duration max_pause() const
@@ -139,6 +145,9 @@ private:
     {
         std::list<RowPurge> running;
         for (PurgeCandidate const& row : rows) {
+            if (context_.host.is_stopping()) {
+                break;
+            }
             GrainOfRow grain = GrainOfRow::find(context_.host, row.key);
             if (grain.type != nullptr && take_charge_of(row, *grain.type) &&
                 (is_time_for_active(row, *grain.type) || !grain.is_active_on(context_.host))) {
@@ -146,13 +155,27 @@ private:
             } else {
                 ++round_.skipped;
             }
+            if (running.size() == round_.rows_at_once) {
+                Task<> finishing = finish_rows(running);
+                co_await finishing;
+                round_.rows_at_once = std::clamp(max_row_bytes_at_once / round_.max_row_bytes,
+                                                 std::size_t{1}, 2 * round_.rows_at_once);
+            }
         }
+        Task<> finishing = finish_rows(running);
+        co_await finishing;
+    }
+
+    Task<> finish_rows(std::list<RowPurge>& running)
+    {
+        round_.max_row_bytes = 1;
         Deadline const deadline = deadline_in(purge_page_timeout.millis());
         for (bool has_time = true; has_time && poll_rows(running);) {
             auto waiting = until([this] { return is_notified_->load(); }, deadline, WaitsFor::work);
             has_time = co_await waiting;
         }
         round_.skipped += std::ssize(running);
+        running.clear();
     }
 
     // Returns whether some rows are unfinished.
@@ -161,6 +184,7 @@ private:
         is_notified_->exchange(false);
         running.remove_if([this](RowPurge& row) {
             bool const is_done = row.task().poll();
+            round_.max_row_bytes = std::max(round_.max_row_bytes, row.row_bytes());
             if (is_done) {
                 ++(row.task().take() == RowPurge::Outcome::skipped ? round_.skipped
                                                                    : round_.finished);
@@ -170,11 +194,13 @@ private:
         return !running.empty();
     }
 
-    // An active grain removes its expired replies itself when the attempt to edit its row wakes it.
+    // An active grain removes its obsolete data itself when the attempt to edit its row wakes it.
     // The row of a busy grain is always due, and must not be read in each round.
     bool is_time_for_active(PurgeCandidate const& row, GrainType const& type) const
     {
-        std::int64_t const step = trim_interval(type, context_.period).millis();
+        PurgePeriod const& period = context_.period;
+        std::int64_t const step =
+            std::min(trim_interval(type, period), period.cleanup_interval()).millis();
         return row.position.purge_at != 0 && round_.start / step != previous_start_ / step;
     }
 

@@ -1,6 +1,6 @@
 #pragma once
-// The purge deletes the remains of grains from the store, and removes expired replies from the rows
-// of inactive grains; see docs/internals/purge.md.
+// The purge deletes the remains of grains from the store, and removes change logs and obsolete
+// replies from the rows that stay; see docs/internals/purge.md.
 
 #include <string_view>
 

@@ -5,8 +5,10 @@
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
 #include "activation/types/schemas.hpp"
+#include "codec/change_log.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
+#include "delivery/post_state.hpp"
 #include "message/signal.hpp"
 #include "store/checksum.hpp"
 #include "store/copy_location.hpp"
@@ -23,9 +25,15 @@ constexpr Duration min_orphaned_session_time = minutes(30);
 constexpr std::int64_t trims_per_retention = 8;
 
 // An active grain tidies its own hidden fields, but it lacks their parts after a hibernation.
-void restore_parts_of_fields(GrainActivation& grain)
+void begin_cleanup(GrainActivation& grain, GrainCleanup cleanup)
 {
-    GrainState const& state = grain.incarnation().state();
+    GrainState& state = grain.incarnation().state();
+    if (cleanup.folded) {
+        grain.incarnation().committer().remove_change_log(*std::move(cleanup.folded));
+    }
+    if (auto* const posts = state.hidden.find<PostState>()) {
+        posts->is_pruning_requested |= cleanup.prunes_marks;
+    }
     StoreRow const unchanged{.bytes = {}, .next_reminder = state.due_time()};
     for (PartKind const* const kind : part_kinds()) {
         if (kind->is_needed_for(state, unchanged)) {
@@ -34,10 +42,17 @@ void restore_parts_of_fields(GrainActivation& grain)
     }
 }
 
+// Other nodes may keep their subscriptions to a grain whose row stays.
+bool try_prepare_route(GrainRoute* route, RowEdit::Kind kind)
+{
+    return route == nullptr || (kind == RowEdit::Kind::rewrite && route->will_read_row()) ||
+           route->try_give_up_row();
+}
+
 // Submits the edit at a moment in which this process does not rely on the row. The store keeps the
 // order of requests, so a later activation finds the edited row.
 void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, RowEdit change,
-                       Store::Committed const& done)
+                       GrainCleanup cleanup, Store::Committed const& done)
 {
     StorePurging& purging = *context.store.features().purging;
     bool const is_unnoticed = change.kind == RowEdit::Kind::postpone ||
@@ -54,13 +69,14 @@ void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, Row
     if (is_submitted) {
         return;
     }
-    auto const call = make_call([&purging, change = std::move(change), done](Cell& cell) {
+    auto const call = make_call([&purging, change = std::move(change), cleanup = std::move(cleanup),
+                                 done](Cell& cell) mutable {
         GrainActivation& activation = activation_of(cell);
         if (activation.is_active() && activation.phase() == Phase::running) {
-            restore_parts_of_fields(activation);
+            begin_cleanup(activation, std::move(cleanup));
         }
         if (activation.is_active() || activation.commits() != nullptr ||
-            (activation.route() != nullptr && !activation.route()->try_give_up_row())) {
+            !try_prepare_route(activation.route(), change.kind)) {
             done({StoreStatus::conflict});
         } else {
             purging.edit(change, done);
@@ -113,6 +129,7 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     if (!row || row->owner != candidate_.owner) {
         co_return Outcome::skipped;
     }
+    row_bytes_ = row->bytes.size();
     plan_ = {RowEdit::Kind::postpone, candidate_.key, *std::move(row)};
     plan_.row.purge_at = now_ + period_ms_; // unless a rule below knows a better time
     if (plan_.row.etag == 0) {
@@ -124,6 +141,9 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
         auto const times = std::pair(plan_.row.stored_at, plan_.row.next_reminder);
         PolledTask<> planning = plan_for_grain();
         co_await planning;
+        if (grain_.is_active_on(context_.host)) {
+            examine_again_soon(); // an activation sets the time only once
+        }
         // Bookkeeping does not postpone an expiry, and only remains are deleted.
         JANUS_ASSERT(times == std::pair(plan_.row.stored_at, plan_.row.next_reminder));
         JANUS_ASSERT(plan_.kind != RowEdit::Kind::remove ||
@@ -165,10 +185,15 @@ void RowPurge::plan_for_session()
 PolledTask<> RowPurge::plan_for_grain()
 {
     StoreRow& row = plan_.row;
+    bool const has_change_log = has_changes(row.bytes);
     Option<StoredPosts> loaded = load_posts(row);
     Option<StoredReplies> replies = loaded.is_some() ? decode_replies(row.bytes) : none;
     if (replies.is_none()) {
         co_return; // a damaged row may have pending posts
+    }
+    if (has_change_log) {
+        plan_.kind = RowEdit::Kind::rewrite;
+        seal_folded_row(cleanup_.folded.emplace(row));
     }
     StoredPosts posts = *std::move(loaded);
     remove_expired_replies(*replies);
@@ -176,9 +201,11 @@ PolledTask<> RowPurge::plan_for_grain()
                             posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
                             replies->is_empty();
     bool const is_old = row.stored_at + period_ms_ <= now_;
-    if (is_remains && is_old) {
-        PolledTask<> settling = remove_settled_marks(posts);
-        co_await settling;
+    cleanup_.prunes_marks = posts.has_outcomes();
+    PolledTask<> settling = remove_settled_marks(posts, !(is_remains && is_old));
+    co_await settling;
+    if (posts.has_outcomes()) {
+        examine_again_soon();
     }
     if (plan_.kind == RowEdit::Kind::rewrite) {
         seal_folded_row(row);
@@ -198,7 +225,15 @@ PolledTask<> RowPurge::plan_for_grain()
     }
     // A row stays while a sender may still repeat a post.
     JANUS_ASSERT(posts.marks.is_empty() || time > now_);
-    remove_at(time);
+    if (!posts.has_outcomes()) {
+        remove_at(time);
+    }
+}
+
+void RowPurge::examine_again_soon()
+{
+    plan_.row.purge_at =
+        earliest_due_time(plan_.row.purge_at, now_ + context_.period.cleanup_interval().millis());
 }
 
 // Also schedules the next examination for the replies that are left.
@@ -233,10 +268,14 @@ void RowPurge::remove_expired_replies(StoredReplies& replies)
     }
 }
 
-PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
+PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts, bool only_with_outcome)
 {
+    std::int64_t const count_before = posts.marks.len();
     std::vector<MarkToCheck> marks;
     for (auto const& [sender, mark] : posts.marks) {
+        if (only_with_outcome && mark.outcome.is_handled()) {
+            continue;
+        }
         marks.push_back({sender,
                          {String(grain_.type->name), Bytes(std::string_view(grain_.key))},
                          mark.number});
@@ -251,7 +290,7 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts)
             posts.marks.remove(mark.sender);
         }
     }
-    if (posts.marks.len() < std::ssize(marks) && try_replace_posts(plan_.row.bytes, posts)) {
+    if (posts.marks.len() < count_before && try_replace_posts(plan_.row.bytes, posts)) {
         plan_.kind = RowEdit::Kind::rewrite;
     }
 }
@@ -303,7 +342,7 @@ PolledTask<bool> RowPurge::apply(RowEdit change)
     }
     RowEdit::Kind const kind = change.kind;
     Completion<CommitResult> editing(context_.notify);
-    edit_while_unused(context_, grain_, std::move(change), editing.callback());
+    edit_while_unused(context_, grain_, std::move(change), std::move(cleanup_), editing.callback());
     CommitResult const result = co_await editing;
     if (result.status == StoreStatus::done && kind != RowEdit::Kind::postpone) {
         context_.host.runtime().get<GrainMetrics>().purged_rows.increment(

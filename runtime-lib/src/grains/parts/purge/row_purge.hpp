@@ -28,6 +28,12 @@ struct GrainOfRow {
     bool is_active_on(GrainHost& host) const;
 };
 
+/// What a grain must do in the place of the purge if it is active.
+struct GrainCleanup {
+    std::optional<StoreRow> folded; ///< The row without its change log, if it has one.
+    bool prunes_marks = false;
+};
+
 /// Returns the time between two removals of expired replies from one row.
 Duration trim_interval(GrainType const& type, PurgePeriod const& period);
 
@@ -47,13 +53,16 @@ public:
     RowPurge& operator=(RowPurge const&) = delete;
 
     PolledTask<Outcome>& task() { return task_; }
+    /// Returns the size of the row, or 0 until it has been read.
+    std::size_t row_bytes() const { return row_bytes_; }
 
 private:
     PolledTask<Outcome> run();
     void plan_for_session();
     PolledTask<> plan_for_grain();
     void remove_expired_replies(StoredReplies& replies);
-    PolledTask<> remove_settled_marks(StoredPosts& posts);
+    PolledTask<> remove_settled_marks(StoredPosts& posts, bool only_with_outcome);
+    void examine_again_soon();
     std::int64_t deletion_time(StoredPosts const& posts) const;
     void remove_at(std::int64_t time);
     PolledTask<std::optional<StoreRow>> read(StoreKey key);
@@ -65,6 +74,8 @@ private:
     std::int64_t const now_ = context_.period.now().millis();
     std::int64_t const period_ms_ = context_.period.length().millis();
     RowEdit plan_;
+    GrainCleanup cleanup_;
+    std::size_t row_bytes_ = 0;
     PolledTask<Outcome> task_ = run();
 };
 
