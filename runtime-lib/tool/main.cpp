@@ -12,11 +12,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <iostream>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "commands.hpp"
 #include "rehearsal/rehearse.hpp"
@@ -143,7 +146,14 @@ OpenStore::Access access_for(Action const& action, std::span<std::string const> 
         (std::ranges::count(managers, action.run) != 0 && arguments[0] == "ls")) {
         return OpenStore::Access::read;
     }
-    return action.run == &restore ? OpenStore::Access::create : OpenStore::Access::write;
+    if (action.run != &restore || arguments.size() > 1) {
+        return OpenStore::Access::write;
+    }
+    // A mistyped name must not leave a store behind.
+    if (::access(arguments[0].c_str(), R_OK) != 0) {
+        throw Problem(fmt::format("cannot read '{}': {}", arguments[0], std::strerror(errno)));
+    }
+    return OpenStore::Access::restore;
 }
 
 int run(std::span<std::string const> words)

@@ -44,6 +44,10 @@ template <class Result, class Call> std::vector<Result> all_at_once(std::size_t 
 
 template <class Result> Result& succeeded(Result& result)
 {
+    if (result.status == StoreStatus::unknown) {
+        throw Problem(result.failure.text + "\nThe last write may have happened. Repeating the "
+                                            "command is safe.");
+    }
     return result.status == StoreStatus::done ? result : throw Problem(result.failure.text);
 }
 
@@ -86,13 +90,20 @@ OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
             "no store was given; name a file or postgresql://… with --store or JANUS_STORE, "
             "or in janus.toml");
     }
-    if (access != Access::create && engine.kind == detail::StoreKind::file &&
+    if (access != Access::restore && engine.kind == detail::StoreKind::file &&
         !std::filesystem::exists(location)) {
         throw Problem(fmt::format("there is no store '{}'", where));
     }
-    store_ = access == Access::read && engine.open_for_reading != nullptr
-                 ? engine.open_for_reading(location)
-                 : open_store(where, "janusc");
+    if (access == Access::restore && engine.open_for_restore == nullptr) {
+        throw Problem("the store's engine cannot restore a dump; use the tools of the database");
+    }
+    if (access == Access::restore) {
+        store_ = engine.open_for_restore(location);
+    } else if (access == Access::read && engine.open_for_reading != nullptr) {
+        store_ = engine.open_for_reading(location);
+    } else {
+        store_ = open_store(where, "janusc");
+    }
     static StandardErrorLog log;
     if (StoreDiagnosis* const diagnosis = store_->features().diagnosis) {
         diagnosis->set_log(log);

@@ -25,8 +25,9 @@ class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
 
-    // `read` changes nothing. Only `create` makes a missing file.
-    enum class Access : std::uint8_t { read, write, create };
+    // `read` changes nothing. Only `restore` makes a missing file, and accepts a store whose
+    // restore is unfinished.
+    enum class Access : std::uint8_t { read, write, restore };
     // Throws Problem or StoreError.
     OpenStore(std::string const& where, Access access);
 

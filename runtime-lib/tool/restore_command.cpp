@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "dump_file.hpp"
+#include "store/restore_mark.hpp"
 #include "store/runtime_rows.hpp"
 #include "workflow_diff.hpp"
 #include "workflow_repair.hpp"
@@ -101,26 +102,95 @@ void show_progress(std::size_t before, std::size_t added, std::size_t total)
     }
 }
 
+// Returns whether the store lacks a state that the dump has. It also takes the wanted rows that a
+// running program may own, so that a program which keeps one fails the restore before the store is
+// marked.
+bool prepare_unmarked_store(OpenStore& store, DumpFile const& file)
+{
+    bool lacks_any = false;
+    file.for_each_page(store.page_rows(), [&](DumpPage const& page) {
+        std::vector<StoreKey> held;
+        std::vector<LoadResult> const present = store.read(page.keys);
+        for (std::size_t i = 0; i < present.size(); ++i) {
+            if (is_wanted(page.keys[i], page.rows[i], present[i], IntactState::keep)) {
+                bool const is_damaged = present[i].status != StoreStatus::done;
+                lacks_any = lacks_any || !is_damaged;
+                if (is_damaged || present[i].row.owner != 0) {
+                    held.push_back(page.keys[i]);
+                }
+            }
+        }
+        store.own(held, OpenStore::Purpose::replace);
+    });
+    return lacks_any;
+}
+
+// Another restore may change the mark at the same time.
+void set_own_mark(detail::RestoreMarking& marking, detail::RestoreMark found,
+                  detail::RestoreMark own)
+{
+    while (found == detail::no_restore || found == detail::restore_of_any_dump) {
+        found = marking.replace_restore_mark(found, own);
+    }
+    if (found != own) {
+        throw Problem(
+            "the store has an unfinished restore of another dump; repeat that restore, or "
+            "restore this dump into a new store");
+    }
+}
+
+// Counts the grains that keep another state than the dump has.
+std::size_t count_differing(OpenStore& store, DumpPage const& page)
+{
+    std::size_t count = 0;
+    std::vector<LoadResult> const present = store.read(page.keys);
+    for (std::size_t i = 0; i < present.size(); ++i) {
+        count += present[i].row.stored_at != page.rows[i].stored_at ? 1U : 0U;
+    }
+    return count;
+}
+
 } // namespace
 
 // The restore of a whole dump never overwrites intact state, so it can be repeated after an
-// interruption.
+// interruption. A store that is only damaged needs no mark, because a damaged grain is never taken
+// for a new one.
 int restore(Command const& command)
 {
     if (command.words.size() > 1) {
         return restore_grain(command);
     }
+    OpenStore& store = command.store;
     DumpFile const file(command.words[0]);
+    detail::RestoreMarking& marking = *store.engine().features().marking;
+    detail::RestoreMark const own = std::max(file.identity(), detail::restore_of_any_dump + 1);
+    detail::RestoreMark const found = marking.read_restore_mark();
+    bool const needs_mark = found != detail::no_restore || prepare_unmarked_store(store, file);
+    if (needs_mark) {
+        set_own_mark(marking, found, own);
+    }
     std::size_t grains = 0;
     std::size_t restored = 0;
+    std::size_t differing = 0;
     std::size_t done = 0;
-    file.for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
-        write_page(command.store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
+    file.for_each_page(store.page_rows(), [&](DumpPage const& page) {
+        write_page(store, page.only(std::not_fn(is_of_grain)), IntactState::keep);
         DumpPage const of_grains = page.only(is_of_grain);
+        std::size_t const written = write_page(store, of_grains, IntactState::keep);
         grains += of_grains.keys.size();
-        restored += write_page(command.store, of_grains, IntactState::keep);
+        restored += written;
+        differing += written < of_grains.keys.size() ? count_differing(store, of_grains) : 0;
         show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), file.size());
     });
+    if (needs_mark) {
+        marking.replace_restore_mark(own, detail::no_restore);
+    }
+    if (differing != 0) {
+        std::cerr << fmt::format("janusc: warning: the store keeps its own state of {} grains, "
+                                 "which differs from the dump; to get the dump's state, restore "
+                                 "into a new store\n",
+                                 differing);
+    }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     command.store.load_schemas();
     if (std::ranges::any_of(command.store.schemas(), is_workflow)) {

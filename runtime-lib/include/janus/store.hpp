@@ -18,6 +18,7 @@ class Log;
 
 namespace detail {
 class MemberTable;
+class RestoreMarking;
 class StorePurging;
 struct ViewRequest;
 struct ViewResult;
@@ -237,10 +238,11 @@ protected:
 /// Points to the optional interfaces of a store, and is null for those that the store lacks. They
 /// live as long as the store, and follow its rules for threads and callbacks.
 struct StoreFeatures {
-    StoreViews* views = nullptr;             ///< Required by a program that exposes fields.
-    StoreTimelines* timelines = nullptr;     ///< Required if a standby can take over.
-    StoreDiagnosis* diagnosis = nullptr;     ///< Required by `janusc state dump`.
-    detail::StorePurging* purging = nullptr; ///< Required for deleting the rows of erased grains.
+    StoreViews* views = nullptr;               ///< Required by a program that exposes fields.
+    StoreTimelines* timelines = nullptr;       ///< Required if a standby can take over.
+    StoreDiagnosis* diagnosis = nullptr;       ///< Required by `janusc state dump`.
+    detail::StorePurging* purging = nullptr;   ///< Required for deleting the rows of erased grains.
+    detail::RestoreMarking* marking = nullptr; ///< Required by `janusc state restore`.
 };
 
 /// Keeps the state of grains, one row for each.

@@ -19,7 +19,8 @@ JANUS_COMPONENT(postgresql)
                       .dialect = postgresql_dialect,
                       .export_rows = export_postgresql_rows,
                       .open_for_reading = open_postgresql_for_reading,
-                      .find_damage = find_postgresql_damage});
+                      .find_damage = find_postgresql_damage,
+                      .open_for_restore = open_postgresql_for_restore});
 }
 
 } // namespace janus::detail

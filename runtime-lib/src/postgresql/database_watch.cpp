@@ -136,9 +136,12 @@ try {
         queue_watched_row(server, tables_of(write.key), write.key);
     }
     Tables const* const only = std::get_if<Tables>(&tables_);
-    server.queue(
-        ("SELECT " + table_id_sql(only != nullptr ? *only : Tables::all_buckets())).c_str());
+    Tables const all = only != nullptr ? *only : Tables::all_buckets();
+    std::string const mark =
+        all.sql("/*-(SELECT restore FROM janus_format LIMIT 1)*//*+0::bigint*/");
+    server.queue(fmt::format("SELECT {}, {}", table_id_sql(all), mark).c_str());
     std::vector<Pipeline::Rows> const results = server.run();
+    is_restore_unfinished_ = results.back().number(1) != 0;
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {
         exit_for_replaced_store(log, store_, "its tables were created again");

@@ -3,6 +3,7 @@
 // ends the process. See docs/internals/restores.md. All connections to a server share one watch,
 // because one may delete a row that another has written. Any thread may use it.
 
+#include <atomic>
 #include <functional>
 #include <set>
 #include <string>
@@ -28,6 +29,8 @@ public:
     /// `writes_back` says that a cluster repairs what a failover loses. Throws PostgresError.
     void check(Session& session, Log& log, std::uint64_t owner, bool writes_back);
     bool is_check_due();
+    /// Returns whether the last check has found the mark of an unfinished restore.
+    bool is_restore_unfinished() const { return is_restore_unfinished_; }
     /// Queues one statement that fails its transaction if the database needs a `check`, and returns
     /// true, unless there is nothing to guard.
     bool queue_guard(Pipeline& server, TypeTables const& types);
@@ -44,6 +47,7 @@ private:
 
     std::string const store_;
     std::variant<Tables, TablesOfKey> const tables_;
+    std::atomic<bool> is_restore_unfinished_{false};
     Lock lock_; // is held during a check, so that the rows match the writes
     KnownWrites writes_;
     std::uint64_t table_ = 0;    // the object id of `janus_grains`, or 0 before the first check

@@ -11,6 +11,7 @@
 #include "postgresql/connection/connection_url.hpp"
 #include "postgresql/lanes/lane_pool.hpp"
 #include "postgresql/postgresql_members.hpp"
+#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
 
@@ -44,9 +45,8 @@ class PostgresqlStore final : public BatchingStore,
                               public StoreTimelines,
                               public StoreDiagnosis {
 public:
-    PostgresqlStore(std::string const& url, SchemaChanges changes)
-        : BatchingStore(url_without_passwords(url), max_postgresql_value),
-          group_(std::make_shared<SessionGroup>(url, changes)),
+    PostgresqlStore(std::string const& url, std::shared_ptr<SessionGroup> group)
+        : BatchingStore(url_without_passwords(url), max_postgresql_value), group_(std::move(group)),
           main_(MainLane::open(context_, group_)), warnings_(main_->access_at_start().warnings())
     {
         if (group_->has_buckets) {
@@ -153,7 +153,11 @@ public:
 
     StoreFeatures features() override
     {
-        return {.views = this, .timelines = this, .diagnosis = this, .purging = this};
+        return {.views = this,
+                .timelines = this,
+                .diagnosis = this,
+                .purging = this,
+                .marking = &marking_};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
@@ -201,7 +205,13 @@ public:
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:
-    void enqueue(Request&& request) override { router_->submit(std::move(request)); }
+    void enqueue(Request&& request) override
+    {
+        if (main_->server()->watch.is_restore_unfinished() && try_refuse_activation(request)) {
+            return request.loaded(std::move(request.load_result));
+        }
+        router_->submit(std::move(request));
+    }
     std::uint32_t route_of(std::size_t shard) const
     {
         return shards_ != nullptr ? static_cast<std::uint32_t>(shard) : no_route;
@@ -240,6 +250,7 @@ private:
     std::vector<std::string> warnings_; // what was found before there was a log
     std::unique_ptr<LaneRouter> router_;
     ShardRouter* shards_ = nullptr; // points to router_, if the store is on Citus
+    PostgresqlMarking marking_{group_};
     SharedSession view_session_{group_};
     ViewThreads views_{
         [this] { return make_postgresql_views(group_, view_session_, context_.wanted_timeline); }};
@@ -249,12 +260,21 @@ private:
 
 std::unique_ptr<Store> open_postgresql_for_reading(std::string const& url)
 {
-    return std::make_unique<PostgresqlStore>(url, SchemaChanges::forbidden);
+    return std::make_unique<PostgresqlStore>(
+        url, std::make_shared<SessionGroup>(url, SchemaChanges::forbidden));
+}
+
+std::unique_ptr<Store> open_postgresql_for_restore(std::string const& url)
+{
+    auto const group = std::make_shared<SessionGroup>(url);
+    group->is_for_restore = true;
+    return std::make_unique<PostgresqlStore>(url, group);
 }
 
 } // namespace janus::detail
 
 std::unique_ptr<janus::Store> janus::open_postgresql_store(std::string const& url)
 {
-    return std::make_unique<detail::PostgresqlStore>(url, detail::SchemaChanges::allowed);
+    return std::make_unique<detail::PostgresqlStore>(url,
+                                                     std::make_shared<detail::SessionGroup>(url));
 }

@@ -5,6 +5,7 @@
 #include "postgresql/citus/coordinator.hpp"
 #include "postgresql/connection/connection_url.hpp"
 #include "postgresql/connection/session.hpp"
+#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/stored_keys.hpp"
 #include "store/checksum.hpp"
@@ -163,6 +164,7 @@ try {
     Pipeline& server = session.server();
     begin_snapshot(server);
     require_tables(server, name);
+    require_whole_store(server, name);
     group->has_buckets = has_bucket_column(server);
     visit(server, group->has_buckets ? Tables::catalog() : Tables::plain());
     if (group->has_buckets) {

@@ -51,12 +51,13 @@ void queue_row_tables(Pipeline& server, Tables tables)
                      .c_str());
 }
 
-void queue_format(Pipeline& server)
+void queue_format(Pipeline& server, RestoreMark mark)
 {
-    server.queue("CREATE TABLE IF NOT EXISTS janus_format (version bigint PRIMARY KEY)");
-    server.queue(
-        "INSERT INTO janus_format SELECT $1::bigint WHERE NOT EXISTS (SELECT FROM janus_format)",
-        {std::uint64_t{store_format}});
+    server.queue("CREATE TABLE IF NOT EXISTS janus_format"
+                 " (version bigint PRIMARY KEY, restore bigint NOT NULL DEFAULT 0)");
+    server.queue("INSERT INTO janus_format SELECT $1::bigint, $2::bigint"
+                 " WHERE NOT EXISTS (SELECT FROM janus_format)",
+                 {std::uint64_t{store_format}, mark});
 }
 
 bool has_store(Pipeline& server)
@@ -65,11 +66,11 @@ bool has_store(Pipeline& server)
     return !server.run().back().is_null(0);
 }
 
-void create_tables(Pipeline& server)
+void create_tables(Pipeline& server, RestoreMark mark)
 {
     queue_creation_lock(server);
     queue_row_tables(server, Tables::plain());
-    queue_format(server);
+    queue_format(server, mark);
     server.run();
 }
 

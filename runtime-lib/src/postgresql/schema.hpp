@@ -6,6 +6,7 @@
 
 #include "postgresql/connection/pipeline.hpp"
 #include "postgresql/tables.hpp"
+#include "store/restore_mark.hpp"
 
 namespace janus::detail {
 
@@ -16,9 +17,9 @@ void queue_creation_lock(Pipeline& server);
 bool has_store(Pipeline& server);
 // These two queue the creation of tables that may exist already.
 void queue_row_tables(Pipeline& server, Tables tables);
-void queue_format(Pipeline& server);
+void queue_format(Pipeline& server, RestoreMark mark);
 // Creates a store without buckets, unless another program has just created the store.
-void create_tables(Pipeline& server);
+void create_tables(Pipeline& server, RestoreMark mark = no_restore);
 // Throws PostgresError if there is no store or a type's table is missing, and StoreError if the
 // store has another format.
 void require_tables(Pipeline& server, std::string_view name);

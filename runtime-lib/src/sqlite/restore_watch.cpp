@@ -4,6 +4,7 @@
 
 #include <sqlite3.h>
 
+#include "sqlite/sqlite_restore_mark.hpp"
 #include "store/boot_time.hpp"
 #include "store/replaced_store.hpp"
 
@@ -42,6 +43,9 @@ try {
     read_schema_version_.step();
     std::int64_t const version = read_schema_version_.number(0);
     read_schema_version_.reset();
+    if (version != schema_version_) {
+        is_restore_unfinished_ = read_sqlite_mark(file_.connection()) != no_restore;
+    }
     Duration const now = time_since_boot();
     if (version == schema_version_ && !writes_.is_check_due(now)) {
         return;

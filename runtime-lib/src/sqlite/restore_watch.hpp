@@ -20,6 +20,8 @@ public:
     void check_file();
     /// Call it at the start of each transaction.
     void check_rows();
+    /// Returns whether the last `check_rows` has found the mark of an unfinished restore.
+    bool is_restore_unfinished() const { return is_restore_unfinished_; }
     /// Call it after `check_rows` in each transaction that commits states.
     void before_writes() { watch_.stamp_after_checkpoint(); }
     void after_rollback() { watch_.forget_stamp(); }
@@ -37,6 +39,7 @@ private:
     std::string const path_;
     Log& log_;
     FileWatch watch_;
+    bool is_restore_unfinished_ = false;
     KnownWrites writes_;
     SqliteStatement read_schema_version_;
     std::int64_t schema_version_ = 0; // as of the last check of the rows

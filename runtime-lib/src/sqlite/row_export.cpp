@@ -7,6 +7,7 @@
 
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
+#include "sqlite/sqlite_restore_mark.hpp"
 #include "sqlite/store_file.hpp"
 #include "store/checksum.hpp"
 
@@ -108,6 +109,7 @@ try {
     connection.forbid_changes();
     connection.run("BEGIN");
     require_sqlite_store(connection, address);
+    require_finished_restore(address, read_sqlite_mark(connection));
     RowExport(connection, visit).run();
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(address, error));

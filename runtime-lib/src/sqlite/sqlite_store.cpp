@@ -228,6 +228,9 @@ void SqliteStore::commit_transaction(Requests requests)
 
 void SqliteStore::run_one(Request& request)
 {
+    if (watch_ && watch_->is_restore_unfinished() && try_refuse_activation(request)) {
+        return;
+    }
     StoreWrite const& write = request.write;
     switch (request.call) {
     case Call::read:
@@ -288,6 +291,11 @@ try {
     return std::make_unique<SqliteStore>(path, StoreFile::Mode::read);
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(path, error));
+}
+
+std::unique_ptr<Store> open_sqlite_for_restore(std::string const& path)
+{
+    return std::make_unique<SqliteStore>(path, StoreFile::Mode::restore);
 }
 
 } // namespace janus::detail

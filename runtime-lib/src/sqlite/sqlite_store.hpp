@@ -5,6 +5,7 @@
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/restore_watch.hpp"
 #include "sqlite/row_purging.hpp"
+#include "sqlite/sqlite_restore_mark.hpp"
 #include "sqlite/sqlite_views.hpp"
 #include "sqlite/store_file.hpp"
 #include "store/batch_queue.hpp"
@@ -18,7 +19,7 @@ public:
 
     StoreFeatures features() override
     {
-        return {.views = this, .diagnosis = this, .purging = this};
+        return {.views = this, .diagnosis = this, .purging = this, .marking = &marking_};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
@@ -57,6 +58,7 @@ private:
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
+    SqliteMarking marking_{name()};
     std::string log_buffer_;
     int changes_at_begin_ = 0;         // `total_changes` at the start of the transaction
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
@@ -75,5 +77,7 @@ private:
 
 /// Implements `StoreEngine::open_for_reading`.
 std::unique_ptr<Store> open_sqlite_for_reading(std::string const& path);
+/// Implements `StoreEngine::open_for_restore`.
+std::unique_ptr<Store> open_sqlite_for_restore(std::string const& path);
 
 } // namespace janus::detail

@@ -15,6 +15,7 @@
 #include "platform/platform.hpp"
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
+#include "sqlite/sqlite_restore_mark.hpp"
 #include "store/store_format.hpp"
 
 namespace janus::detail {
@@ -176,11 +177,14 @@ try : connection_(path) {
     if (mode == Mode::read || has_tables(connection_) || !marks.empty()) {
         require_whole(path, mode, marks);
     }
+    if (mode != Mode::restore) {
+        require_finished_restore(path, read_sqlite_mark(connection_));
+    }
     if (mode == Mode::read) {
         return;
     }
     connection_.allow_changes();
-    prepare(path);
+    prepare(path, mode);
     lock_.emplace(path + ".processes");
     progress_.emplace(connection_);
     has_file_ = ::access(path.c_str(), F_OK) == 0;
@@ -201,7 +205,7 @@ void StoreFile::require_whole(std::string const& path, Mode mode,
         refuse_for_loss(path, "it has held grains, but now has no tables");
     }
     require_sqlite_store(connection_, path);
-    if (std::string const part = mode == Mode::write ? find_unfitting_part(connection_) : "";
+    if (std::string const part = mode != Mode::read ? find_unfitting_part(connection_) : "";
         !part.empty()) {
         refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
     }
@@ -219,7 +223,7 @@ void StoreFile::acknowledge(ProgressMark mark)
     }
 }
 
-void StoreFile::prepare(std::string const& path)
+void StoreFile::prepare(std::string const& path, Mode mode)
 {
     use_write_ahead_log();
     connection_.run("PRAGMA synchronous=FULL");
@@ -231,6 +235,11 @@ void StoreFile::prepare(std::string const& path)
             require_sqlite_store(connection_, path);
         } else {
             create_tables(connection_);
+            write_sqlite_mark(connection_,
+                              mode == Mode::restore ? restore_of_any_dump : no_restore);
+        }
+        if (mode != Mode::restore) {
+            require_finished_restore(path, read_sqlite_mark(connection_));
         }
         if (connection_.number("PRAGMA user_version") != store_format) {
             connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",

@@ -26,7 +26,8 @@ std::string find_unfitting_part(SqliteConnection& connection);
 class StoreFile {
 public:
     /// With `read`, the file stays as it is, and the process takes no number and can own no row.
-    enum class Mode : std::uint8_t { read, write };
+    /// `restore` works like `write`; see `StoreEngine::open_for_restore`.
+    enum class Mode : std::uint8_t { read, write, restore };
 
     StoreFile(std::string const& path, Mode mode);
 
@@ -49,7 +50,7 @@ public:
 private:
     StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks);
     void require_whole(std::string const& path, Mode mode, std::span<ProgressMark const> marks);
-    void prepare(std::string const& path);
+    void prepare(std::string const& path, Mode mode);
     void use_write_ahead_log();
     void take_number();
 

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "seams/threads.hpp"
+#include "store/restore_mark.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::detail {
 
@@ -90,6 +92,18 @@ void BatchingStore::edit(RowEdit change, Committed done)
 void BatchingStore::enqueue_commit(StoreWrite&& write, Committed&& done)
 {
     enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
+}
+
+bool BatchingStore::try_refuse_activation(Request& request) const
+{
+    bool const hands_over = request.from == owner() && request.to != owner();
+    bool const takes_row =
+        request.call == Call::load || (request.call == Call::claim && !hands_over);
+    if (!takes_row || is_runtime_row_type(request.write.key.type)) {
+        return false;
+    }
+    fail(Requests(&request, 1), {unfinished_restore_line(name_)}, false);
+    return true;
 }
 
 void BatchingStore::report(Requests requests) const

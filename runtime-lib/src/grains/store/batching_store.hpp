@@ -78,6 +78,9 @@ public:
     std::string const& name() const { return name_; }
     // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
+    // Fails the request and returns true, if it could activate a grain. Call it for each request
+    // while a restore is unfinished. A process may still hand its own rows over.
+    bool try_refuse_activation(Request& request) const;
     // Passes the results to the callers. It waits while another thread does the same.
     void report(Requests requests) const;
 

@@ -63,6 +63,9 @@ struct StoreEngine {
     /// Finds the damage that listing and reading all rows would not reveal, such as a row that an
     /// index hides. It changes nothing. Throws StoreError. It needs `export_rows`, and may be null.
     std::vector<StoreDamage> (*find_damage)(std::string const& address) = nullptr;
+    /// Works like `open`, but accepts a store whose restore is unfinished. A store that it creates
+    /// has the mark `restore_of_any_dump` from its first moment. It may be null.
+    std::unique_ptr<Store> (*open_for_restore)(std::string const& address) = nullptr;
 };
 
 /// Registers an engine, whose name and schemes must be new. Call it before `main` begins.

@@ -86,7 +86,7 @@ void require_coordinator(Pipeline& server)
     }
 }
 
-void create_distributed_tables(Session& session)
+void create_distributed_tables(Session& session, RestoreMark mark)
 {
     Pipeline& server = session.server();
     server.queue("SELECT count(*), current_setting('citus.shard_count')::bigint FROM pg_dist_node"
@@ -117,7 +117,7 @@ void create_distributed_tables(Session& session)
         server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
-        queue_format(server);
+        queue_format(server, mark);
     }
     server.queue("COMMIT");
     server.commit();

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "postgresql/connection/session.hpp"
+#include "store/restore_mark.hpp"
 
 namespace janus::detail {
 
@@ -16,7 +17,7 @@ bool has_citus(Pipeline& server);
 void require_coordinator(Pipeline& server);
 /// Creates a store with buckets. It does nothing if Citus has no worker, or if another program has
 /// just created the store.
-void create_distributed_tables(Session& session);
+void create_distributed_tables(Session& session, RestoreMark mark);
 /// Throws if Citus has distributed any table of a store without buckets.
 void refuse_distributed_tables(Pipeline& server);
 /// Throws unless the server is the primary of `group`, runs a tested version of Citus, and has no

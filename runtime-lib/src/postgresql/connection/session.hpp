@@ -39,6 +39,8 @@ public:
     std::optional<SearchPath> search_path;
     /// Is true for a store on Citus. The first session sets this too.
     bool has_buckets = false;
+    /// See `StoreEngine::open_for_restore`. It is set before the first session exists.
+    bool is_for_restore = false;
     std::atomic<Log*> log{nullptr};
     std::atomic<bool> rows_wait_for_standby{false}; ///< `Session::waits_for_standby` for rows.
 

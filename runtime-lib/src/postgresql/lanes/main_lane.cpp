@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/citus/citus_schema.hpp"
+#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
 
 namespace janus::detail {
@@ -10,8 +11,10 @@ namespace janus::detail {
 namespace {
 
 // Returns whether the store has buckets.
-bool open_tables(Session& session, SchemaChanges changes, std::string_view name)
+bool open_tables(Session& session, SessionGroup const& group, std::string_view name)
 {
+    SchemaChanges const changes = group.schema_changes;
+    RestoreMark const mark = group.is_for_restore ? restore_of_any_dump : no_restore;
     Pipeline& server = session.server();
     bool const is_citus = has_citus(server);
     if (is_citus) {
@@ -19,12 +22,15 @@ bool open_tables(Session& session, SchemaChanges changes, std::string_view name)
     }
     // A user of existing tables needs no permission to create any.
     if (changes == SchemaChanges::allowed && is_citus && !has_store(server)) {
-        create_distributed_tables(session);
+        create_distributed_tables(session, mark);
     }
     if (changes == SchemaChanges::allowed && !has_store(server)) {
-        create_tables(server);
+        create_tables(server, mark);
     }
     require_tables(server, name);
+    if (!group.is_for_restore) {
+        require_whole_store(server, name);
+    }
     bool const has_buckets = has_bucket_column(server);
     if (has_buckets && !is_citus) {
         throw PostgresError("its tables were made for Citus, which this server lacks",
@@ -43,7 +49,7 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
     std::unique_ptr<MainLane> lane;
     try {
         first.open();
-        group->has_buckets = open_tables(first, group->schema_changes, context.store.name());
+        group->has_buckets = open_tables(first, *group, context.store.name());
         if (group->has_buckets) {
             first.plan_for_buckets();
         }

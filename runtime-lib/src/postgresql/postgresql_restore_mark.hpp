@@ -1,0 +1,31 @@
+#pragma once
+// A PostgreSQL store has the mark of an unfinished restore in `janus_format`, which on Citus is a
+// table of the coordinator.
+
+#include "postgresql/connection/session.hpp"
+#include "store/restore_mark.hpp"
+
+namespace janus::detail {
+
+/// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
+/// The store must have the present format.
+void require_whole_store(Pipeline& server, std::string_view name);
+
+/// Opens a session for each call. One thread at a time may use it.
+class PostgresqlMarking final : public RestoreMarking {
+public:
+    explicit PostgresqlMarking(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}
+
+    RestoreMark read_restore_mark() override;
+    /// Also throws if the server has failed over since the first call, because the promoted standby
+    /// may lack rows that the restore has written.
+    RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) override;
+
+private:
+    void open(Session& session);
+
+    std::shared_ptr<SessionGroup> const group_;
+    std::optional<std::uint64_t> timeline_;
+};
+
+} // namespace janus::detail
