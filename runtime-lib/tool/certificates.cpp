@@ -5,13 +5,17 @@
 #include <iostream>
 #include <memory>
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #include "commands.hpp"
+#include "platform/platform.hpp"
 #include "seams/real_world.hpp"
+#include "store/synced_folders.hpp"
 
 namespace janus::tool {
 
@@ -58,9 +62,39 @@ Identity new_identity(char const* name, int days, Identity const* authority, Ext
 template <class F> void with_file(std::string const& path, char const* mode, F work)
 {
     std::FILE* const file = std::fopen(path.c_str(), mode);
-    bool const has_worked = file != nullptr && work(file);
+    bool const has_worked =
+        file != nullptr && work(file) &&
+        (*mode == 'r' || (std::fflush(file) == 0 && detail::platform::sync_file(fileno(file))));
     if (file == nullptr || std::fclose(file) != 0 || !has_worked) {
         throw Problem(fmt::format("cannot {} '{}'", *mode == 'r' ? "read" : "write", path));
+    }
+}
+
+void require_written(std::error_code const& error, std::string const& folder)
+{
+    if (error) {
+        throw Problem(fmt::format("cannot write to '{}': {}", folder, error.message()));
+    }
+}
+
+void sync_folder_of(std::string const& path)
+{
+    std::string const folder = std::filesystem::path(path).parent_path();
+    require_written(detail::sync_folder(folder), folder);
+}
+
+void publish(std::string const& path)
+{
+    std::filesystem::rename(path + ".new", path);
+    sync_folder_of(path);
+}
+
+// `save` renames the key when both drafts are complete. A draft of the certificate without a draft
+// of the key therefore belongs to the key that is in place.
+void finish_interrupted_save(std::string const& path)
+{
+    if (std::filesystem::exists(path + ".pem.new") && !std::filesystem::exists(path + ".key.new")) {
+        publish(path + ".pem");
     }
 }
 
@@ -70,11 +104,12 @@ void save(Identity const& identity, std::string const& path)
         return PEM_write_PrivateKey(file, identity.key.get(), nullptr, nullptr, 0, nullptr,
                                     nullptr);
     });
+    sync_folder_of(path);
     with_file(path + ".pem.new", "w",
               [&](std::FILE* file) { return PEM_write_X509(file, identity.certificate.get()); });
-    for (char const* const ending : {".key", ".pem"}) {
-        std::filesystem::rename(fmt::format("{}{}.new", path, ending), path + ending);
-    }
+    sync_folder_of(path);
+    publish(path + ".key");
+    publish(path + ".pem");
 }
 
 Identity load(std::string const& path)
@@ -86,6 +121,9 @@ Identity load(std::string const& path)
     with_file(path + ".pem", "r", [&](std::FILE* file) {
         return found.certificate = {PEM_read_X509(file, nullptr, nullptr, nullptr), &X509_free};
     });
+    if (X509_check_private_key(found.certificate.get(), found.key.get()) != 1) {
+        throw Problem(fmt::format("'{0}.key' is not the key of '{0}.pem'", path));
+    }
     return found;
 }
 
@@ -100,7 +138,12 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
         throw Problem("the name of a cluster may contain only letters, digits, '.', '_' and '-'");
     }
     ::umask(0077);
-    std::filesystem::create_directories(folder);
+    require_written(detail::create_synced_folders(folder), folder);
+    // Commands for one folder take turns. The lock ends with the process.
+    ::flock(::open(folder.c_str(), O_RDONLY | O_CLOEXEC), LOCK_EX);
+    for (char const* const name : {"/ca", "/node", "/client"}) {
+        finish_interrupted_save(folder + name);
+    }
     if (!std::filesystem::exists(folder + "/ca.pem") &&
         !std::filesystem::exists(folder + "/ca.key")) {
         save(new_identity("Janus test authority", 3'650, nullptr,

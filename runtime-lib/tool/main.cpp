@@ -15,16 +15,20 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "commands.hpp"
+#include "platform/platform.hpp"
 #include "rehearsal/rehearse.hpp"
 #include "schema_diff.hpp"
 #include "schema_view.hpp"
+#include "store/synced_folders.hpp"
 #include "workflow_diff.hpp"
 
 namespace janus::tool {
@@ -156,6 +160,30 @@ OpenStore::Access access_for(Action const& action, std::span<std::string const> 
     return OpenStore::Access::restore;
 }
 
+// Waits until the file behind standard output is on the disk. If the file's folder cannot be found
+// or opened, as under `sudo`, the whole file system is synced.
+void sync_standard_output()
+{
+    struct stat status{};
+    if (!std::cout.flush() || ::fstat(STDOUT_FILENO, &status) != 0) {
+        throw Problem("cannot write to standard output");
+    }
+    if (!S_ISREG(status.st_mode) && !S_ISBLK(status.st_mode)) {
+        return;
+    }
+    // Closing a descriptor reports the errors that a file system has delayed until then.
+    bool is_synced =
+        detail::platform::sync_file(STDOUT_FILENO) && ::close(::dup(STDOUT_FILENO)) == 0;
+    std::error_code error;
+    std::filesystem::path const file = std::filesystem::read_symlink("/dev/fd/1", error);
+    if (is_synced && (error || detail::sync_folder(file.parent_path()))) {
+        is_synced = detail::platform::sync_file_system(STDOUT_FILENO);
+    }
+    if (!is_synced) {
+        throw Problem(fmt::format("cannot write to standard output: {}", std::strerror(errno)));
+    }
+}
+
 int run(std::span<std::string const> words)
 {
     bool const reveals = !words.empty() && words[0] == "--reveal";
@@ -186,8 +214,12 @@ int run(std::span<std::string const> words)
         }
         char const* const where = std::getenv("JANUS_STORE");
         OpenStore store(where != nullptr ? where : "", access_for(action, words.subspan(2)));
-        return action.run({store, words.subspan(2), words[0] == "json",
-                           reveals ? Secrets::revealed : Secrets::masked});
+        int const code = action.run({store, words.subspan(2), words[0] == "json",
+                                     reveals ? Secrets::revealed : Secrets::masked});
+        if (action.run == &dump) {
+            sync_standard_output();
+        }
+        return code;
     }
     throw Problem("see `janusc state --help`");
 }

@@ -156,7 +156,7 @@ private:
                 exit_code_ = std::max(exit_code_, 1);
                 return;
             }
-            if (auto const problem = write_if_different(path, after)) {
+            if (auto const problem = replace_source_file(path, after)) {
                 exit_code_ = fail(*problem);
             }
         }

@@ -67,7 +67,7 @@ Outcome format_file(std::string const& path, bool check_only)
         std::cout << path << '\n';
         return Outcome::changed;
     }
-    if (auto const problem = write_if_different(path, formatted)) {
+    if (auto const problem = replace_source_file(path, formatted)) {
         std::cerr << "janusc: error: " << *problem << '\n';
         return Outcome::unusable;
     }

@@ -58,20 +58,31 @@ ProjectFiles project_files(fs::path const& kind, fs::path const& folder, std::st
     return files;
 }
 
-/// Creates all of the files or none. Returns the reason for a failure.
+/// Creates all of the missing files or none. Returns the reason for a failure. A file that already
+/// has the right content may be from an interrupted run, unless no file is missing.
 std::optional<std::string> create_all(ProjectFiles const& files)
 {
+    auto const refusal = [](fs::path const& path) {
+        return fmt::format("'{}' already exists, so nothing was written; choose another name",
+                           path.string());
+    };
     std::error_code ignored;
+    ProjectFiles missing;
     for (auto const& [path, text] : files) {
-        if (fs::exists(fs::symlink_status(path, ignored))) {
-            return fmt::format("'{}' already exists, so nothing was written; choose another name",
-                               path.string());
+        fs::file_status const status = fs::symlink_status(path, ignored);
+        if (!fs::exists(status)) {
+            missing[path] = text;
+        } else if (!fs::is_regular_file(status) || read_whole(path) != text) {
+            return refusal(path);
         }
     }
-    for (auto file = files.begin(); file != files.end(); ++file) {
-        if (auto const problem = create_file(file->first, file->second)) {
-            for (auto created = files.begin(); created != file; ++created) {
-                fs::remove(created->first, ignored);
+    if (missing.empty()) {
+        return refusal(files.begin()->first);
+    }
+    for (auto const& [path, text] : missing) {
+        if (auto const problem = replace_source_file(path, text)) {
+            for (auto const& file : missing) {
+                fs::remove(file.first, ignored);
             }
             return problem;
         }

@@ -1,6 +1,7 @@
 #include "driver/building/output_file.hpp"
 
 #include <cerrno>
+#include <cstdint>
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
@@ -52,6 +53,36 @@ bool write_all(int fd, std::string_view content)
     return true;
 }
 
+enum class Syncing : std::uint8_t { none, content };
+
+std::optional<std::string> write_and_rename(std::filesystem::path const& path,
+                                            std::string_view content,
+                                            std::filesystem::perms permissions, Syncing syncing)
+{
+    std::error_code error;
+    if (path.has_parent_path()) {
+        std::filesystem::create_directories(path.parent_path(), error);
+    }
+    if (error) {
+        return cannot_write(path, error.value());
+    }
+    // The name includes the process id, so that concurrent builds use different temporary files.
+    std::string const draft = fmt::format("{}.{}.tmp", path.string(), ::getpid());
+    Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
+                           static_cast<mode_t>(permissions))};
+    if (file.fd() < 0) {
+        return cannot_write(path, errno);
+    }
+    if (!write_all(file.fd(), content) ||
+        (syncing == Syncing::content && ::fsync(file.fd()) != 0) || !file.close() ||
+        std::rename(draft.c_str(), path.c_str()) != 0) {
+        int const reason = errno;
+        ::unlink(draft.c_str());
+        return cannot_write(path, reason);
+    }
+    return std::nullopt;
+}
+
 } // namespace
 
 std::optional<std::string> read_whole(std::filesystem::path const& path)
@@ -86,27 +117,7 @@ std::optional<std::string> read_whole(std::filesystem::path const& path)
 std::optional<std::string> replace_file(std::filesystem::path const& path, std::string_view content,
                                         std::filesystem::perms permissions)
 {
-    std::error_code error;
-    if (path.has_parent_path()) {
-        std::filesystem::create_directories(path.parent_path(), error);
-    }
-    if (error) {
-        return cannot_write(path, error.value());
-    }
-    // The name includes the process id, so that concurrent builds use different temporary files.
-    std::string const draft = fmt::format("{}.{}.tmp", path.string(), ::getpid());
-    Descriptor file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
-                           static_cast<mode_t>(permissions))};
-    if (file.fd() < 0) {
-        return cannot_write(path, errno);
-    }
-    if (!write_all(file.fd(), content) || !file.close() ||
-        std::rename(draft.c_str(), path.c_str()) != 0) {
-        int const reason = errno;
-        ::unlink(draft.c_str());
-        return cannot_write(path, reason);
-    }
-    return std::nullopt;
+    return write_and_rename(path, content, permissions, Syncing::none);
 }
 
 std::optional<std::string> write_if_different(std::filesystem::path const& path,
@@ -118,23 +129,17 @@ std::optional<std::string> write_if_different(std::filesystem::path const& path,
     return replace_file(path, content);
 }
 
-std::optional<std::string> create_file(std::filesystem::path const& path, std::string_view content)
+// A folder that cannot be read, or whose file system reports EINVAL, cannot be synced.
+std::optional<std::string> replace_source_file(std::filesystem::path const& path,
+                                               std::string_view content)
 {
-    std::error_code error;
-    if (path.has_parent_path()) {
-        std::filesystem::create_directories(path.parent_path(), error);
+    if (auto problem =
+            write_and_rename(path, content, std::filesystem::perms{0666}, Syncing::content)) {
+        return problem;
     }
-    if (error) {
-        return cannot_write(path, error.value());
-    }
-    Descriptor file{::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666)};
-    if (file.fd() < 0) {
+    Descriptor const folder{::open((path.parent_path() / ".").c_str(), O_RDONLY | O_CLOEXEC)};
+    if (folder.fd() >= 0 && ::fsync(folder.fd()) != 0 && errno != EINVAL) {
         return cannot_write(path, errno);
-    }
-    if (!write_all(file.fd(), content) || !file.close()) {
-        int const reason = errno;
-        ::unlink(path.c_str());
-        return cannot_write(path, reason);
     }
     return std::nullopt;
 }

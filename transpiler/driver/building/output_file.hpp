@@ -23,9 +23,9 @@ namespace janus::driver {
 [[nodiscard]] std::optional<std::string> write_if_different(std::filesystem::path const& path,
                                                             std::string_view content);
 
-/// Writes a new file, and makes missing folders. Fails if anything, even a broken link, is at
-/// `path`. Returns the reason for a failure, with the path in it.
-[[nodiscard]] std::optional<std::string> create_file(std::filesystem::path const& path,
-                                                     std::string_view content);
+/// Works like `replace_file` for a file that cannot be generated again. A loss of power leaves the
+/// old or the new content, and the new one if this function has succeeded.
+[[nodiscard]] std::optional<std::string> replace_source_file(std::filesystem::path const& path,
+                                                             std::string_view content);
 
 } // namespace janus::driver

@@ -81,6 +81,10 @@ timespec modification_time(struct stat const& status) noexcept;
 timespec change_time(struct stat const& status) noexcept;
 /// Returns whether the path is known to be on NFS, SMB or a similar file system.
 bool is_on_network_file_system(char const* path) noexcept;
+/// Waits until an open file or folder is on the disk. Returns false and sets `errno` on failure.
+bool sync_file(int file) noexcept;
+/// Does the same for the whole file system that holds the file.
+bool sync_file_system(int file) noexcept;
 
 /// Locks one byte of a file for this descriptor, until the file is closed or the process ends.
 /// Returns false if another descriptor, of this or another process, holds the lock.

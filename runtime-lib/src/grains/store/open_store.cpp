@@ -8,6 +8,7 @@
 #include <janus/store.hpp>
 
 #include "store/store_address.hpp"
+#include "store/synced_folders.hpp"
 
 namespace janus {
 
@@ -33,9 +34,7 @@ std::filesystem::path state_folder()
 std::string default_path(std::string const& program)
 {
     std::filesystem::path const folder = state_folder() / "janus" / program;
-    std::error_code error;
-    std::filesystem::create_directories(folder, error);
-    if (error) {
+    if (std::error_code const error = detail::create_synced_folders(folder)) {
         throw StoreError(fmt::format("cannot create the folder '{}' for the store: {}\n"
                                      "Name a file with --store PATH, or use --store memory.",
                                      folder.string(), error.message()));

@@ -37,6 +37,16 @@ bool is_on_network_file_system(char const* path) noexcept
     }
 }
 
+bool sync_file(int file) noexcept
+{
+    return ::fsync(file) == 0;
+}
+
+bool sync_file_system(int file) noexcept
+{
+    return ::syncfs(file) == 0;
+}
+
 bool lock_byte(int file, std::int64_t offset)
 {
     struct flock range = byte_range(F_WRLCK, offset);

@@ -140,4 +140,21 @@ char const* const libpq_name = "libpq.so.5";
 
 #endif
 
+// On macOS, a plain fsync leaves the data in the cache of the disk.
+bool sync_file(int file) noexcept
+{
+#if defined(F_FULLFSYNC)
+    if (::fcntl(file, F_FULLFSYNC) == 0) {
+        return true;
+    }
+#endif
+    return ::fsync(file) == 0;
+}
+
+bool sync_file_system(int file) noexcept
+{
+    ::sync();
+    return sync_file(file);
+}
+
 } // namespace janus::detail::platform
