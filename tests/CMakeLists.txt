@@ -30,7 +30,7 @@ if(NOT folders)
     driver debugging cmake dev tidy simulations soak crash faults net monitoring mixed lsp editors
     foreign gcc_syntax sql web api_clients memory_order)
   if(NOT JANUS_SANITIZE)
-    list(APPEND folders cluster versions workflows)
+    list(APPEND folders cluster versions workflows interruptions)
   endif()
 endif()
 

@@ -1,0 +1,75 @@
+"""Provides the stores and the helpers that the tests of this folder share."""
+
+import json
+import shutil
+from pathlib import Path
+
+from nodes import configure
+from postgresql import Server
+from processes import SKIPPED, Skip, attempt, wait_until
+
+SHOP = "interrupted_shop"
+STATE = "janusc", "state"
+UNFINISHED = "its restore is unfinished"
+
+
+def interrupted(mode, number, *command, **options):
+    """Runs a command under interrupt.cpp, and returns its `CompletedProcess` and its writes."""
+    done = attempt("interrupt", mode, number, *command, **options)
+    if done.returncode == SKIPPED:
+        raise Skip(f"system calls cannot be intercepted: {done.stderr}")
+    return done, Path("writes.txt").read_text().splitlines()
+
+
+def to_file(path, *command):
+    """Returns a command that redirects the standard output of another to a file."""
+    return "sh", "-c", f'exec "$@" > {path}', "sh", *command
+
+
+def grains_in(dump):
+    rows = [json.loads(line) for line in dump.splitlines()[:-1]]
+    return [(row["type"], row["key"], row["state"]) for row in rows if row["type"][0] != "@"]
+
+
+class Sqlite:
+    """Makes JANUS_STORE name a store that can be saved and set back."""
+
+    def __init__(self):
+        Path("empty").mkdir()
+        configure(store="store/shop.db")
+
+    def save(self, name):
+        shutil.copytree("store", name)
+
+    def load(self, name):
+        shutil.rmtree("store", ignore_errors=True)
+        shutil.copytree(name, "store")
+
+    def settle(self):
+        """Waits until the store has noticed that its processes have ended."""
+
+
+class Postgresql:
+    """Works like `Sqlite`."""
+
+    def __init__(self):
+        self.server = Server().create()
+        with open(self.server.data / "postgresql.conf", "a") as settings:
+            settings.write("fsync = off\nautovacuum = off\n")
+        self.server.start().sql("CREATE DATABASE empty")
+        configure(store=self.server.url("store"))
+
+    def save(self, name):
+        self.settle()
+        self.server.sql(f"CREATE DATABASE {name} TEMPLATE store")
+
+    def load(self, name):
+        self.server.sql("DROP DATABASE IF EXISTS store WITH (FORCE)")
+        self.server.sql(f"CREATE DATABASE store TEMPLATE {name} STRATEGY FILE_COPY")
+
+    def settle(self):
+        query = "SELECT count(*) FROM pg_stat_activity WHERE datname = 'store'"
+        wait_until(lambda: self.server.sql(query) == "0", "the sessions have ended", interval=0.01)
+
+
+ENGINES = {"sqlite": Sqlite, "postgresql": Postgresql}
