@@ -106,8 +106,10 @@ std::uint64_t times_checksum_in_dump(StoreRow const& row)
 
 DumpFile::DumpFile(std::string path) : path_(std::move(path)), file_(open_rewindable(path_))
 {
-    auto const [format, identity] = read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
+    auto const [format, identity, is_rescued] =
+        read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
     identity_ = identity;
+    is_rescued_ = is_rescued;
     if (format == development_dump_format) {
         std::map<StoreKey, StoreRow> rows;
         read_rows([&](StoreKey const& key, StoreRow row) { rows[key] = std::move(row); });
@@ -158,7 +160,8 @@ DumpFile::Summary DumpFile::read_rows(
             json::value const line = parse(text);
             if (line.as_object().contains("janus_dump") && line.at("rows") == count &&
                 has_only_spaces_left(file_.get())) {
-                return {line.at("janus_dump").as_int64(), identity};
+                return {line.at("janus_dump").as_int64(), identity,
+                        line.as_object().contains("damaged")};
             }
             if (!try_read_row(line, key, row)) {
                 break;

@@ -41,6 +41,8 @@ public:
     std::size_t size() const { return size_; }
     /// Returns a checksum of all rows, by which a repeated restore recognises its dump.
     std::uint64_t identity() const { return identity_; }
+    /// Returns whether `dump` has reported damage, so that the dump may lack grains.
+    bool is_rescued() const { return is_rescued_; }
     /// Visits the rows in pages of at most `rows`. Throws at the end if the file has changed.
     void for_each_page(std::size_t rows, std::function<void(DumpPage const&)> const& visit) const;
 
@@ -48,6 +50,7 @@ private:
     struct Summary {
         std::int64_t format;
         std::uint64_t identity;
+        bool is_rescued;
     };
 
     Summary read_rows(std::function<void(StoreKey const&, StoreRow)> const& visit) const;
@@ -56,6 +59,7 @@ private:
     std::shared_ptr<std::FILE> const file_; // stays open, because a new dump may take over the path
     std::size_t size_ = 0;
     std::uint64_t identity_ = 0;
+    bool is_rescued_ = false;
     std::optional<std::map<StoreKey, StoreRow>> converted_; // replaces the rows in the file
 };
 

@@ -185,6 +185,10 @@ int restore(Command const& command)
     if (needs_mark) {
         marking.replace_restore_mark(own, detail::no_restore);
     }
+    if (file.is_rescued()) {
+        std::cerr << "janusc: warning: this dump was made from a damaged store, and may lack the "
+                     "grains that `dump` has named; restore those from an older dump\n";
+    }
     if (differing != 0) {
         std::cerr << fmt::format("janusc: warning: the store keeps its own state of {} grains, "
                                  "which differs from the dump; to get the dump's state, restore "

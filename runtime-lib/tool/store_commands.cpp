@@ -76,7 +76,11 @@ int dump(Command const& command)
                                      {"state", hexadecimal(row.bytes)}}
                       << '\n';
         });
-    std::cout << json::value{{"janus_dump", detail::store_format}, {"rows", count}} << '\n';
+    json::object last{{"janus_dump", detail::store_format}, {"rows", count}};
+    if (damaged != 0) {
+        last["damaged"] = damaged;
+    }
+    std::cout << last << '\n';
     return damaged == 0 ? 0 : 1;
 }
 
