@@ -27,8 +27,7 @@ public:
     bool try_release_cell() override;
     void on_control(GrainControl const& control) override;
     void ended(ExitReason const&) override { report_unsupported(); }
-    bool try_give_up_row() override { return false; }
-    bool will_read_row() const override { return false; }
+    bool try_give_up_row(bool) override { return false; }
     bool expects_messages() const override { return false; }
     bool is_settled() const override { return !via_ || via_->is_confirmed(); }
     bool is_lost() const override { return false; }

@@ -19,8 +19,7 @@ public:
     void resume(std::unique_ptr<CachedLocation> location) override;
     Place locate(bool is_wanted) override;
     bool try_release_cell() override;
-    bool try_give_up_row() override;
-    bool will_read_row() const override;
+    bool try_give_up_row(bool row_stays) override;
     bool expects_messages() const override;
     bool has_row() const override { return active_hosting().has_row(); }
     void load(StoreKey key, Store::Loaded done) override;

@@ -72,18 +72,12 @@ bool Route::try_release_cell(Subscription const& subscription)
 
 // A watched grain keeps its host, because its monitors would take a new epoch for a lost
 // activation.
-bool Route::will_read_row() const
-{
-    Hosting const* const here = hosting();
-    return is_settled() && !is_lost() && !context_.state && here != nullptr && !here->has_row();
-}
-
-bool Route::try_give_up_row()
+bool Route::try_give_up_row(bool row_stays)
 {
     if (!is_settled() || is_lost() || context_.is_needed() || context_.state) {
         return false;
     }
-    if (Hosting* const here = hosting()) {
+    if (Hosting* const here = hosting(); here != nullptr && (!row_stays || here->has_row())) {
         if (context_.now() < context_.retain_until || here->has_watchers() ||
             !context_.receivers.are_reached()) {
             return false;

@@ -48,9 +48,8 @@ public:
     virtual bool try_release_cell() = 0;
     /// Returns true if the route no longer relies on the row, which may then be changed or deleted.
     /// Otherwise it may begin to give the row up, so that a later call succeeds.
-    virtual bool try_give_up_row() = 0;
-    /// Returns true if the next activation will read the row again, so that its bytes may change.
-    virtual bool will_read_row() const = 0;
+    /// If `row_stays`, only its bytes will change, and other nodes may keep their subscriptions.
+    virtual bool try_give_up_row(bool row_stays) = 0;
     /// Returns true if this node is about to leave, but other nodes may still send to the grain.
     virtual bool expects_messages() const = 0;
     /// Returns whether `load` will not need the store. Call it after `locate` has returned `here`.

@@ -185,8 +185,8 @@ void Committer::save_now()
 // The write keeps the row's write id, which tells whether a change of the session was committed.
 void Committer::remove_change_log(StoreRow folded)
 {
-    if (snapshot_at_ &&
-        grain_.now() - *snapshot_at_ < grain_.runtime().get<PurgePeriod>().cleanup_interval()) {
+    Duration const max_age = grain_.runtime().get<PurgePeriod>().cleanup_interval();
+    if (state_.row.snapshot_at && grain_.now() - *state_.row.snapshot_at < max_age) {
         return;
     }
     state_.row.contents.require_snapshot(); // folding renumbers the elements
@@ -473,11 +473,11 @@ void Committer::schedule_cleanup(StoreWrite& write)
 {
     StoredState const& contents = state_.row.contents;
     if (!write.appends && !contents.is_small()) {
-        snapshot_at_ = grain_.now();
+        state_.row.snapshot_at = grain_.now();
     }
-    if (!is_cleanup_scheduled_ &&
+    if (!state_.row.is_cleanup_scheduled &&
         (contents.has_written_change() || state_.hidden.any(&HiddenField::needs_cleanup))) {
-        is_cleanup_scheduled_ = true;
+        state_.row.is_cleanup_scheduled = true;
         PurgePeriod const& period = grain_.runtime().get<PurgePeriod>();
         write.purge_at =
             earliest_due_time(write.purge_at, (period.now() + period.cleanup_interval()).millis());

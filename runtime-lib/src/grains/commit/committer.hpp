@@ -3,7 +3,6 @@
 // of its turns back until then. Only the grain's turns use it.
 
 #include <memory>
-#include <optional>
 
 #include <janus/detail/message/timer.hpp>
 
@@ -115,9 +114,7 @@ private:
     std::shared_ptr<CommitQueue> queue_;
     // With `@persist(.interval(…))`, this exists from the first message after a commit.
     std::unique_ptr<PooledTimer> interval_;
-    std::optional<Duration> snapshot_at_; // `GrainContext::now` at the last large snapshot
     OpenTurn turn_;
-    bool is_cleanup_scheduled_ = false;
     bool commits_every_turn_ = false;
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message

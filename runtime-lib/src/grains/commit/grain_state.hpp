@@ -27,6 +27,9 @@ struct KnownRow {
     std::uint64_t etag = 0;
     std::uint64_t epoch = 0;
     Option<Timestamp> stored_at;
+    /// The `GrainContext::now` of the last snapshot of a large state, if it is known.
+    std::optional<Duration> snapshot_at = {};
+    bool is_cleanup_scheduled = false; ///< A write has asked the purge to examine the row.
 };
 
 /// Says whether the state has values that are neither in the row nor the result of a change, and

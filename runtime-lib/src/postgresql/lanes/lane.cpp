@@ -29,6 +29,17 @@ bool is_ping(BatchingStore::Request const& request)
     return request.call == BatchingStore::Call::ping;
 }
 
+// Moves the requests whose type differs from that of the first one to the end, and returns them.
+// All listings count as one further type.
+BatchingStore::Requests split_off_other_types(BatchingStore::Requests requests)
+{
+    std::string const type = requests[0].write.key.type;
+    bool const is_listing = requests[0].listed != nullptr;
+    return std::ranges::stable_partition(requests, [&](BatchingStore::Request const& request) {
+        return request.listed ? is_listing : !is_listing && request.write.key.type == type;
+    });
+}
+
 } // namespace
 
 void RowServer::add_session_in_doubt(std::uint64_t number)
@@ -381,7 +392,15 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
                    Locks locks)
 {
     if (error.kind() == PostgresError::Kind::locked) {
-        return recover_from_lock(requests, keys, locks);
+        // The lock may cover the whole table of one type, so the types are separated first.
+        if (Requests const rest = split_off_other_types(requests); !rest.empty()) {
+            execute(requests.first(requests.size() - rest.size()), Locks::expected);
+            return execute(rest, Locks::expected);
+        }
+        Tables const tables = types_.narrow(tables_of(requests[0]), requests[0].write.key.type);
+        Requests const others = locked_.hold_locked(session_.server(), tables, keys, requests);
+        return others.size() < requests.size() ? execute(others, locks)
+                                               : execute_halves(requests, Locks::expected);
     }
     if (needs_guard() && DatabaseWatch::may_be_from_guard(error)) {
         check_server();
@@ -398,27 +417,6 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
     BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
                         false);
-}
-
-// The lock may cover the whole table of one type, so the types are separated first.
-void Lane::recover_from_lock(Requests requests, StoredKeys const& keys, Locks locks)
-{
-    std::string const type = requests[0].write.key.type;
-    bool const is_listing = requests[0].listed != nullptr;
-    Requests const rest = std::ranges::stable_partition(requests, [&](Request const& request) {
-        return request.listed ? is_listing : !is_listing && request.write.key.type == type;
-    });
-    if (!rest.empty()) {
-        execute(requests.first(requests.size() - rest.size()), Locks::expected);
-        return execute(rest, Locks::expected);
-    }
-    Tables const tables = types_.narrow(tables_of(requests[0]), type);
-    Requests const others = locked_.hold_locked(session_.server(), tables, keys, requests);
-    if (others.size() < requests.size()) {
-        execute(others, locks);
-    } else {
-        execute_halves(requests, Locks::expected);
-    }
 }
 
 // Narrows an error down to the requests that cause it.

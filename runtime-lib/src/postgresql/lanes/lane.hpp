@@ -152,7 +152,6 @@ private:
     bool needs_guard() const { return context_.watch_log != nullptr && !has_just_checked_; }
     void settle_doubts();
     Requests provide_tables(Requests requests);
-    void recover_from_lock(Requests requests, StoredKeys const& keys, Locks locks);
     void execute_halves(Requests requests, Locks locks);
     void retry_waiting();
     bool fail_waiting(std::string_view cause);

@@ -42,13 +42,6 @@ void begin_cleanup(GrainActivation& grain, GrainCleanup cleanup)
     }
 }
 
-// Other nodes may keep their subscriptions to a grain whose row stays.
-bool try_prepare_route(GrainRoute* route, RowEdit::Kind kind)
-{
-    return route == nullptr || (kind == RowEdit::Kind::rewrite && route->will_read_row()) ||
-           route->try_give_up_row();
-}
-
 // Submits the edit at a moment in which this process does not rely on the row. The store keeps the
 // order of requests, so a later activation finds the edited row.
 void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, RowEdit change,
@@ -76,7 +69,8 @@ void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, Row
             begin_cleanup(activation, std::move(cleanup));
         }
         if (activation.is_active() || activation.commits() != nullptr ||
-            !try_prepare_route(activation.route(), change.kind)) {
+            (activation.route() != nullptr &&
+             !activation.route()->try_give_up_row(change.kind == RowEdit::Kind::rewrite))) {
             done({StoreStatus::conflict});
         } else {
             purging.edit(change, done);
