@@ -56,6 +56,9 @@ void queue_replacement(Pipeline& server, TableRequest const& request)
         silent_nodes.add(node);
         silent_counters.add(counter);
     }
+    if (request.version == 0) { // the table is empty, or was emptied
+        server.queue("INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING");
+    }
     // The row locks order this update with a late heartbeat. Either the heartbeat comes first and
     // prevents the update, or its node reads that it has been declared dead.
     server.queue(R"(
@@ -188,8 +191,7 @@ public:
             is_prepared_ = false;
             session_.open();
             is_restored_ = is_recovered_to_target(session_.server());
-            session_.queue_takeover(number_);
-            session_.server().run();
+            create_member_tables();
         }
         if (std::string failure = group_->rows_failure();
             request.heartbeat_node != 0 && !failure.empty()) {
@@ -206,10 +208,12 @@ public:
 private:
     bool may_change_schema() const { return group_->schema_changes == SchemaChanges::allowed; }
 
+    // The tables hold nothing that the nodes cannot write again, so they may have been dropped.
     void create_member_tables()
     {
         Pipeline& server = session_.server();
-        server.queue("SELECT to_regclass('janus_members')");
+        server.queue(
+            "SELECT to_regclass('janus_members')::text || to_regclass('janus_heartbeats')");
         if (server.run().back().is_null(0)) {
             group_->search_path->require_unambiguous("janus_members");
             if (!may_change_schema()) {
@@ -224,7 +228,6 @@ private:
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_members (
                     version bigint, document bytea, id bigint PRIMARY KEY DEFAULT 1))");
-            server.queue("INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING");
             server.run();
         }
         session_.queue_takeover(number_);
@@ -289,7 +292,9 @@ private:
             server.queue_prepared("is_synchronous", {});
             all.push_back(server.run().back());
         }
-        TableResult result{.was_replaced = !request.document.empty() && all[1].count() == 1,
+        std::size_t const replacement = request.version == 0 ? 2 : 1;
+        TableResult result{.was_replaced =
+                               !request.document.empty() && all[replacement].count() == 1,
                            .version = table.number(TableColumn::version),
                            .document = cache_.update_document(table),
                            .heartbeats = cache_.update_heartbeats(table),

@@ -1,6 +1,8 @@
 // The table of members in an SQLite file. All members run on one machine, so a free process lock
 // proves that a member is dead, and nothing here needs to survive a power cut.
 
+#include <utility>
+
 #include "sqlite/error_text.hpp"
 #include "sqlite/sqlite_store.hpp"
 #include "store/threaded_member_table.hpp"
@@ -21,18 +23,18 @@ public:
                 connection_.number("SELECT count(*) FROM pragma_table_info('members')") != 0;
             return;
         }
-        connection_.run(
-            "PRAGMA synchronous=NORMAL; BEGIN IMMEDIATE;"
-            "CREATE TABLE IF NOT EXISTS members AS SELECT 0 AS version, x'' AS document;"
-            "CREATE TABLE IF NOT EXISTS heartbeats"
-            " (node INTEGER PRIMARY KEY, counter INTEGER, day REAL, report BLOB);"
-            "COMMIT");
+        connection_.run("PRAGMA synchronous=NORMAL; BEGIN IMMEDIATE");
+        create_tables();
+        connection_.run("COMMIT");
     }
 
     TableResult run(TableRequest const& request)
     try {
         bool const is_read_only = request.heartbeat_node == 0 && request.document.empty();
         connection_.run(is_read_only ? "BEGIN" : "BEGIN IMMEDIATE");
+        if (!is_read_only && std::exchange(has_failed_, false)) {
+            create_tables();
+        }
         TableResult result{.was_replaced = !is_read_only && write(request)};
         if (has_tables_) {
             read(result);
@@ -41,10 +43,19 @@ public:
         return result;
     } catch (SqliteError const& error) {
         connection_.try_run("ROLLBACK");
+        has_failed_ = true;
         return {log_line_for(path_, error)};
     }
 
 private:
+    // The tables hold nothing that the nodes cannot write again, so they may have been dropped.
+    void create_tables()
+    {
+        connection_.run("CREATE TABLE IF NOT EXISTS members (version INTEGER, document BLOB);"
+                        "CREATE TABLE IF NOT EXISTS heartbeats"
+                        " (node INTEGER PRIMARY KEY, counter INTEGER, day REAL, report BLOB)");
+    }
+
     bool write(TableRequest const& request)
     {
         if (request.heartbeat_node != 0) {
@@ -72,6 +83,10 @@ private:
                 return false;
             }
         }
+        if (request.version == 0 && !request.document.empty()) {
+            connection_.run(
+                "INSERT INTO members SELECT 0, x'' WHERE NOT EXISTS (SELECT 1 FROM members)");
+        }
         SqliteStatement replace(connection_,
                                 "UPDATE members SET version = version + 1, document = ?1"
                                 " WHERE version = ?2 AND length(?1) > 0");
@@ -98,7 +113,8 @@ private:
     std::string const path_;
     SqliteConnection connection_;
     ProcessLock const processes_;
-    bool has_tables_ = true; // false if a reader has found a store that no cluster has used
+    bool has_tables_ = true;  // false if a reader has found a store that no cluster has used
+    bool has_failed_ = false; // since the tables were last created
 };
 
 } // namespace
