@@ -1,66 +1,13 @@
 #include "postgresql/database_watch.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "postgresql/stored_keys.hpp"
 #include "store/replaced_store.hpp"
 
 namespace janus::detail {
-
-namespace {
-
-StoreRow watched_row_in(Pipeline::Rows const& found)
-{
-    StoreRow row;
-    if (found.count() != 0) {
-        row.has_state = found.number(0) != 0;
-        row.etag = found.number(1);
-        row.write_id = found.number(2);
-        row.stored_at = static_cast<std::int64_t>(found.number(3));
-        row.revision = static_cast<std::uint32_t>(found.number(4));
-        row.owner = found.number(5);
-    }
-    return row;
-}
-
-bool is_damaged_page(PostgresError const& error)
-{
-    return error.sqlstate().starts_with("XX");
-}
-
-std::string watched_row_source(Tables const& tables)
-{
-    return tables.sql(
-        fmt::format("FROM janus_grains WHERE type = $1 AND key = {} /*+AND bucket = ?*/",
-                    stored_key_sql("$2::bytea")));
-}
-
-// The row is read through `janus_grains`, because a failover may have undone its partition too.
-void queue_watched_row(Pipeline& server, Tables const& tables, StoreKey const& key)
-{
-    auto const make_sql = [&] {
-        return "SELECT bytes IS NOT NULL, etag, write_id, stored_at, revision, owner " +
-               watched_row_source(tables);
-    };
-    server.queue_cached(tables.key_of("watched_row"), make_sql, {key.type, key.key});
-}
-
-// The server resolves the name again when the table has been replaced. Citus creates a worker's
-// tables again whenever it repairs its metadata, so their ids mean nothing.
-std::string table_id_sql(Tables const& all)
-{
-    return all.sql("/*-'janus_grains'::regclass::oid::bigint*//*+0::bigint*/");
-}
-
-} // namespace
-
-Tables DatabaseWatch::tables_of(StoreKey const& key) const
-{
-    Tables const* const only = std::get_if<Tables>(&tables_);
-    return only != nullptr ? *only : std::get<TablesOfKey>(tables_)(key);
-}
 
 bool DatabaseWatch::is_check_due()
 {
@@ -68,48 +15,43 @@ bool DatabaseWatch::is_check_due()
     return writes_.is_check_due(time_since_boot());
 }
 
-// A guard divides by zero, because plain SQL has no other way to fail a transaction.
-bool DatabaseWatch::queue_guard(Pipeline& server, TypeTables const& types)
+// A backup of the whole server shows one instant, so the newest mark stands for all others. The
+// marks of the batch's own tables show whether only one of those was replaced.
+void DatabaseWatch::queue_guards(Batch& batch, TableUses const& uses, SessionMarks const& marks)
 {
     LockGuard const guard(lock_);
-    if (!writes_.all().empty()) {
-        KnownWrites::Write const& write = writes_.all().back();
-        Tables const all = tables_of(write.key);
-        Tables const own = types.narrow(all, write.key.type);
-        auto const make_sql = [&] {
-            return fmt::format("SELECT 1 / count(*) {} AND {} = $3"
-                               " AND (etag > $4 OR etag = $4 AND coalesce(write_id, 0) = $5)",
-                               watched_row_source(own), table_id_sql(all));
-        };
-        server.queue_cached(own.key_of("guard_row"), make_sql,
-                            {write.key.type, write.key.key, table_, write.etag, write.write_id});
-    } else if (table_ != 0) {
+    std::optional<WriteMark> const newest = writes_.newest();
+    std::set<MarkedTable> guarded = uses.read;
+    guarded.insert(uses.written.begin(), uses.written.end());
+    if (newest && !guarded.contains(newest->table)) {
+        queue_record_guard(batch.server(), *newest, table_);
+        batch.skip_result();
+    } else if (!newest && table_ != 0) {
         auto const make_sql = [this] {
-            return fmt::format("SELECT 1 / ({} = $1)::int",
-                               table_id_sql(std::get<Tables>(tables_)));
+            return fmt::format("SELECT 1 / ({} = $1)::int", table_id_sql(tables_));
         };
-        server.queue_cached("guard_table", make_sql, {table_});
-    } else {
-        return false;
+        batch.server().queue_cached("guard_table", make_sql, {table_});
+        batch.skip_result();
     }
-    return true;
+    for (MarkedTable const& table : guarded) {
+        std::optional<WriteMark> const mark = writes_.newest_of(table);
+        if (mark && !(uses.written.contains(table) && marks.continues(*mark))) {
+            queue_mark_guard(batch.server(), *mark, batch.types(), table_);
+            batch.skip_result();
+        }
+    }
 }
 
 // A commit on a former primary can end after another session has checked the new one.
-void DatabaseWatch::note(Session const& session, BatchingStore::Requests requests)
+SessionMarks::Writer DatabaseWatch::writer_for(Session const& session)
 {
     LockGuard const guard(lock_);
-    if (session.timeline() == timeline_) {
-        writes_.note(requests);
-    } else {
-        writes_.note_in_doubt(requests);
-    }
-}
-
-void DatabaseWatch::note_in_doubt(BatchingStore::Requests requests)
-{
-    LockGuard const guard(lock_);
-    writes_.note_in_doubt(requests);
+    return {writer_, table_, [this, &session](WriteMark const& mark) {
+                LockGuard const noting(lock_);
+                if (session.timeline() == timeline_) {
+                    writes_.note(mark);
+                }
+            }};
 }
 
 void DatabaseWatch::forget()
@@ -121,51 +63,73 @@ void DatabaseWatch::forget()
 bool DatabaseWatch::may_be_from_guard(PostgresError const& error)
 {
     constexpr std::string_view division_by_zero = "22012";
-    return error.sqlstate() == division_by_zero || is_damaged_page(error);
+    return error.sqlstate() == division_by_zero || error.is_damaged_page();
 }
 
-void DatabaseWatch::check(Session& session, Log& log, std::uint64_t owner, bool writes_back)
+void DatabaseWatch::check(Session& session, Log& log, bool writes_back, Extent extent)
 try {
     LockGuard const guard(lock_);
-    Pipeline& server = session.server();
     if (timeline_ != 0 && !seen_timelines_.contains(session.timeline()) &&
-        is_recovered_to_target(server)) {
+        is_recovered_to_target(session.server())) {
         exit_for_replaced_store(log, store_, "its server was recovered to a point in time");
     }
-    for (KnownWrites::Write const& write : writes_.all()) {
-        queue_watched_row(server, tables_of(write.key), write.key);
+    bool const has_failed_over = timeline_ != session.timeline();
+    std::vector<WriteMark> marks = writes_.all();
+    if (has_failed_over) { // the size of a loss matters, so the whole of each slot is read
+        std::ranges::for_each(marks, [](WriteMark& mark) { mark.count = 0; });
+    } else if (auto const newest = writes_.newest(); newest && extent == Extent::newest_bucket) {
+        std::erase_if(marks,
+                      [&](auto const& mark) { return mark.table.tables != newest->table.tables; });
     }
-    Tables const* const only = std::get_if<Tables>(&tables_);
-    Tables const all = only != nullptr ? *only : Tables::all_buckets();
-    std::string const mark =
-        all.sql("/*-(SELECT restore FROM janus_format LIMIT 1)*//*+0::bigint*/");
-    server.queue(fmt::format("SELECT {}, {}", table_id_sql(all), mark).c_str());
+    KnownWrites::Loss const loss = compare(session.server(), log, marks);
+    if (loss >
+        (has_failed_over && writes_back ? KnownWrites::Loss::recent : KnownWrites::Loss::none)) {
+        exit_for_replaced_store(log, store_, "it lacks writes that it had confirmed");
+    }
+    timeline_ = session.timeline();
+    seen_timelines_.insert(timeline_);
+    writes_.finish_check(time_since_boot());
+} catch (PostgresError const& error) {
+    LockGuard const guard(lock_);
+    // A locked table must not make every batch wait for a check. The guards protect them meanwhile.
+    if (error.kind() == PostgresError::Kind::locked && extent == Extent::newest_bucket) {
+        return writes_.finish_check(time_since_boot());
+    }
+    // A damaged page must fail only the requests that need it.
+    if (!error.is_damaged_page() || writes_.all().empty()) {
+        throw;
+    }
+    writes_ = {};
+}
+
+// The caller holds the lock.
+KnownWrites::Loss DatabaseWatch::compare(Pipeline& server, Log& log,
+                                         std::vector<WriteMark> const& marks)
+{
+    if (marks.empty()) {
+        server.queue(("SELECT " + store_status_sql(tables_)).c_str());
+    }
+    for (auto first = marks.begin(); first != marks.end();) {
+        auto const last = std::find_if(first, marks.end(), [&](WriteMark const& mark) {
+            return mark.table.tables != first->table.tables;
+        });
+        queue_mark_reads(server, {first, last});
+        first = last;
+    }
     std::vector<Pipeline::Rows> const results = server.run();
     is_restore_unfinished_ = results.back().number(1) != 0;
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {
         exit_for_replaced_store(log, store_, "its tables were created again");
     }
-
-    std::vector<StoreRow> rows;
-    for (std::size_t i = 0; i + 1 < results.size(); ++i) {
-        rows.push_back(watched_row_in(results[i]));
+    KnownWrites::Loss loss = KnownWrites::Loss::none;
+    auto mark = marks.begin();
+    for (Pipeline::Rows const& rows : results) {
+        for (int row = 0; row < rows.count() && mark != marks.end(); ++row, ++mark) {
+            loss = std::max(loss, writes_.compare(*mark, count_reached(rows, row, writer_)));
+        }
     }
-    bool const has_failed_over = timeline_ != session.timeline();
-    timeline_ = session.timeline();
-    seen_timelines_.insert(timeline_);
-    auto const tolerated =
-        has_failed_over && writes_back ? KnownWrites::Loss::recent : KnownWrites::Loss::none;
-    if (writes_.check(rows, owner, time_since_boot()) > tolerated) {
-        exit_for_replaced_store(log, store_, KnownWrites::loss_text);
-    }
-} catch (PostgresError const& error) {
-    // A damaged page must fail only the requests that need it.
-    LockGuard const guard(lock_);
-    if (!is_damaged_page(error) || writes_.all().empty()) {
-        throw;
-    }
-    writes_ = {};
+    return loss;
 }
 
 // A standby can inherit a recovery target with the files of its primary, but a standby has also

@@ -1,54 +1,53 @@
 #pragma once
 // DatabaseWatch notices that the database was restored or set back under this process, and then
 // ends the process. See docs/internals/restores.md. All connections to a server share one watch,
-// because one may delete a row that another has written. Any thread may use it.
+// so that none writes to a store that has lost the writes of another. Any thread may use it.
 
 #include <atomic>
-#include <functional>
 #include <set>
 #include <string>
-#include <variant>
 
 #include "postgresql/connection/session.hpp"
-#include "postgresql/type_tables.hpp"
-#include "store/known_writes.hpp"
+#include "postgresql/known_writes.hpp"
 
 namespace janus::detail {
 
 class DatabaseWatch {
 public:
-    using TablesOfKey = std::function<Tables(StoreKey const&)>;
-
-    /// `store` names the store in the log. If the watched rows have no buckets, `tables` has them
-    /// all, and the watch also notices when the tables are created again.
-    DatabaseWatch(std::string store, std::variant<Tables, TablesOfKey> tables)
-        : store_(std::move(store)), tables_(std::move(tables))
+    /// `store` names the store in the log. If `tables` have no buckets, the watch also notices when
+    /// they are created again. `writer` is a random number for this process.
+    DatabaseWatch(std::string store, Tables tables, std::uint64_t writer)
+        : store_(std::move(store)), tables_(std::move(tables)), writer_(writer)
     {}
 
+    enum class Extent : std::uint8_t {
+        all,
+        newest_bucket ///< For the periodic check. On Citus, only the bucket written last.
+    };
     /// Checks the database through an open session. Call it before a new session runs any request.
     /// `writes_back` says that a cluster repairs what a failover loses. Throws PostgresError.
-    void check(Session& session, Log& log, std::uint64_t owner, bool writes_back);
+    void check(Session& session, Log& log, bool writes_back, Extent extent);
     bool is_check_due();
     /// Returns whether the last check has found the mark of an unfinished restore.
     bool is_restore_unfinished() const { return is_restore_unfinished_; }
-    /// Queues one statement that fails its transaction if the database needs a `check`, and returns
-    /// true, unless there is nothing to guard.
-    bool queue_guard(Pipeline& server, TypeTables const& types);
-    /// Returns whether the guard may have caused the error.
+    /// Queues statements that fail the batch if the database needs a `check`. It leaves out what
+    /// the statements of `marks` for the written tables will guard.
+    void queue_guards(Batch& batch, TableUses const& uses, SessionMarks const& marks);
+    /// Returns whether a guard or a mark may have caused the error.
     static bool may_be_from_guard(PostgresError const& error);
-    /// Call it with the requests of each transaction that the session has committed.
-    void note(Session const& session, BatchingStore::Requests requests);
-    void note_in_doubt(BatchingStore::Requests requests);
-    /// Forgets the known writes, because their rows may now change without this watch's knowledge.
+    /// Returns a writer whose marks this watch remembers. `session` must outlive the batch.
+    SessionMarks::Writer writer_for(Session const& session);
+    /// Forgets the known writes, because their marks may now be on another server.
     void forget();
 
 private:
-    Tables tables_of(StoreKey const& key) const;
+    KnownWrites::Loss compare(Pipeline& server, Log& log, std::vector<WriteMark> const& marks);
 
     std::string const store_;
-    std::variant<Tables, TablesOfKey> const tables_;
+    Tables const tables_;
+    std::uint64_t const writer_;
     std::atomic<bool> is_restore_unfinished_{false};
-    Lock lock_; // is held during a check, so that the rows match the writes
+    Lock lock_; // is held during a check, so that no write is noted after the marks were read
     KnownWrites writes_;
     std::uint64_t table_ = 0;    // the object id of `janus_grains`, or 0 before the first check
     std::uint64_t timeline_ = 0; // the timeline of the last check

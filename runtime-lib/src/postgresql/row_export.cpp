@@ -97,7 +97,7 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                 /*+AND i.bucket = ?*/) END)",
                        whole_key_sql()));
     report(orphaned_changes_text, R"(
-        SELECT DISTINCT type, key FROM janus_changes c WHERE type <> '' /*+AND bucket = ?*/
+        SELECT DISTINCT type, key FROM janus_changes c WHERE type > chr(1) /*+AND bucket = ?*/
             AND (SELECT bool_or(g.bytes IS NOT NULL) FROM janus_grains g
                  WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/) IS NOT TRUE)");
 }

@@ -13,7 +13,8 @@ namespace janus::detail {
 // Makes the transaction wait for other programs that create tables, because IF NOT EXISTS alone
 // fails for one of two programs that start together.
 void queue_creation_lock(Pipeline& server);
-// Returns whether the session's schema has the tables of a store, in any format.
+// Returns whether the session's schema has the tables of a store, in any format, even if some
+// of them were dropped.
 bool has_store(Pipeline& server);
 // These two queue the creation of tables that may exist already.
 void queue_row_tables(Pipeline& server, Tables tables);

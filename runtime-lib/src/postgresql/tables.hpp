@@ -1,7 +1,7 @@
 #pragma once
 // Tables says which rows a statement works on, so that each statement is written only once.
 // `janus_grains` has a partition for each type, which a statement can address directly. A store on
-// Citus has a column `bucket` in both of its tables, and a second pair of tables without that
+// Citus has a column `bucket` in its tables of rows, and a second set of tables without that
 // column or partitions for the runtime's own records. See docs/internals/citus.md.
 
 #include <compare>
@@ -25,9 +25,9 @@ public:
     Tables with_partition(std::string partition) const;
 
     bool has_buckets() const { return kind_ >= Kind::one_bucket; }
-    /// Adapts a statement that names `janus_grains` and `janus_changes`. The text of a comment that
-    /// begins with `+` applies only with buckets, and that of one with `-` only without them.
-    /// A question mark in such a comment stands for the bucket.
+    /// Adapts a statement that names `janus_grains`, `janus_changes` and `janus_writes`. The text
+    /// of a comment that begins with `+` applies only with buckets, and that of one with `-` only
+    /// without them. A question mark in such a comment stands for the bucket.
     std::string sql(std::string_view statement) const;
     /// Returns the key for `Pipeline::queue_cached` that a statement has for these tables.
     std::string key_of(std::string_view statement) const;

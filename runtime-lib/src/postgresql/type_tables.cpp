@@ -14,6 +14,7 @@ namespace {
 // with those rights. The new table gets the grants of `janus_grains`, and no others. Unlike
 // CREATE TABLE ... PARTITION OF, attaching a table takes no lock that readers or writers wait for.
 // No plain write changes a column of the index for the purge, so it stays a heap-only update.
+// The second value of the partition is the type of its marks; see write_marks.hpp.
 constexpr char const* creating_function_sql = R"(
     CREATE OR REPLACE FUNCTION janus_create_type_table() RETURNS trigger LANGUAGE plpgsql
     SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -44,8 +45,8 @@ constexpr char const* creating_function_sql = R"(
         LOOP
             EXECUTE step;
         END LOOP;
-        EXECUTE format('ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%L)',
-                       parent, own, NEW.type);
+        EXECUTE format('ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%L, %L)',
+                       parent, own, NEW.type, NEW.type || chr(1));
         RETURN NULL;
     END $$)";
 
@@ -70,8 +71,8 @@ PostgresError missing_table(std::string_view type)
     return {fmt::format("its table {} with the grains of {} is missing or detached",
                         table_of_type(type), type),
             PostgresError::Kind::refused,
-            "Restore the store from a backup. To give these grains up instead, delete the row of "
-            "their type from janus_types."};
+            "Restore the store from a backup. To give these grains up instead, delete the rows of "
+            "their type from janus_types and janus_writes."};
 }
 
 } // namespace
@@ -118,16 +119,17 @@ bool has_type_table(Pipeline& server, std::string_view type)
     return server.run().back().number(0) != 0;
 }
 
+// A partition that `janus_types` has lost still has the right rows.
 bool find_type_table(Pipeline& server, std::string_view type)
 {
-    std::string const sql =
-        fmt::format("SELECT {} FROM janus_types WHERE type = $1", is_attached_sql("name"));
-    server.queue(sql.c_str(), {type});
-    Pipeline::Rows const listed = server.run().back();
-    if (listed.count() != 0 && listed.number(0) == 0) {
+    std::string const sql = fmt::format(
+        "SELECT {}, EXISTS (SELECT FROM janus_types WHERE type = $2)", is_attached_sql("$1::text"));
+    server.queue(sql.c_str(), {table_of_type(type), type});
+    Pipeline::Rows const found = server.run().back();
+    if (found.number(0) == 0 && found.number(1) != 0) {
         throw missing_table(type);
     }
-    return listed.count() != 0;
+    return found.number(0) != 0;
 }
 
 void require_type_tables(Pipeline& server)

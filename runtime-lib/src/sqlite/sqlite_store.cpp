@@ -94,7 +94,6 @@ void SqliteStore::run(Requests requests)
         stage = Stage::commit;
         commit_transaction(requests);
         if (watch_) {
-            watch_->note(requests);
             watch_->after_commit();
         }
         return;
@@ -162,7 +161,7 @@ void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 void SqliteStore::begin(Requests requests)
 {
     if (Log* const log = watch_log_; log != nullptr && !watch_) {
-        watch_.emplace(file_, tables_, watched_path_, *log);
+        watch_.emplace(file_, watched_path_, *log);
     }
     if (watch_) {
         watch_->check_file();
@@ -178,7 +177,7 @@ void SqliteStore::begin(Requests requests)
     bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
     (is_read_only ? begin_reading_ : begin_writing_).run();
     if (watch_) {
-        watch_->check_rows();
+        watch_->follow_schema();
         if (syncs) {
             watch_->before_writes();
         }

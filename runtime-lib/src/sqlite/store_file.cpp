@@ -300,12 +300,6 @@ void StoreFile::renew_number()
     lock_->release(own_number_.exchange(next));
 }
 
-bool StoreFile::has_issued_own_number()
-{
-    return connection_.number("SELECT max(seq) FROM sqlite_sequence WHERE name = 'processes'") >=
-           (own_number_ & 0xFFFF'FFFF);
-}
-
 std::int64_t StoreFile::process_id(std::int64_t number)
 {
     SqliteStatement statement(connection_, "SELECT process_id FROM processes WHERE number = ?");

@@ -37,8 +37,6 @@ public:
     std::int64_t own_number() const { return own_number_; }
     // Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
-    // Returns false if the store dates from before this process took its number.
-    bool has_issued_own_number();
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
     // Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);

@@ -9,6 +9,7 @@
 
 #include "sqlite/log_index.hpp"
 #include "store/checksum.hpp"
+#include "store/writer_history.hpp"
 
 namespace janus::detail {
 
@@ -67,7 +68,8 @@ void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMar
                         with_checksum({mark.store_id, mark.transactions}));
 }
 
-// The row 1 has the record. Each other row has the key of the last write of one type.
+// The row 1 has the record, and the row 2 the writer history. Each other row has the key of the
+// last write of one type.
 void StoreProgress::create_table(SqliteConnection& connection)
 {
     connection.run("CREATE TABLE progress (id INTEGER PRIMARY KEY, value BLOB NOT NULL,"
@@ -83,7 +85,10 @@ StoreProgress::StoreProgress(SqliteConnection& connection)
     : connection_(connection), tables_(connection),
       read_(connection, "SELECT value FROM progress WHERE id = 1"),
       write_(connection, "UPDATE OR FAIL progress SET value = ? WHERE id = 1"),
-      note_(connection, "REPLACE INTO progress VALUES (?, ?, ?, ?, ?)")
+      note_(connection, "REPLACE INTO progress VALUES (?, ?, ?, ?, ?)"),
+      read_history_(connection, "SELECT value FROM progress WHERE id = 2"),
+      write_history_(connection, "REPLACE INTO progress (id, value) VALUES (2, ?)"),
+      writer_(static_cast<std::uint64_t>(connection.number("SELECT random()")))
 {}
 
 std::optional<StoreProgress::Record> StoreProgress::decode(std::string_view bytes)
@@ -107,6 +112,14 @@ std::optional<StoreProgress::Record> StoreProgress::read()
     std::string const bytes = read_.step() ? read_.bytes(0) : std::string();
     read_.reset();
     return decode(bytes);
+}
+
+std::string StoreProgress::read_history()
+{
+    read_history_.reset();
+    std::string const history = read_history_.step() ? read_history_.bytes(0) : std::string();
+    read_history_.reset();
+    return history;
 }
 
 std::uint64_t StoreProgress::root_page()
@@ -160,6 +173,9 @@ std::string StoreProgress::find_new_loss()
         return {};
     }
     std::string loss = find_loss(std::span(&known_, 1));
+    if (loss.empty() && count_reached_by(writer_, read_history()) < written_) {
+        loss = "it lacks writes that it had confirmed";
+    }
     if (loss.empty()) {
         ProgressMark const before = std::exchange(known_, read().value().mark);
         loss = before.transactions == known_.transactions ? find_stale_table() : "";
@@ -199,7 +215,7 @@ std::string StoreProgress::find_stale_table()
 {
     tables_.refresh();
     SqliteStatement last(connection_,
-                         "SELECT type, value, etag, write_id FROM progress WHERE id <> 1");
+                         "SELECT type, value, etag, write_id FROM progress WHERE id NOT IN (1, 2)");
     while (last.step()) {
         if (!has_write({last.bytes(0), last.bytes(1)}, last.number(2), last.number(3))) {
             return fmt::format("it lacks the last write of {}, because rows were deleted or "
@@ -249,6 +265,11 @@ void StoreProgress::advance()
         record->checkpointed = record->mark.transactions;
         record->page = root_page();
     }
+    if (written_ == 0 || written_ != record->mark.transactions) {
+        std::string const history =
+            with_new_writer(read_history(), record->mark.transactions, writer_);
+        write_history_.bind_blob(1, history).run();
+    }
     ++record->mark.transactions;
     std::string const bytes = encode(*record);
     write_.bind_blob(1, bytes).run();
@@ -258,6 +279,7 @@ void StoreProgress::advance()
 ProgressMark StoreProgress::confirm()
 {
     known_data_version_ = data_version();
+    written_ = pending_.transactions;
     return known_ = pending_;
 }
 

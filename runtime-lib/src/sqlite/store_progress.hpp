@@ -62,6 +62,7 @@ private:
     static std::optional<Record> decode(std::string_view bytes);
     static std::string encode(Record const& record);
     std::optional<Record> read();
+    std::string read_history();
     std::uint64_t root_page();
     unsigned data_version() const;
     bool is_file_older_than_log(Record const& record);
@@ -73,6 +74,10 @@ private:
     SqliteStatement read_;
     SqliteStatement write_;
     SqliteStatement note_;
+    SqliteStatement read_history_;
+    SqliteStatement write_history_;
+    std::uint64_t const writer_;      // this connection's id in the writer history
+    std::uint64_t written_ = 0;       // the count of this connection's last transaction
     ProgressMark known_;              // the last transaction that this connection has seen
     ProgressMark pending_;            // of the open transaction
     unsigned known_data_version_ = 0; // as of `known_`

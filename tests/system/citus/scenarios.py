@@ -13,10 +13,11 @@ from pathlib import Path
 from types import SimpleNamespace
 
 HERE = Path(__file__).parent
-sys.path += [str(HERE), str(HERE.parent / "faults")]
+sys.path += [str(HERE), str(HERE.parent / "faults"), str(HERE.parent / "cluster")]
 
 import postgresql
 from citus import Citus, Schema
+from damaged_tables import check_tables
 from network import SUBNET, Network
 from nodes import configure
 from processes import Process, attempt, run, wait_until
@@ -123,7 +124,7 @@ def bad_input(lab):
 
         calls = ["undistribute_table('{}')"]
         calls += ["alter_distributed_table('{}', shard_count => 4, cascade_to_colocated => true)"]
-        for table in "janus_grains", "janus_changes":
+        for table in "janus_grains", "janus_changes", "janus_writes":
             for call in calls:
                 command = [*service.schema.psql(), "-c", "SELECT " + call.format(table)]
                 expect("identity column" in attempt(*command).stderr, f"{call} was not refused")
@@ -266,6 +267,41 @@ def forwarded_write(lab):
         count = f"SELECT count FROM counters WHERE number = {number}"
         wait_until(lambda: service.schema.sql(count) == "2", "the write has been repeated")
         adder.add(number)
+        adder.check_store()
+
+
+def damaged_tables(lab):
+    """A table that is emptied, dropped or replaced leads to the right data or to a refusal."""
+    lab.citus.sql("ALTER ROLE app SET citus.shard_count = 4")
+    wanted = os.environ.get("TABLES", "")
+    check_tables(lambda: Schema(lab.citus), lambda case: re.search(wanted, str(case)))
+    lab.citus.sql("ALTER ROLE app RESET citus.shard_count")
+
+
+def copied_coordinator(lab):
+    """A copy of the coordinator is refused, until it is declared to be the coordinator."""
+    citus = lab.citus
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS)
+        adder.add(1)
+        copy = citus.add_standby(citus.coordinator, is_synchronous=False)
+        copy.promote()
+        url = service.schema.url(copy)
+        for command in ["./counters", 0], ["janusc", "cluster", "reset"], ["janusc", "state", "ls"]:
+            expect_refusal("may be a copy of the coordinator", *command, env={"JANUS_STORE": url})
+        adder.add(1)
+        service.nodes[0].kill()
+        citus.coordinator.kill()
+        expect_refusal("citus_set_coordinator_host", "./counters", "--store", url, 0)
+
+        citus.coordinator = copy
+        citus.sql(f"SELECT citus_set_coordinator_host('{copy.host}', 5432)")
+        synced = "SELECT bool_and(metadatasynced) FROM pg_dist_node"
+        wait_until(lambda: citus.sql(synced) == "t", "all workers know the new address")
+        configure(store=url)
+        run("janusc", "cluster", "reset")
+        service.start(0)
+        adder.add(1)
         adder.check_store()
 
 
@@ -470,6 +506,7 @@ def wallet(lab):
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
 SCENARIOS += [new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
 SCENARIOS += [features, wallet, rebalance, upgrade]
+SCENARIOS += [damaged_tables, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

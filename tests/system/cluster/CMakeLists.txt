@@ -40,6 +40,13 @@ foreach(engine sqlite postgresql)
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
 
+foreach(extent sample all)
+  set(test "${JANUS_TEST_PREFIX}cluster/damaged_tables ${extent}")
+  add_test(NAME "${test}"
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/damaged_tables.py" ${extent})
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 1200 SKIP_RETURN_CODE 77)
+endforeach()
+
 # A hundred unoptimised nodes would need more than a few cores only to probe each other.
 add_executable(many_nodes EXCLUDE_FROM_ALL)
 janus_add_sources(many_nodes SOURCES many_nodes.jan)

@@ -124,6 +124,19 @@ for mode, options in ("alone", []), ("member", IN_CLUSTER):
         run(*server.psql(name), "--single-transaction", "-f", "-", input=f"{prelude}\n{dump}\n")
         expect_noticed(shop)
 
+# Another process continues from the backup, and passes the frozen one's count of writes.
+shop = start_with_database("overtaken")
+selection = "--data-only", "-t", "janus_(grains*|writes|changes)"
+dump = run(find_programs() / "pg_dump", *selection, server.url("overtaken"))
+add(shop, "bob", "figs")
+shop.freeze()
+server.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname ~ '^over'")
+run(*server.psql("overtaken"), input=f"TRUNCATE janus_grains, janus_writes;\n{dump}\n")
+run("shop", input="add bob plums\n" * 10)
+shop.resume()
+shop.await_log("was replaced or set back")
+shop.expect_exit(1)
+
 # A crash loses nothing, but a snapshot of the disk does, although the timeline stays the same.
 shop = start_with_database("snapshot")
 run(*server.psql("snapshot"), "-c", "VACUUM FULL janus_grains")

@@ -112,8 +112,11 @@ void create_distributed_tables(Session& session, RestoreMark mark)
         queue_row_tables(server, Tables::all_buckets());
         server.queue("SELECT create_distributed_table('janus_grains', 'bucket',"
                      " colocate_with => 'none')");
-        server.queue("SELECT create_distributed_table('janus_changes', 'bucket',"
-                     " colocate_with => 'janus_grains')");
+        for (std::string_view const table : {"janus_changes", "janus_writes"}) {
+            server.queue("SELECT create_distributed_table($1::text::regclass, 'bucket',"
+                         " colocate_with => 'janus_grains')",
+                         {table});
+        }
         server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
@@ -127,7 +130,8 @@ void refuse_distributed_tables(Pipeline& server)
 {
     server.queue(R"(
         SELECT logicalrelid::text FROM pg_dist_partition
-        WHERE logicalrelid::text ~ '^janus_(grains.*|changes|types|members|heartbeats|format)$'
+        WHERE logicalrelid::text
+            ~ '^janus_(grains.*|changes|writes|types|members|heartbeats|format)$'
         ORDER BY logicalrelid::text <> 'janus_grains')");
     if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
         throw PostgresError(
@@ -139,13 +143,27 @@ void refuse_distributed_tables(Pipeline& server)
     }
 }
 
-bool verify_citus_server(Session& session, std::uint64_t group)
+bool verify_citus_server(Session& session, std::uint64_t group, Endpoint const* coordinator)
 {
     require_tested_version(session.server());
-    if (group_of(session.server()) != group) {
+    session.server().queue(fmt::format("SELECT l.groupid::bigint, c.* FROM pg_dist_local_group l"
+                                       " LEFT JOIN ({}) c ON true",
+                                       coordinator_address_sql)
+                               .c_str());
+    Pipeline::Rows const found = session.server().run().back();
+    if (found.number(0) != group) {
         throw PostgresError(
             "another server of Citus has responded at this address", PostgresError::Kind::refused,
             "Check the addresses in pg_dist_node, and that its metadata is synced.");
+    }
+    if (coordinator != nullptr &&
+        (found.bytes(1) != coordinator->host || found.bytes(2) != coordinator->port)) {
+        throw PostgresError(
+            fmt::format("it belongs to the coordinator {}:{}, and not to {}:{}", found.bytes(1),
+                        found.bytes(2), coordinator->host, coordinator->port),
+            PostgresError::Kind::refused,
+            "Name that coordinator in --store, because this one may be a copy. If the coordinator "
+            "has just moved, wait until Citus has synced its metadata to this worker.");
     }
     session.server().queue("SELECT current_setting('synchronous_standby_names') <> ''");
     bool const is_synchronous =

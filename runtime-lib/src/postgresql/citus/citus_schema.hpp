@@ -21,7 +21,8 @@ void create_distributed_tables(Session& session, RestoreMark mark);
 /// Throws if Citus has distributed any table of a store without buckets.
 void refuse_distributed_tables(Pipeline& server);
 /// Throws unless the server is the primary of `group`, runs a tested version of Citus, and has no
-/// asynchronous standby. Returns whether its commits wait for a standby.
-bool verify_citus_server(Session& session, std::uint64_t group);
+/// asynchronous standby. Unless `coordinator` is null, the server must have recorded that address
+/// for its coordinator. Returns whether its commits wait for a standby.
+bool verify_citus_server(Session& session, std::uint64_t group, Endpoint const* coordinator);
 
 } // namespace janus::detail

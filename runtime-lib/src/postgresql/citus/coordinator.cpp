@@ -19,14 +19,21 @@ constexpr char const* shard_map_query = R"(
     LEFT JOIN pg_dist_node n ON n.groupid = p.groupid AND n.noderole = 'primary'
     ORDER BY b.shard)";
 
-// Exactly two tables of the store must be distributed: by `bucket`, and with their shards together.
+// Exactly three tables of the store must be distributed: by `bucket`, with their shards together.
 // The partitions of `janus_grains` always follow that table.
 constexpr char const* layout_query = R"(
-    SELECT count(*) = 2 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
-        logicalrelid::text IN ('janus_grains', 'janus_changes')
+    SELECT count(*) = 3 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
+        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_writes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|types|members|heartbeats|format|buckets|catalog(_changes)?)$')";
+        ~ '^janus_(grains|changes|writes|types|members|heartbeats|format|buckets|catalog.*)$')";
+
+// A missing row would change the shard of most keys, whose grains would then seem to be new.
+constexpr char const* buckets_query = R"(
+    SELECT count(*) = count(DISTINCT id) AND count(*) = (
+        SELECT count(*) FROM pg_dist_shard WHERE logicalrelid = 'janus_grains'::regclass)
+    FROM (SELECT get_shard_id_for_distribution_column('janus_grains', bucket) AS id
+          FROM janus_buckets) b)";
 
 ShardMap read_shard_map(Pipeline& server)
 {
@@ -34,12 +41,22 @@ ShardMap read_shard_map(Pipeline& server)
     if (server.run().back().number(0) == 0) {
         throw PostgresError("the distribution of its tables was changed by hand",
                             PostgresError::Kind::refused,
-                            "Only janus_grains and janus_changes may be distributed: both by the "
-                            "column bucket, and colocated with each other.");
+                            "Only janus_grains, janus_changes and janus_writes may be distributed: "
+                            "all by the column bucket, and colocated with each other.");
     }
+    server.queue(buckets_query);
+    server.queue(coordinator_address_sql);
     server.queue(shard_map_query);
-    Pipeline::Rows const rows = server.run().back();
+    std::vector<Pipeline::Rows> const results = server.run();
+    if (results[0].number(0) == 0) {
+        throw PostgresError("its table janus_buckets does not have one row for each shard",
+                            PostgresError::Kind::refused, "Restore that table from a backup.");
+    }
     ShardMap map;
+    if (results[1].count() != 0) {
+        map.coordinator = {std::string(results[1].bytes(0)), "", std::string(results[1].bytes(1))};
+    }
+    Pipeline::Rows const& rows = results[2];
     for (int row = 0; row < rows.count() || row == 0; ++row) {
         if (row == rows.count() || rows.number(0, row) != map.shards.size() ||
             rows.is_null(5, row)) {
@@ -177,6 +194,7 @@ std::shared_ptr<SessionGroup> Coordinator::make_worker_group(Endpoint const& wor
     group->finder.pin_to(worker);
     group->search_path = group_->search_path;
     group->has_buckets = true;
+    group->coordinator_proof.reset();
     group->log = group_->log.load();
     return group;
 }

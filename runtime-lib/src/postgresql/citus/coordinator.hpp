@@ -25,6 +25,7 @@ struct ShardMap {
 
     std::vector<Shard> shards;                 ///< In the order of `shard_of`.
     std::map<std::uint64_t, Endpoint> workers; ///< By group; only those that have shards.
+    Endpoint coordinator;                      ///< Its address in its own metadata.
 };
 
 class Coordinator {

@@ -29,16 +29,12 @@ Tables tables_of_shard(ShardMap const& map, std::size_t shard)
 WorkerLane::WorkerLane(LaneContext& context, ShardRouter& router, std::uint64_t group,
                        std::shared_ptr<SessionGroup> sessions)
     : Lane(context,
-           std::make_shared<RowServer>(std::move(sessions), context.store.name(),
-                                       [this](StoreKey const& key) {
-                                           return tables_of_shard(
-                                               *map_, shard_of_row(key, map_->shards.size()));
-                                       }),
+           std::make_shared<RowServer>(std::move(sessions), context, Tables::all_buckets()),
            BatchQueue::Order::route),
       router_(router), group_(group)
 {}
 
-// The rows of a shard that has been elsewhere may have been deleted through another lane.
+// The marks of a shard move with it.
 void WorkerLane::follow_map()
 {
     if (std::uint64_t const moves = router_.move_count();
@@ -54,9 +50,19 @@ bool WorkerLane::wants_session()
     return map_->workers.contains(group_);
 }
 
+// After the start, each table is compared with its record when a session first writes to it.
 void WorkerLane::on_opened()
 {
     check_server();
+    std::set<Tables> own;
+    for (ShardMap::Shard const& shard : map_->shards) {
+        if (shard.group == group_ && !has_tried_) {
+            own.insert(Tables::of_bucket(shard.bucket));
+        }
+    }
+    if (std::optional<PostgresError> const stale = find_stale_table(session_.server(), own)) {
+        throw *stale;
+    }
 }
 
 PostgresError WorkerLane::explain(PostgresError const& error)
@@ -81,7 +87,7 @@ PostgresError WorkerLane::explain(PostgresError const& error)
 
 void WorkerLane::check_server()
 {
-    has_standby_ = verify_citus_server(session_, group_);
+    has_standby_ = verify_citus_server(session_, group_, &map_->coordinator);
 }
 
 // A ping has no row, and no statement.
@@ -117,7 +123,7 @@ bool WorkerLane::provide_table(std::string const& type, bool is_needed)
 void WorkerLane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
 try {
     std::set<std::uint64_t> dead_owners = find_dead_owners(requests, keys);
-    Batch batch = begin_batch(keys, locks, "BEGIN");
+    Batch batch = begin_batch(requests, keys, locks, "BEGIN");
     batch.set_dead_owners(std::move(dead_owners));
     std::set<std::uint64_t> shard_ids;
     for_each_group(requests, [&](Tables tables, Requests group) {

@@ -72,6 +72,9 @@ std::string PostgresError::hint() const
     if (sqlstate_ == "42501") {
         return "Let the user create tables in its schema, and read and write those named janus_*.";
     }
+    if (sqlstate_ == "42P01") {
+        return "If the table was dropped, restore all tables of the store from one backup.";
+    }
     if (sqlstate_ == "26000" || sqlstate_ == "42P05") {
         return "A pooler seems to run in transaction mode; use its session mode, or connect "
                "directly.";

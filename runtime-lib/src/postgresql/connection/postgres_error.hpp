@@ -35,6 +35,7 @@ public:
     Kind kind() const { return kind_; }
     /// Returns the server's error code, or an empty string if the client has found the error.
     std::string const& sqlstate() const { return sqlstate_; }
+    bool is_damaged_page() const { return sqlstate_.starts_with("XX"); }
     bool ends_session() const { return kind_ >= Kind::read_only; }
     bool may_have_committed() const { return kind_ >= Kind::disconnected; }
 

@@ -100,6 +100,9 @@ void Session::plan_for_buckets()
     server().queue("SET citus.shard_replication_factor = 1");
     server().queue("SET citus.use_citus_managed_tables = off");
     server().run();
+    if (group_->coordinator_proof) {
+        group_->coordinator_proof->require(server(), group_->finder.url());
+    }
 }
 
 // The former session may linger, because a server does not notice that the client of a waiting

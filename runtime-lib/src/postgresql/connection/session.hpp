@@ -10,6 +10,7 @@
 
 #include <janus/seams.hpp>
 
+#include "postgresql/connection/coordinator_proof.hpp"
 #include "postgresql/connection/primary_finder.hpp"
 #include "postgresql/connection/search_path.hpp"
 #include "postgresql/connection/server_access.hpp"
@@ -41,6 +42,8 @@ public:
     bool has_buckets = false;
     /// See `StoreEngine::open_for_restore`. It is set before the first session exists.
     bool is_for_restore = false;
+    /// Is empty for the sessions to a worker of Citus.
+    std::optional<CoordinatorProof> coordinator_proof{std::in_place};
     std::atomic<Log*> log{nullptr};
     std::atomic<bool> rows_wait_for_standby{false}; ///< `Session::waits_for_standby` for rows.
 
@@ -64,7 +67,8 @@ public:
     void queue_takeover(std::uint64_t number);
     /// Works like `queue_takeover`, but only waits until the lock is free.
     void queue_eviction(std::uint64_t number);
-    /// Sets what a session needs for distributed tables. `open` calls it if the store has buckets.
+    /// Sets what a session needs for distributed tables, and refuses a copy of the coordinator.
+    /// `open` calls it if the store has buckets.
     void plan_for_buckets();
     /// Takes the connection of another session of the same group, which is then closed.
     void take_over(Session& other);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/schema.hpp"
+#include "store/replaced_store.hpp"
 
 namespace janus::detail {
 
@@ -158,7 +159,7 @@ try {
         check_server();
     }
     if (context_.watch_log != nullptr && server_->watch.is_check_due()) {
-        check_watch();
+        check_watch(DatabaseWatch::Extent::newest_bucket);
         has_reached_server_ = true;
     }
 } catch (PostgresError const& error) {
@@ -183,7 +184,7 @@ void Lane::reopen_session()
         session_.open();
         begin_session();
         if (context_.watch_log != nullptr) {
-            check_watch();
+            check_watch(DatabaseWatch::Extent::all);
         }
         settle_doubts();
     } catch (PostgresError const& error) {
@@ -201,7 +202,7 @@ void Lane::begin_session()
     types_ = {};
     session_number_ = new_owner(session_.server());
     session_.server().queue("SELECT pg_advisory_lock($1)", {session_number_});
-    session_.server().run();
+    marks_.begin(session_.server());
     next_check_ = time_since_boot() + session_check_interval;
     on_opened();
 }
@@ -257,10 +258,29 @@ void Lane::close_session(PostgresError const& error)
     on_closed();
 }
 
-void Lane::check_watch()
+void Lane::check_watch(DatabaseWatch::Extent extent)
 {
     bool const writes_back = context_.wanted_timeline != 0 && !server_->group->has_buckets;
-    server_->watch.check(session_, *context_.watch_log, owner_, writes_back);
+    server_->watch.check(session_, *context_.watch_log, writes_back, extent);
+}
+
+void Lane::check_after_failed_guard(Requests requests)
+{
+    marks_.forget();
+    check_server();
+    Log* const log = context_.watch_log;
+    if (log != nullptr) {
+        check_watch(DatabaseWatch::Extent::all);
+    }
+    std::set<Tables> used;
+    for_each_group(requests, [&](Tables tables, Requests) { used.insert(std::move(tables)); });
+    used.erase(Tables::all_buckets()); // of a ping
+    if (std::optional<PostgresError> const stale = find_stale_table(session_.server(), used)) {
+        if (log != nullptr) {
+            exit_for_replaced_store(*log, context_.store.name(), stale->cause());
+        }
+        throw *stale;
+    }
 }
 
 // A commit whose session has ended while it waited for the standbys is visible, although a failover
@@ -337,7 +357,6 @@ void Lane::execute(Requests requests, Locks locks)
             keys = look_up_keys(session_.server(), requests);
             may_have_written_ |= !std::ranges::all_of(requests, &Request::only_reads);
             run_transaction(requests, keys, locks);
-            server_->watch.note(session_, requests);
         } catch (PostgresError const& error) {
             if (error.ends_session()) {
                 is_in_doubt = error.may_have_committed();
@@ -346,7 +365,6 @@ void Lane::execute(Requests requests, Locks locks)
             recover(requests, keys, error, locks);
         }
     } catch (PostgresError const& error) {
-        server_->watch.note_in_doubt(requests);
         close_session(error);
         BatchingStore::fail(requests, session_failure(), is_in_doubt);
     }
@@ -365,7 +383,7 @@ void Lane::for_each_group(Requests requests, std::function<void(Tables, Requests
     }
 }
 
-Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
+Batch Lane::begin_batch(Requests requests, StoredKeys const& keys, Locks locks, char const* first)
 {
     Batch batch(session_.server(), owner_, keys, types_);
     if (first != nullptr) {
@@ -375,15 +393,24 @@ Batch Lane::begin_batch(StoredKeys const& keys, Locks locks, char const* first)
     if (locks == Locks::expected) {
         batch.expect_locks();
     }
-    if (needs_guard() && server_->watch.queue_guard(session_.server(), types_)) {
-        batch.skip_result();
+    if (checks_ == Checks::none) {
+        return batch;
+    }
+    TableUses uses;
+    for_each_group(requests,
+                   [&](Tables tables, Requests group) { uses.add(tables, group, types_); });
+    if (context_.watch_log != nullptr && checks_ == Checks::guards_and_marks) {
+        server_->watch.queue_guards(batch, uses, marks_);
+    }
+    for (MarkedTable const& table : uses.written) {
+        marks_.queue(batch, table, server_->watch.writer_for(session_));
     }
     return batch;
 }
 
 void Lane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
 {
-    Batch batch = begin_batch(keys, locks);
+    Batch batch = begin_batch(requests, keys, locks);
     batch.add(tables_of(requests[0]), requests);
     batch.run();
 }
@@ -402,13 +429,12 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
         return others.size() < requests.size() ? execute(others, locks)
                                                : execute_halves(requests, Locks::expected);
     }
-    if (needs_guard() && DatabaseWatch::may_be_from_guard(error)) {
-        check_server();
-        check_watch();
-        // Without the guard, any further error is the requests' own.
-        has_just_checked_ = true;
+    if (checks_ == Checks::guards_and_marks && DatabaseWatch::may_be_from_guard(error)) {
+        check_after_failed_guard(requests);
+        // A damaged page must fail only the requests that need it, even if a mark is on it.
+        checks_ = error.is_damaged_page() ? Checks::none : Checks::marks;
         execute(requests, locks);
-        has_just_checked_ = false;
+        checks_ = Checks::guards_and_marks;
         return;
     }
     if (requests.size() > 1) {

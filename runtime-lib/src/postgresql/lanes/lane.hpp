@@ -47,9 +47,8 @@ struct LaneContext {
 /// Holds what the lanes to one server share. Any thread may use it.
 class RowServer {
 public:
-    RowServer(std::shared_ptr<SessionGroup> sessions, std::string store,
-              std::variant<Tables, DatabaseWatch::TablesOfKey> tables)
-        : group(std::move(sessions)), watch(std::move(store), std::move(tables))
+    RowServer(std::shared_ptr<SessionGroup> sessions, LaneContext const& context, Tables tables)
+        : group(std::move(sessions)), watch(context.store.name(), std::move(tables), context.owner)
     {}
 
     /// A session is in doubt from its loss until it has certainly ended, and the standbys have all
@@ -131,8 +130,10 @@ protected:
     void execute(Requests requests, Locks locks);
     /// Calls `visit` for each sequence of requests whose rows are in the same tables.
     void for_each_group(Requests requests, std::function<void(Tables, Requests)> const& visit);
-    /// Returns a batch that begins with `first`, if given, the lock timeout and the watch's guard.
-    Batch begin_batch(StoredKeys const& keys, Locks locks, char const* first = nullptr);
+    /// Returns a batch that begins with `first`, if given, the lock timeout, the watch's guards
+    /// and the marks of the tables that the requests write.
+    Batch begin_batch(Requests requests, StoredKeys const& keys, Locks locks,
+                      char const* first = nullptr);
     void queue_empty_write(Tables tables);
     /// Returns the owner number for which the session was opened.
     std::uint64_t owner() const { return owner_; }
@@ -144,12 +145,15 @@ protected:
     TypeTables types_; ///< The partitions that the present session has seen.
 
 private:
+    // After a check, a batch runs without the statements that may have failed it.
+    enum class Checks : std::uint8_t { guards_and_marks, marks, none };
+
     void run(Requests requests);
     void read_snapshot(Requests requests);
     void maintain_session();
     void reopen_session();
-    void check_watch();
-    bool needs_guard() const { return context_.watch_log != nullptr && !has_just_checked_; }
+    void check_watch(DatabaseWatch::Extent extent);
+    void check_after_failed_guard(Requests requests);
     void settle_doubts();
     Requests provide_tables(Requests requests);
     void execute_halves(Requests requests, Locks locks);
@@ -165,7 +169,8 @@ private:
     Duration next_check_;
     Duration next_attempt_;         // to open a session
     bool may_have_written_ = false; // in the present session
-    bool has_just_checked_ = false;
+    SessionMarks marks_;
+    Checks checks_ = Checks::guards_and_marks;
     bool has_reached_server_ = false; // with a check of the watch, before the present batch
     bool has_begun_snapshot_ = false;
     BatchQueue queue_;

@@ -55,7 +55,10 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         }
         context.owner = new_owner(first.server());
         Tables const tables = group->has_buckets ? Tables::catalog() : Tables::plain();
-        auto server = std::make_shared<RowServer>(group, context.store.name(), tables);
+        if (std::optional<PostgresError> const stale = find_stale_table(first.server(), {tables})) {
+            throw *stale;
+        }
+        auto server = std::make_shared<RowServer>(group, context, tables);
         lane.reset(new MainLane(context, std::move(server), tables));
         lane->session_.take_over(first);
         lane->encoding_ = lane->session_.server().announced("server_encoding");
@@ -108,7 +111,7 @@ void MainLane::on_reopened()
 void MainLane::check_server()
 {
     if (server_->group->has_buckets) {
-        verify_citus_server(session_, coordinator_group);
+        verify_citus_server(session_, coordinator_group, nullptr);
     } else if (has_citus_) {
         refuse_distributed_tables(session_.server());
     }
@@ -119,7 +122,7 @@ void MainLane::check_server()
 
 void MainLane::run_transaction(Requests requests, StoredKeys const& keys, Locks locks)
 {
-    Batch batch = begin_batch(keys, locks);
+    Batch batch = begin_batch(requests, keys, locks);
     if (needs_proof() && PrimaryProof::is_wanted_by(requests)) {
         PrimaryProof::queue(session_.server());
         batch.skip_result();

@@ -1,0 +1,76 @@
+// Tests the record of writes in a PostgreSQL store; see docs/internals/restores.md. The damage to
+// whole tables under a program is tested by tests/system/cluster/damaged_tables.py.
+
+#include <catch2.hpp>
+
+#include "postgresql_buckets.hpp"
+#include "store/writer_history.hpp"
+
+namespace write_marks_test {
+
+using Catch::Matchers::ContainsSubstring;
+using janus::StoreKey;
+using janus::StoreStatus;
+using postgresql_clients::Person;
+using namespace store_calls;
+
+TEST_CASE("a history shows how far each writer has got", "[store]")
+{
+    using janus::detail::count_reached_by;
+    using janus::detail::with_new_writer;
+    std::string history = with_new_writer(with_new_writer("", 0, 1), 100, 2);
+    CHECK(count_reached_by(1, history) == 100);
+    CHECK(count_reached_by(3, history) == 0);
+    for (std::uint64_t writer = 3; writer < 100; ++writer) {
+        history = with_new_writer(history, 100 + writer, writer);
+    }
+    CHECK(history.size() == janus::detail::max_writer_history_bytes);
+    CHECK(count_reached_by(98, history) == 199);
+    CHECK(count_reached_by(1, history) >= 100);
+    CHECK(count_reached_by(1, history) < 199);
+}
+
+TEST_CASE("processes reuse the marks of PostgreSQL, and only writes raise them", "[store]")
+{
+    PostgresqlServer const server;
+    Person admin(server.url());
+    std::uint64_t etag = 0;
+    StoreKey const key{"t", "k"};
+    for (int process = 0; process < 3; ++process) {
+        auto const store = server.open();
+        std::uint64_t const epoch = load(*store, key).row.epoch;
+        for (int write = 0; write < 100; ++write) {
+            REQUIRE(commit(*store, write_of(key, etag++, epoch, "a")).status == StoreStatus::done);
+            store->read(key, [](janus::LoadResult const&) {});
+        }
+    }
+    CHECK(admin.sql("SELECT count(*) FROM janus_writes") == 1);
+    CHECK(admin.sql("SELECT count FROM janus_writes") == 303);
+    CHECK(admin.sql("SELECT count(*) FROM janus_grains") == 2);
+
+    auto const store = server.open();
+    admin.sql("TRUNCATE janus_grains");
+    CHECK_THAT(load(*store, key).failure.text, ContainsSubstring("lacks writes"));
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("DELETE FROM janus_writes"));
+    admin.sql("DELETE FROM janus_writes WHERE type = 't'");
+    CHECK(load(*server.open(), key).status == StoreStatus::done);
+}
+
+TEST_CASE("a copy of the coordinator is refused, and so are missing buckets", "[store]")
+{
+    PostgresqlServer const coordinator;
+    pretend_to_be_citus(coordinator);
+    coordinator.open();
+    PostgresqlServer const copy(&coordinator);
+    CHECK_THROWS_WITH(copy.open(), ContainsSubstring("may be a copy of the coordinator"));
+
+    copy.tell("sql", "UPDATE pg_dist_node SET nodename = '" + copy.host() + "' WHERE groupid = 0");
+    copy.tell("sql", "UPDATE pg_dist_placement SET groupid = 1");
+    coordinator.tell("sql", "UPDATE pg_dist_local_group SET groupid = 1");
+    CHECK_THROWS_WITH(copy.open(), ContainsSubstring("it belongs to the coordinator"));
+
+    copy.tell("sql", "DELETE FROM janus_buckets WHERE shard = 3");
+    CHECK_THROWS_WITH(copy.open(), ContainsSubstring("janus_buckets does not have"));
+}
+
+} // namespace write_marks_test
