@@ -56,13 +56,14 @@ void WorkerLane::on_opened()
     check_server();
     std::set<Tables> own;
     for (ShardMap::Shard const& shard : map_->shards) {
-        if (shard.group == group_ && !has_tried_) {
+        if (shard.group == group_ && !has_found_tables_whole_) {
             own.insert(Tables::of_bucket(shard.bucket));
         }
     }
     if (std::optional<PostgresError> const stale = find_stale_table(session_.server(), own)) {
         throw *stale;
     }
+    has_found_tables_whole_ = true;
 }
 
 PostgresError WorkerLane::explain(PostgresError const& error)

@@ -45,6 +45,7 @@ private:
     std::uint64_t move_count_ = 0;
     bool has_standby_ = false;
     bool has_tried_ = false;
+    bool has_found_tables_whole_ = false;
     std::optional<PostgresError> first_error_;
 };
 
