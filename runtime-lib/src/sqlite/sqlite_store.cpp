@@ -183,7 +183,7 @@ void SqliteStore::begin(Requests requests)
         }
     }
     tables_.refresh();
-    if (std::string const loss = watch_ ? file_.progress().find_new_loss() : ""; !loss.empty()) {
+    if (std::string const loss = watch_ ? file_.find_new_loss(!is_read_only) : ""; !loss.empty()) {
         exit_for_replaced_store(*watch_log_, watched_path_, loss);
     }
     changes_at_begin_ = file_.connection().total_changes();

@@ -42,6 +42,11 @@ public:
     std::int64_t process_id(std::int64_t number);
     // Only a file that is not read-only has a `StoreProgress`.
     StoreProgress& progress() { return progress_.value(); }
+    // Calls `StoreProgress::find_new_loss`.
+    std::string find_new_loss(bool writes)
+    {
+        return progress().find_new_loss(writes ? &lock_.value() : nullptr);
+    }
     // Records outside the file that the writes of this transaction are about to be acknowledged.
     void acknowledge(ProgressMark mark);
 

@@ -1,6 +1,7 @@
 #include "sqlite/store_progress.hpp"
 
 #include <algorithm>
+#include <system_error>
 #include <utility>
 
 #include <boost/endian/conversion.hpp>
@@ -167,12 +168,20 @@ std::string StoreProgress::find_stale_part()
 }
 
 // If the count has risen, another process has made the same checks before its commit.
-std::string StoreProgress::find_new_loss()
+std::string StoreProgress::find_new_loss(ProcessLock const* lock_file)
 {
-    if (data_version() == known_data_version_) {
+    bool const lacks_marks = lock_file != nullptr && !has_compared_marks_;
+    if (data_version() == known_data_version_ && !lacks_marks) {
         return {};
     }
-    std::string loss = find_loss(std::span(&known_, 1));
+    std::vector<ProgressMark> marks;
+    try {
+        marks = lock_file != nullptr ? read_marks(*lock_file) : marks;
+    } catch (std::system_error const& error) {
+        throw SqliteError(SQLITE_IOERR, "cannot read the lock file", error.code().value());
+    }
+    marks.push_back(known_);
+    std::string loss = find_loss(marks);
     if (loss.empty() && count_reached_by(writer_, read_history()) < written_) {
         loss = "it lacks writes that it had confirmed";
     }
@@ -180,6 +189,7 @@ std::string StoreProgress::find_new_loss()
         ProgressMark const before = std::exchange(known_, read().value().mark);
         loss = before.transactions == known_.transactions ? find_stale_table() : "";
         known_data_version_ = data_version();
+        has_compared_marks_ = lock_file != nullptr;
     }
     return loss;
 }

@@ -41,8 +41,9 @@ public:
     std::string find_stale_part();
     /// Returns what the store has lost since this connection's last transaction, or an empty
     /// string. Call it after the first read of a transaction. It runs no statement unless another
-    /// connection has committed since.
-    std::string find_new_loss();
+    /// connection has committed since. A transaction that writes must pass the lock file, because
+    /// its count would otherwise hide the loss of another process's writes.
+    std::string find_new_loss(ProcessLock const* lock_file);
 
     /// Records that the table of the write's type has this write. The last call for a type counts.
     void note_last_write(StoreWrite const& write);
@@ -81,6 +82,7 @@ private:
     ProgressMark known_;              // the last transaction that this connection has seen
     ProgressMark pending_;            // of the open transaction
     unsigned known_data_version_ = 0; // as of `known_`
+    bool has_compared_marks_ = true;  // with `known_`
 };
 
 } // namespace janus::detail
