@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "cluster_view.hpp"
-#include "seams/real_world.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::tool {
@@ -136,7 +135,7 @@ int evict_node(Command const& command)
                 command.words[0]));
         }
         view.membership.remove(id, detail::Member::dead, "operator",
-                               detail::RealClock().wall_nanoseconds() / 1'000'000);
+                               command.store.clock().wall_time().millis());
     });
 }
 
@@ -150,7 +149,7 @@ int reset_cluster(Command const& command)
         if (!view || view->view != 0) {
             require_no_heartbeats(command.store); // also reports a damaged table
         }
-        view.value().evict_all(detail::RealClock().wall_nanoseconds() / 1'000'000);
+        view.value().evict_all(command.store.clock().wall_time().millis());
         view->settings.timeline = std::max<std::uint64_t>(table.timeline, 1);
         detail::TableRequest const request{
             .document = view->document(), .version = table.version, .timeline = table.timeline};

@@ -69,6 +69,9 @@ std::set<std::string> kept_out(detail::MembershipView const& membership)
 std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
 {
     std::vector<std::string> found = store.find_lock_holders();
+    if (std::string const warning = store.clock().warning(); !warning.empty()) {
+        found.push_back("where this command runs, " + warning);
+    }
     for (std::string const& name : kept_out(view.membership)) {
         found.push_back(
             fmt::format("node '{}' could not join. Check its --tls and --advertise", name));

@@ -25,7 +25,7 @@ int manage_dead_letters(Command const& command);
 // Gives a restored row the posts, marks and stored replies of the row that it replaces.
 void carry_over_posts(StoreRow const& replaced, StoreRow& restored);
 // Reduces an intact row to its posts and marks, which `rm` must keep. Returns false if it has none.
-bool keep_only_posts(StoreRow& row);
+bool keep_only_posts(StoreRow& row, Timestamp now);
 /// Returns whether a folded row has replies to calls with a key, which `keep_only_posts` removes.
 bool has_stored_replies(StoreRow const& row);
 /// Returns whether the purge has work in a folded row, now or later.

@@ -17,7 +17,6 @@
 #include "parts/workflows/workflow_json.hpp"
 #include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
-#include "seams/real_world.hpp"
 #include "workflow_diff.hpp"
 
 namespace janus::tool {
@@ -230,7 +229,7 @@ int set(Command const& command)
             row.layout = detail::merge_layouts(types.fields, *stored).encoded(types.enum_cases);
         }
     }
-    row.stored_at = detail::RealClock().wall_nanoseconds() / 1'000'000;
+    row.stored_at = command.store.clock().wall_time().millis();
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }
@@ -248,7 +247,7 @@ int remove(Command const& command)
     if (!is_damaged && !has_stored_replies(row)) {
         row = with_state(std::move(row));
     }
-    row.has_state = !is_damaged && keep_only_posts(row);
+    row.has_state = !is_damaged && keep_only_posts(row, command.store.clock().wall_time());
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }

@@ -108,6 +108,13 @@ OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
     if (StoreDiagnosis* const diagnosis = store_->features().diagnosis) {
         diagnosis->set_log(log);
     }
+    static detail::RealClock machine_clock;
+    clock_ = std::make_unique<detail::NodeClock>(machine_clock, log);
+    store_->watch_clock(*clock_);
+    if (std::string const problem = clock_->start_problem();
+        !problem.empty() && access != Access::read) {
+        throw Problem(problem);
+    }
     load_schemas();
 }
 

@@ -8,6 +8,7 @@
 #include <janus/store.hpp>
 
 #include "schema/schema.hpp"
+#include "seams/node_clock.hpp"
 #include "store/member_table.hpp"
 #include "store/store_engine.hpp"
 
@@ -56,6 +57,9 @@ public:
     /// Calls `StoreEngine::export_rows`. Use it only after `find_damage` has found some.
     void scan(detail::RowVisitor const& visit) const;
 
+    /// Returns the clock from which a command takes every time that it writes.
+    detail::NodeClock& clock() { return *clock_; }
+
     // Returns the store itself, for a row that is not owned in the way of a grain.
     Store& engine() { return *store_; }
 
@@ -77,6 +81,7 @@ private:
     void take_from_owners(Keys keys, Purpose purpose);
 
     std::string where_;
+    std::unique_ptr<detail::NodeClock> clock_;
     std::unique_ptr<Store> store_;
     std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first

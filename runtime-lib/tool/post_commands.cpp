@@ -15,7 +15,6 @@
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_replies.hpp"
-#include "seams/real_world.hpp"
 #include "workflow_repair.hpp"
 
 namespace janus::tool {
@@ -169,7 +168,7 @@ int manage_dead_letters(Command const& command)
     return change_post(command, &StoredPosts::dead_letters,
                        [&](StoredPosts& posts, PostNumber, StoredPost const& post) {
                            detail::PostState state(posts);
-                           state.add_again(post, detail::RealClock().wall_time());
+                           state.add_again(post, command.store.clock().wall_time());
                            posts = state.stored();
                        });
 }
@@ -198,10 +197,10 @@ bool needs_purge(StoreRow const& row)
            (posts.is_some() && posts->has_outcomes());
 }
 
-bool keep_only_posts(StoreRow& row)
+bool keep_only_posts(StoreRow& row, Timestamp now)
 {
     Option<StoredPosts> posts = posts_in(row);
-    dismiss_joiners(row, posts);
+    dismiss_joiners(row, posts, now);
     if (posts.is_some()) {
         row.bytes = detail::encode_posts(*posts);
         row.next_reminder = posts->recover_at;

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "quarantine/attempt_ledger.hpp"
-#include "seams/real_world.hpp"
 
 namespace janus::tool {
 
@@ -20,11 +19,6 @@ using detail::WorkKind;
 
 // Nodes that recover a backlog write the ledger all the time.
 constexpr int max_ledger_conflicts = 1'000;
-
-std::int64_t ledger_time()
-{
-    return nanoseconds(detail::RealClock().wall_nanoseconds()).millis();
-}
 
 void list_quarantined(Command const& command)
 {
@@ -39,7 +33,7 @@ void list_quarantined(Command const& command)
     }
 }
 
-void end_quarantine(detail::AttemptLedger& ledger, std::string const& id, bool drops)
+void end_quarantine(detail::AttemptLedger& ledger, std::string const& id, bool drops, Timestamp now)
 {
     auto const entry = std::ranges::find_if(ledger, [&](LedgerEntry const& one) {
         return one.state == LedgerEntry::quarantined && one.id() == id;
@@ -55,7 +49,7 @@ void end_quarantine(detail::AttemptLedger& ledger, std::string const& id, bool d
     }
     if (kind == WorkKind::reminder && drops) {
         entry->state = LedgerEntry::dropped;
-        entry->at = ledger_time();
+        entry->at = now.millis();
     } else {
         ledger.erase(entry);
     }
@@ -76,9 +70,10 @@ int manage_quarantine(Command const& command)
     for (int conflicts = 0; conflicts < max_ledger_conflicts; ++conflicts) {
         StoreRow const row = command.store.read(detail::ledger_key());
         detail::AttemptLedger ledger = detail::ledger_in(row);
-        end_quarantine(ledger, command.words[1], action == "drop");
+        Timestamp const now = command.store.clock().wall_time();
+        end_quarantine(ledger, command.words[1], action == "drop", now);
         auto const written = std::make_shared<std::promise<CommitResult>>();
-        detail::replace_ledger(command.store.engine(), row, ledger, ledger_time(),
+        detail::replace_ledger(command.store.engine(), row, ledger, now.millis(),
                                [written](CommitResult const& done) { written->set_value(done); });
         CommitResult const result = written->get_future().get();
         if (result.status != StoreStatus::conflict) {

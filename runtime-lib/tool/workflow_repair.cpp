@@ -7,7 +7,6 @@
 #include "delivery/post_state.hpp"
 #include "parts/workflows/join_notice.hpp"
 #include "parts/workflows/stored_workflow.hpp"
-#include "seams/real_world.hpp"
 
 namespace janus::tool {
 
@@ -65,12 +64,11 @@ void carry_over_joiners(StoreRow const& replaced, StoreRow& restored)
     }
 }
 
-void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts)
+void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts, Timestamp now)
 {
     for (auto const joiners = workflow_in(removed).joiners; auto const& [parent, step] : joiners) {
         detail::PostState state(posts.unwrap_or(detail::StoredPosts()));
-        state.add(detail::JoinNotice::of_removed_child(parent, step),
-                  detail::RealClock().wall_time());
+        state.add(detail::JoinNotice::of_removed_child(parent, step), now);
         posts = state.stored();
     }
 }

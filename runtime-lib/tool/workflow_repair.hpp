@@ -15,6 +15,6 @@ void require_restorable_step(StoreRow const& present, StoreRow const& dumped);
 /// Gives a restored row the parents that wait for the row that it replaces.
 void carry_over_joiners(StoreRow const& replaced, StoreRow& restored);
 /// Adds the posts that fail the `step.join` of each parent that waits for a row that is removed.
-void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts);
+void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts, Timestamp now);
 
 } // namespace janus::tool

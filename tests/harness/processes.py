@@ -54,6 +54,13 @@ def shifted_clock(shift):
     return {"LD_PRELOAD": libraries[0], "FAKETIME": shift, "FAKETIME_DONT_FAKE_MONOTONIC": 1}
 
 
+def settable_clock(file):
+    """Like `shifted_clock`, but the program reads the offset from the file whenever it needs it."""
+    variables = shifted_clock("")
+    del variables["FAKETIME"]
+    return {**variables, "FAKETIME_TIMESTAMP_FILE": Path(file).absolute(), "FAKETIME_NO_CACHE": 1}
+
+
 def attempt(*command, input="", env=None):
     """Runs a command that may fail, and returns its `CompletedProcess`."""
     options = _options(command, env)

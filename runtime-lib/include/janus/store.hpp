@@ -18,6 +18,7 @@ class Log;
 
 namespace detail {
 class MemberTable;
+class NodeClock;
 class RestoreMarking;
 class StorePurging;
 struct ViewRequest;
@@ -323,6 +324,9 @@ public:
     /// Opens the table of cluster members. It has its own connection, so that commits cannot delay
     /// heartbeats. Throws StoreError.
     virtual std::unique_ptr<detail::MemberTable> open_members() = 0;
+    /// Tells `clock` what the store knows about the time, now and then about once a second. Call it
+    /// once, before any request. `clock` must outlive the store.
+    virtual void watch_clock(detail::NodeClock& /* clock */) {}
     /// Returns what the store offers beyond rows. The result never changes.
     virtual StoreFeatures features() { return {}; }
 };

@@ -110,6 +110,8 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
 {
     runtime.get<GrainMetrics>().oldest_post.update(runtime.clock().wall_time());
+    runtime.get<GrainMetrics>().clock_difference.set(
+        static_cast<double>(runtime.clock().difference().millis()) / 1e3);
     std::vector<MetricValues> all = runtime.metrics.values();
     append_mailbox_metrics(all, runtime);
     append_process_metrics(all, runtime);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "postgresql/server_clock.hpp"
 #include "store/replaced_store.hpp"
 
 namespace janus::detail {
@@ -106,6 +107,7 @@ try {
 KnownWrites::Loss DatabaseWatch::compare(Pipeline& server, Log& log,
                                          std::vector<WriteMark> const& marks)
 {
+    Duration const asked_at = time_since_boot();
     if (marks.empty()) {
         server.queue(("SELECT " + store_status_sql(tables_)).c_str());
     }
@@ -118,6 +120,9 @@ KnownWrites::Loss DatabaseWatch::compare(Pipeline& server, Log& log,
     }
     std::vector<Pipeline::Rows> const results = server.run();
     is_restore_unfinished_ = results.back().number(1) != 0;
+    if (NodeClock* const clock = clock_) {
+        clock->compare(clock_reading_of(results.back().number(2), asked_at));
+    }
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {
         exit_for_replaced_store(log, store_, "its tables were created again");

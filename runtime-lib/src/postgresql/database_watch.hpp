@@ -9,6 +9,7 @@
 
 #include "postgresql/connection/session.hpp"
 #include "postgresql/known_writes.hpp"
+#include "seams/node_clock.hpp"
 
 namespace janus::detail {
 
@@ -28,6 +29,8 @@ public:
     /// `writes_back` says that a cluster repairs what a failover loses. Throws PostgresError.
     void check(Session& session, Log& log, bool writes_back, Extent extent);
     bool is_check_due();
+    /// Makes each check pass the server's time to `clock`.
+    void report_time_to(NodeClock& clock) { clock_ = &clock; }
     /// Returns whether the last check has found the mark of an unfinished restore.
     bool is_restore_unfinished() const { return is_restore_unfinished_; }
     /// Queues statements that fail the batch if the database needs a `check`. It leaves out what
@@ -47,6 +50,7 @@ private:
     Tables const tables_;
     std::uint64_t const writer_;
     std::atomic<bool> is_restore_unfinished_{false};
+    std::atomic<NodeClock*> clock_{nullptr};
     Lock lock_; // is held during a check, so that no write is noted after the marks were read
     KnownWrites writes_;
     std::uint64_t table_ = 0;    // the object id of `janus_grains`, or 0 before the first check

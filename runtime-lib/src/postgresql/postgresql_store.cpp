@@ -202,6 +202,7 @@ public:
         throw StoreError(log_line_for(group_->finder.url(), error));
     }
     void exit_when_replaced(Log& log) override { context_.watch_log = &log; }
+    void watch_clock(NodeClock& clock) override { main_->watch_clock(clock); }
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:

@@ -1,5 +1,6 @@
 #include "sqlite/process_lock.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <system_error>
 
@@ -9,6 +10,13 @@
 #include "platform/platform.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// Every note is padded to this size, so that one write replaces it completely.
+constexpr std::size_t lock_note_size = 128;
+
+} // namespace
 
 ProcessLock::ProcessLock(std::string const& path)
     : fd_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666))
@@ -53,6 +61,21 @@ bool ProcessLock::try_write(std::size_t offset, std::string_view bytes)
 {
     return ::pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset)) ==
            static_cast<ssize_t>(bytes.size());
+}
+
+std::string ProcessLock::read_note() const
+{
+    std::string note(lock_note_size, ' ');
+    note.resize(
+        static_cast<std::size_t>(std::max<ssize_t>(::pread(fd_, note.data(), note.size(), 0), 0)));
+    return note;
+}
+
+void ProcessLock::write_note(std::string note)
+{
+    note.resize(lock_note_size - 1, ' ');
+    note += '\n';
+    [[maybe_unused]] ssize_t const written = ::pwrite(fd_, note.data(), note.size(), 0);
 }
 
 } // namespace janus::detail

@@ -8,6 +8,7 @@
 
 #include <sqlite3.h>
 
+#include "seams/node_clock.hpp"
 #include "sqlite/error_text.hpp"
 #include "sqlite/gathered_writes.hpp"
 #include "sqlite/stored_types.hpp"
@@ -39,6 +40,13 @@ SqliteStore::~SqliteStore()
         watch_alarm_->stop();
     }
     queue_.stop();
+}
+
+void SqliteStore::watch_clock(NodeClock& clock)
+{
+    if (clock.is_real() && !file_.is_read_only()) {
+        clock.begin_alone(clock_record_.emplace(file_.lock_file()).jump());
+    }
 }
 
 // A database that SQLite keeps in memory has no file to watch.

@@ -2,6 +2,7 @@
 // SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 
 #include "seams/threads.hpp"
+#include "sqlite/clock_record.hpp"
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/restore_watch.hpp"
 #include "sqlite/row_purging.hpp"
@@ -30,6 +31,7 @@ public:
     void renew_owner() override { file_.renew_number(); }
     void read_from_snapshot() override { wants_snapshot_ = true; }
     void exit_when_replaced(Log& log) override;
+    void watch_clock(NodeClock& clock) override;
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
@@ -52,6 +54,7 @@ private:
     RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_, tables_); }
 
     StoreFile file_;
+    std::optional<ClockRecord> clock_record_;
     RowTables tables_{file_.connection()};
     GrainRows rows_;
     std::optional<RowPurging> purging_;

@@ -32,6 +32,8 @@ public:
     StoreFile(std::string const& path, Mode mode);
 
     bool is_read_only() const { return !lock_; }
+    // The file must not be read-only.
+    ProcessLock& lock_file() { return lock_.value(); }
     SqliteConnection& connection() { return connection_; }
     // Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }

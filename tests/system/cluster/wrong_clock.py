@@ -1,18 +1,110 @@
-"""Schedules that have fired while the clock was far ahead continue once they are set again."""
+"""Runs programs and commands while the clock of their machine or of the server is far off."""
 
 import re
 import time
 from pathlib import Path
 
-from nodes import configure
-from processes import Process, expect, run, shifted_clock
+from nodes import ANY_PORT, Node, configure, fetch
+from postgresql import Server
+from processes import (
+    attempt,
+    await_output,
+    expect,
+    expect_equal,
+    expect_output,
+    run,
+    settable_clock,
+    shifted_clock,
+    wait_until,
+)
 
-configure(store="jobs.db")
-program = run("janusc", "run", "--no-run", Path(__file__).with_suffix(".jan"))
-for shift in "+30d", "+0":
-    process = Process([program], "jobs.log", env=shifted_clock(shift))
-    process.await_log("it has fired")
-    process.expect_exit()
-state = run("janusc", "state", "get", "wrong_clock.Job")
-due_times = [int(digits) / 1000 for digits in re.findall(r"\b\d{13}\b", state)]
-expect(len(due_times) == 2 and max(due_times) < time.time() + 7200, state)
+PROGRAM = run("janusc", "run", "--no-run", Path(__file__).with_suffix(".jan"))
+MEMBER = "--cluster", "shop", "--listen", ANY_PORT, "--admin", ANY_PORT
+DOCTOR = "janusc", "cluster", "doctor"
+JUMPS = {"+400d": "400 days ahead of", "-400d": "400 days behind"}
+
+
+def set_clock(name, shift):
+    """Replaces the file at once, because libfaketime may read it at any moment."""
+    Path("next.clock").write_text(shift)
+    Path("next.clock").replace(f"{name}.clock")
+
+
+def start(name, *options):
+    set_clock(name, "+0")
+    return Node(name, PROGRAM, *options, env=settable_clock(f"{name}.clock"), reads_input=True)
+
+
+def add(node, key):
+    """Returns the number of items after a call, which has no effect if its key is known."""
+    pattern = rf"^after the call {key}: (\d+)"
+    replies = len(node.logged(pattern))
+    node.send(key)
+    node.await_end_or(lambda: len(node.logged(pattern)) > replies, "the call has a reply")
+    return int(node.logged(pattern)[replies])
+
+
+def jumps_with_sqlite():
+    """Each jump is logged. Schedules that have fired too early continue once they are set again."""
+    configure(store="jobs.db")
+    expect("clock" not in expect_output("", PROGRAM), "a new store reports a jump")
+    for shift, jump in ("+30d", "forwards"), ("+0", "backwards"):
+        output = expect_output("it has fired", PROGRAM, input="fire\n", env=shifted_clock(shift))
+        if jump == "backwards" or Path("/proc/sys/kernel/random/boot_id").exists():
+            expect(f"jumped {jump} by 30 days since the store was last used" in output, output)
+    state = run("janusc", "state", "get", "wrong_clock.Job")
+    due_times = [int(digits) / 1000 for digits in re.findall(r"\b\d{13}\b", state)]
+    expect(len(due_times) == 2 and max(due_times) < time.time() + 7200, state)
+
+    alone = start("alone")
+    expect_equal(add(alone, "first"), 1)
+    set_clock("alone", "-3h")
+    expect_equal(add(alone, "second"), 2)
+    alone.await_log("the machine's clock has jumped backwards by 3 hours. ")
+    alone.crash()
+
+
+def wrong_clock_at_start():
+    expect_output("first: 1 items", PROGRAM, input="first\n")
+    for shift, text in JUMPS.items():
+        clock = shifted_clock(shift)
+        for command in [PROGRAM], [PROGRAM, *MEMBER], ["janusc", "state", "rm", "wrong_clock.Cart"]:
+            done = attempt(*command, input="lost\n", env=clock)
+            expect(done.returncode != 0 and text in done.stderr, done.stderr)
+        expect_output("items", "janusc", "state", "get", "wrong_clock.Cart", env=clock)
+
+
+def jumps_with_postgresql():
+    """The cart keeps its items and its keys, also for a node that runs later."""
+    items = 1
+    for name, options in ("single", ()), ("member", MEMBER):
+        node = start(name, *options)
+        expect_equal(add(node, "first"), 1)
+        for machine, shift, text in (name, "+400d", "ahead of"), ("server", "+300d", "behind"):
+            set_clock(machine, shift)
+            node.await_log(f"clock is {shift[1:-1]} days {text} the database server's")
+            items += 1
+            expect_equal((add(node, "first"), add(node, f"key{items}")), (1, items))
+            if options:
+                await_output(f"node 'member': the machine's clock is {shift[1:-1]}", *DOCTOR)
+                metrics = fetch(node.admin_url() + "/metrics")
+                difference = re.search(r"^janus_clock_difference_seconds (\S+)", metrics, re.M)
+                expect_equal(abs(round(float(difference[1]) / 86400)), int(shift[1:-1]))
+            set_clock(machine, "+0")
+        set_clock(name, "-400d")
+        node.await_log("400 days behind")
+        items += 1
+        expect_equal(add(node, f"key{items}"), items)
+        set_clock(name, "+0")
+        wait_until(lambda: node.logged("400 days behind(?s:.*)agree again"), "the clocks agree")
+        node.drain()
+    expect_output(f"last: {items + 1} items", PROGRAM, input="last\n")
+    expect_output("where this command runs", *DOCTOR, code=1, env=shifted_clock("+1h"))
+
+
+jumps_with_sqlite()
+set_clock("server", "+0")
+variables = [f"{name}={value}" for name, value in settable_clock("server.clock").items()]
+configure(store=Server().create().start(variables).url())
+wrong_clock_at_start()
+jumps_with_postgresql()

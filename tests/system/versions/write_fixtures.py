@@ -1,6 +1,6 @@
 """Writes the stores that fixtures.py loads. It is not a test; see docs/internals/testing.md.
 
-libfaketime sets the clock back, so that the rows are in the past of every machine.
+libfaketime sets the clocks back, so that the rows are in the past of every machine.
 """
 
 import re
@@ -27,7 +27,7 @@ def dump(store):
 
 program = build()
 for engine in "sqlite", "postgresql":
-    written = Store(engine)
+    written = Store(engine, clock=PAST)
     run(program, "first", "report", env=PAST)
     run(program, "closed", "remind", "second", "remains", env=PAST)
     written.fixture.write_text(dump(written))

@@ -226,6 +226,9 @@ NodeReport ClusterMember::report()
     for (std::string const& warning : runtime_.get<CertificateMonitor>().warnings()) {
         report.warnings.push(String(warning));
     }
+    if (std::string const warning = runtime_.clock().warning(); !warning.empty()) {
+        report.warnings.push(String(warning));
+    }
     return report;
 }
 

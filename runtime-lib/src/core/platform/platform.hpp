@@ -121,6 +121,8 @@ void stop_listening(int socket) noexcept;
 /// Returns a string that is equal for processes that share a boot and a network namespace, or the
 /// empty string if that is unknown.
 std::string network_identity();
+/// Returns a word that changes when the machine restarts, or an empty string if there is none.
+std::string boot_identity();
 /// Returns which of `ssd`, `gpu`, `storage_nvme` and `network_infiniband` this machine has, or
 /// nothing if that cannot be detected.
 std::optional<std::set<std::string>> found_capabilities();

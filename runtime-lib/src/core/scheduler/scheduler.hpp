@@ -23,6 +23,7 @@
 #include "seams/busy_poll.hpp"
 #include "seams/limited_warnings.hpp"
 #include "seams/lock.hpp"
+#include "seams/node_clock.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
 
@@ -129,7 +130,7 @@ public:
     std::int64_t next_timer() noexcept;
     void for_each_timer(std::function<void(WheelEntry const&)> const& visit);
 
-    Clock& clock() noexcept { return *clock_; }
+    NodeClock& clock() noexcept { return node_clock_; }
     Log& log() noexcept { return *log_; }
     Executor* executor() noexcept { return executor_; }
     // Returns how long a stopping actor may take to drain its mailbox, and again to run on_stop.
@@ -181,6 +182,7 @@ private:
     RealClock real_clock_;
     Clock* clock_;
     Log* log_;
+    NodeClock node_clock_{*clock_, *log_};
     LimitedWarnings warnings_;
     Executor* executor_;
     std::int64_t started_;

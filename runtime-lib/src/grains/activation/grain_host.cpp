@@ -15,6 +15,7 @@
 #include "activation/types/unread_state.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
 #include "message/program_types.hpp"
@@ -53,6 +54,17 @@ bool try_close(Cell& cell)
         return false;
     }
     return true;
+}
+
+// Throws StoreError if the node cannot know the time.
+void compare_clocks(Store& store, Runtime& runtime)
+{
+    if (!runtime.should_inject(bugs::trusts_machine_clock)) {
+        store.watch_clock(runtime.clock());
+    }
+    if (std::string const problem = runtime.clock().start_problem(); !problem.empty()) {
+        throw StoreError(problem);
+    }
 }
 
 } // namespace
@@ -274,6 +286,7 @@ Store& GrainHost::store()
         auto const& [where, program] = store_name_;
         std::unique_ptr<Store> opened =
             stores_ != nullptr ? stores_->open(where, program) : open_store(where, program);
+        compare_clocks(*opened, runtime_);
         StoreFeatures const features = opened->features();
         if (std::ranges::any_of(types(), &GrainType::exposed)) {
             if (features.views == nullptr) {

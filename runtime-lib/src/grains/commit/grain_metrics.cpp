@@ -31,7 +31,9 @@ GrainMetrics::GrainMetrics(MetricFamily::Registry& registry)
                     {MetricLabel{"reason", {"copies_lost", "unreadable"}}}),
       purged_rows(registry, "janus_purged_rows_total",
                   "Rows that the purge has deleted, or from which it has removed a part.",
-                  {MetricLabel{"action", {"deleted", "trimmed"}}})
+                  {MetricLabel{"action", {"deleted", "trimmed"}}}),
+      clock_difference(registry, "janus_clock_difference_seconds",
+                       "How far the machine's clock is ahead of the database server's clock.")
 {}
 
 } // namespace janus::detail

@@ -21,6 +21,7 @@ struct GrainMetrics {
     AgeMetric oldest_post;          ///< by the wall clock
     CounterMetric<1> sessions_lost; ///< by reason
     CounterMetric<1> purged_rows;   ///< by action
+    GaugeMetric<0> clock_difference;
 };
 
 } // namespace janus::detail

@@ -41,6 +41,7 @@ public:
     bool is_shared() const override { return store_->is_shared(); }
     std::uint64_t owner() const override { return store_->owner(); }
     void renew_owner() override { store_->renew_owner(); }
+    void watch_clock(NodeClock& clock) override { store_->watch_clock(clock); }
     StoreFeatures features() override { return store_->features(); }
     std::unique_ptr<MemberTable> open_members() override { return store_->open_members(); }
 

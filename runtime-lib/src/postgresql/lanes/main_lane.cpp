@@ -5,6 +5,7 @@
 #include "postgresql/citus/citus_schema.hpp"
 #include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
+#include "postgresql/server_clock.hpp"
 
 namespace janus::detail {
 
@@ -63,6 +64,7 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         lane->session_.take_over(first);
         lane->encoding_ = lane->session_.server().announced("server_encoding");
         lane->access_at_start_ = lane->session_.access();
+        lane->clock_at_start_ = read_server_clock(lane->session_.server());
         lane->begin_session();
         return lane;
     } catch (PostgresError const& error) {
@@ -80,6 +82,14 @@ MainLane::~MainLane()
             session_.server().run();
         }
     } catch (PostgresError const&) { // the lock has ended with the session
+    }
+}
+
+void MainLane::watch_clock(NodeClock& clock)
+{
+    if (clock.is_real()) {
+        clock.begin_with(clock_at_start_);
+        server_->watch.report_time_to(clock);
     }
 }
 

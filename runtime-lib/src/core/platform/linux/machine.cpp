@@ -23,11 +23,16 @@ std::string first_word_of(std::filesystem::path const& file)
 
 } // namespace
 
+std::string boot_identity()
+{
+    return first_word_of("/proc/sys/kernel/random/boot_id");
+}
+
 std::string network_identity()
 {
     std::error_code error;
     std::string const space = std::filesystem::read_symlink("/proc/self/ns/net", error);
-    std::string const boot = first_word_of("/proc/sys/kernel/random/boot_id");
+    std::string const boot = boot_identity();
     return error || boot.empty() ? "" : boot + ' ' + space;
 }
 

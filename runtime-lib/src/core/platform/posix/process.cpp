@@ -50,6 +50,11 @@ std::optional<std::size_t> open_descriptor_count()
     return std::nullopt;
 }
 
+std::string boot_identity()
+{
+    return "";
+}
+
 std::string network_identity()
 {
     return "";

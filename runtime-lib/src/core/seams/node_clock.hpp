@@ -1,0 +1,79 @@
+#pragma once
+// NodeClock is the only source of wall time for a node. Once the store's server provides a second
+// clock, the node counts its time on the monotonic clock, and follows a jump of the machine's clock
+// only if the server's clock confirms the jump. One wrong clock therefore changes nothing. See
+// docs/internals/time.md. Any thread may use it.
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+
+#include <janus/seams.hpp>
+
+#include "seams/lock.hpp"
+
+namespace janus::detail {
+
+/// Two clocks that differ by more than this cannot both be right.
+inline constexpr Duration max_clock_difference = seconds(10);
+
+/// A time that the server's clock has shown between two instants of the monotonic clock.
+struct ClockReading {
+    Duration asked_at;
+    Timestamp time;
+    Duration replied_at;
+};
+
+class NodeClock final : public Clock {
+public:
+    /// Shows the time of the machine, until one of the two `begin` functions is called.
+    NodeClock(Clock& machine, Log& log) : machine_(machine), log_(log) {}
+
+    std::int64_t boot_nanoseconds() noexcept override { return machine_.boot_nanoseconds(); }
+    std::int64_t coarse_nanoseconds() noexcept override { return machine_.coarse_nanoseconds(); }
+    std::int64_t coarse_error() const noexcept override { return machine_.coarse_error(); }
+    std::int64_t wall_nanoseconds() noexcept override;
+
+    /// Returns false if a test has replaced the machine's clock, which no database then shares.
+    bool is_real() const;
+    /// Keeps following the machine's clock, because there is no other, but logs each jump.
+    /// `earlier_jump` is how far that clock has jumped since the store was last used, if at all.
+    void begin_alone(Duration earlier_jump);
+    /// Makes the first comparison with the server's clock. Call `start_problem` afterwards.
+    void begin_with(ClockReading first);
+    /// Makes a later comparison, and logs when a difference appears or ends.
+    void compare(ClockReading reading);
+
+    /// Returns a reason and a hint if the first comparison has left the time unknown, or an empty
+    /// string. A process that does not know the time must not write to the store.
+    std::string start_problem();
+    /// Describes the present difference between the clocks. It is empty if they agree.
+    std::string warning();
+    /// Returns how far the machine's clock was ahead of the server's at the last comparison.
+    Duration difference();
+
+private:
+    enum class Mode : std::uint8_t { follows, logs_jumps, steady };
+
+    void log_jump() noexcept;
+    void report(Duration difference, bool has_machine_jumped);
+
+    Clock& machine_;
+    Log& log_;
+    std::atomic<Mode> mode_{Mode::follows};
+    std::atomic<std::int64_t> boot_time_{0}; // see `wall_nanoseconds_at_boot`
+    Lock lock_;
+    Duration difference_;
+    Duration reported_difference_;
+    std::string start_problem_;
+    std::string warning_;
+};
+
+/// Returns when the monotonic clock showed zero, in nanoseconds since 1970. The result changes only
+/// when the wall clock jumps.
+std::int64_t wall_nanoseconds_at_boot(Clock& clock) noexcept;
+
+/// Returns `later - earlier` for two times in nanoseconds, limited to what a Duration can hold.
+Duration clock_difference(std::int64_t later, std::int64_t earlier) noexcept;
+
+} // namespace janus::detail
