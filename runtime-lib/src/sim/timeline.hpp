@@ -24,6 +24,8 @@ public:
     explicit Timeline(ManualClock& clock) : clock_(clock) {}
 
     std::int64_t now() const noexcept { return clock_.boot_nanoseconds(); }
+    /// Returns the true time of day.
+    Timestamp wall_time() const { return clock_.wall_time(); }
     void at(std::int64_t nanoseconds, std::size_t node, std::function<void()> call)
     {
         if (!forgotten_.contains(node)) {

@@ -35,6 +35,22 @@ private:
     std::int64_t const drift_;
 };
 
+// A clock whose wall time can be set.
+class JumpingClock final : public Clock {
+public:
+    explicit JumpingClock(ManualClock& truth) : truth_(truth) {}
+    std::int64_t boot_nanoseconds() noexcept override { return truth_.boot_nanoseconds(); }
+    std::int64_t wall_nanoseconds() noexcept override
+    {
+        return truth_.wall_nanoseconds() + error.nanoseconds();
+    }
+
+    Duration error;
+
+private:
+    ManualClock& truth_;
+};
+
 bool is_store_sharded(World::Settings const& settings, std::uint64_t seed)
 {
     return settings.is_sharded ||
@@ -76,6 +92,7 @@ struct World::Machine {
     SeededRandom random;
     SimFaults faults;
     DriftingClock clock; // used only for membership and leases
+    JumpingClock wall_clock;
     MemoryFileSystem files;
     std::unique_ptr<Stores> stores;
     std::unique_ptr<Net> net;
@@ -88,7 +105,7 @@ struct World::Machine {
     Machine(World& world, std::size_t number)
         : random(world.seed_ * 2 + 3 + number * 0x9E37),
           faults(world.timeline_, world.seed_, world.settings_.faults, number),
-          clock(world.clock_, world.seed_ * 64 + number)
+          clock(world.clock_, world.seed_ * 64 + number), wall_clock(world.clock_)
     {}
 };
 
@@ -188,8 +205,8 @@ std::size_t World::start_another(List<String> offers, ProgramTypes const* types,
     }
     made.sockets = sockets_.open(number);
     made.system = std::make_unique<ActorSystem>(
-        options, Seams{&clock_, &made.random, &log_, &executor_, nullptr, &made.faults, &output_,
-                       &made.files, made.stores ? made.stores.get() : settings_.stores,
+        options, Seams{&made.wall_clock, &made.random, &log_, &executor_, nullptr, &made.faults,
+                       &output_, &made.files, made.stores ? made.stores.get() : settings_.stores,
                        made.net.get(), made.sockets.get(), &check_.checks,
                        types != nullptr ? types : settings_.types, &check_.checks.states});
     executor_.add(made.system->runtime());
@@ -286,6 +303,11 @@ void World::freeze(std::size_t number, Duration time)
 {
     executor_.freeze(number);
     frozen_.add(number, time);
+}
+
+void World::set_clock_error(std::size_t number, Duration error)
+{
+    nodes_[number]->wall_clock.error = error;
 }
 
 void World::heal()

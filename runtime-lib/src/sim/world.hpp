@@ -107,6 +107,9 @@ public:
     std::size_t start_client(std::vector<std::size_t> const& gateways);
     // Suspends the node for the given time, as if its process were stopped.
     void freeze(std::size_t number, Duration time);
+    // Makes the wall clock of the node's machine jump, so that it is `error` ahead of the true
+    // time.
+    void set_clock_error(std::size_t number, Duration error);
     ExpiringSet<std::size_t> const& frozen() const noexcept { return frozen_; }
     // Cuts the link in one direction. `network()` and `store()` offer more faults.
     void cut(std::size_t from, std::size_t to, Duration time = until_healed)

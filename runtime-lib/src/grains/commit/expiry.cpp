@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "commit/grain_session.hpp"
+#include "message/observation/simulation_observer.hpp"
+#include "message/runtime.hpp"
 #include "store/checksum.hpp"
 #include "values/assertion.hpp"
 
@@ -63,6 +65,15 @@ std::int64_t Expiry::deadline() const
 bool Expiry::is_past_deadline() const
 {
     return is_enabled_ && is_stored() && now() >= deadline();
+}
+
+void Expiry::begin_erasing()
+{
+    is_erasing_ = true;
+    if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer()) {
+        sim_observer->expires(grain_.cell(), "the state",
+                              *state_.row.stored_at + grain_.type().expiry);
+    }
 }
 
 // What `on_activate` posts for an expired grain is delivered after the erasure.

@@ -35,7 +35,7 @@ public:
     /// Returns true if at most pending work keeps the state alive.
     bool is_past_deadline() const;
     /// Reports that the deactivation begins whose last commit erases the state.
-    void begin_erasing() { is_erasing_ = true; }
+    void begin_erasing();
     bool is_erasing() const { return is_erasing_; }
 
     /// Called when the row has been decoded, before the parts see it.

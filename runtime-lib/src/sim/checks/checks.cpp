@@ -75,6 +75,12 @@ void Checks::writes(GrainActivation& grain, std::uint64_t write_id)
     if (grain.route() != nullptr) {
         commits.writes(grain, write_id);
     }
+    times_.writes(grain);
+}
+
+void Checks::expires(Cell& grain, std::string_view what, Timestamp end)
+{
+    times_.expires(activation_of(grain), what, end);
 }
 
 void Checks::contains_panic(std::string_view report)

@@ -16,6 +16,7 @@
 #include "sim/checks/reference_model.hpp"
 #include "sim/checks/session_check.hpp"
 #include "sim/checks/state_check.hpp"
+#include "sim/checks/time_check.hpp"
 #include "sim/program_listener.hpp"
 
 namespace janus::detail {
@@ -43,6 +44,7 @@ public:
     {
         progress.reminds(grain, due);
     }
+    void expires(Cell& grain, std::string_view what, Timestamp end) override;
     std::uint64_t home_forwards(Runtime const& node, std::string_view group) override
     {
         return groups.home_forwards(node, group);
@@ -87,6 +89,7 @@ public:
 private:
     Verdict& verdict_;
     ExecutionCheck executions_{verdict_};
+    TimeCheck times_{verdict_};
     std::map<Cell const*, ReferenceModel> supervisors_;
 };
 

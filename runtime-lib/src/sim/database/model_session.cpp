@@ -1,5 +1,6 @@
 #include "sim/database/model_session.hpp"
 
+#include "seams/node_clock.hpp"
 #include "store/key_hash.hpp"
 #include "store/memory_row.hpp"
 #include "store/view/view_request.hpp"
@@ -19,6 +20,7 @@ public:
 
     void exchange(TableRequest request, Done done) override
     {
+        session_.compare_clocks();
         auto const resume = [this, request, done](bool is_rolled_back) {
             if (is_rolled_back) {
                 done({model_store_failure});
@@ -99,6 +101,21 @@ std::size_t ModelSession::queued() const
 std::unique_ptr<MemberTable> ModelSession::open_members()
 {
     return std::make_unique<Table>(*this);
+}
+
+// A node that starts while the clocks differ refuses to, and is started again until they agree.
+// Only the attempt that succeeds is simulated.
+void ModelSession::watch_clock(NodeClock& clock)
+{
+    clock_ = &clock;
+    clock.begin_with({now(), model_.timeline_.wall_time(), now()});
+}
+
+void ModelSession::compare_clocks()
+{
+    if (clock_ != nullptr && model_.reach(node_) == ModelStore::Reach::served) {
+        clock_->compare({now(), model_.timeline_.wall_time() + model_.clock_offset_, now()});
+    }
 }
 
 // -- requests

@@ -59,6 +59,7 @@ public:
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
     bool can_lose_commits() const override { return model_.shards_.count() == 0; }
+    void watch_clock(NodeClock& clock) override;
     std::unique_ptr<MemberTable> open_members() override;
 
 private:
@@ -82,6 +83,7 @@ private:
     StoreRow present_row(StoreKey const& key) const;
     bool try_stall(Connection connection, StoreKey const& key,
                    std::function<void(bool is_rolled_back)> resume);
+    void compare_clocks();
     Duration now() const { return nanoseconds(model_.timeline_.now()); }
     void after(Duration time, std::size_t node, std::function<void()> call);
 
@@ -94,6 +96,7 @@ private:
     bool breaks_ = false;
     std::optional<Stall> stall_;
     std::function<void()> notify_; // see `try_notify_once`
+    NodeClock* clock_ = nullptr;
 };
 
 } // namespace janus::detail

@@ -289,11 +289,31 @@ std::string disturb_shards(World& world, SeededRandom& random)
                        time.millis());
 }
 
+// Returns a number of days, of up to eleven years in either direction.
+Duration any_days(SeededRandom& random)
+{
+    auto const count =
+        static_cast<std::int64_t>(random.below(std::uint64_t{1} << random.below(13)));
+    return days(random.below(2) == 0 ? count : -1 - count);
+}
+
+// The error of a node ends in half a day, and that of the store never does, because a node believes
+// two clocks that show the same wrong time.
 std::string step_clock(World& world, SeededRandom& random)
 {
-    Duration const step = time_below(random, minutes(20)) - minutes(5);
-    world.store().step_clock(step);
-    return fmt::format("the store's clock steps by {} s", step.seconds());
+    if (random.below(2) == 0) {
+        Duration const step =
+            random.below(4) == 0 ? any_days(random) : time_below(random, minutes(20)) - minutes(5);
+        world.store().step_clock(step);
+        return fmt::format("the store's clock steps by {} s", step.seconds());
+    }
+    Nodes const victims = some_nodes(world, random);
+    Duration const error = random.below(4) == 0 ? Duration() : any_days(random) + hours(12);
+    for (std::size_t const node : victims) {
+        world.set_clock_error(node, error);
+    }
+    return fmt::format("the clock of {} jumps to the true time {:+} s", names_of(victims),
+                       error.seconds());
 }
 
 constexpr FaultKind all_fault_kinds[] = {
@@ -313,7 +333,7 @@ constexpr FaultKind all_fault_kinds[] = {
     {"hangup", FaultKind::harsh, "the program's sockets are reset"},
     {"outage", FaultKind::harsh, "the store is away, or ends sessions", interrupt_store, 3},
     {"lock", FaultKind::harsh, "a person or a suspended node keeps a row locked", lock_row, 3},
-    {"clock", FaultKind::mild, "the store's clock steps forwards or backwards", step_clock, 6},
+    {"clock", FaultKind::mild, "wall clocks jump forwards or backwards", step_clock, 6},
     {"shard", FaultKind::harsh, "the store's shards fail separately, and move", disturb_shards, 6},
 };
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
+#include <janus/values/time_values.hpp>
 
 #include "message/node_directory.hpp"
 
@@ -54,6 +55,8 @@ public:
     virtual void writes(GrainActivation& grain, std::uint64_t write_id) = 0;
     // Called when a reminder fires. `due` is in milliseconds since 1970.
     virtual void reminds(GrainActivation& grain, std::int64_t due) = 0;
+    // Called when a grain gives up `what`, such as "the state", which had to last until `end`.
+    virtual void expires(Cell& grain, std::string_view what, Timestamp end) = 0;
 
     // -- groups. A member is identified by its node and the number of its monitor.
     // Called when a home adds a message to its sequence. Returns a stamp that identifies it.

@@ -11,6 +11,7 @@
 #include "actor/cold_state.hpp"
 #include "message/call_chain.hpp"
 #include "message/observation/history_event.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/keys/request_record.hpp"
 #include "turn/turn_runner.hpp"
@@ -129,7 +130,13 @@ void CallQueue::add_to_commit(Commit& commit)
 void CallQueue::expire_replies()
 {
     if (auto* const field = state().hidden.find<ReplyState>()) {
+        std::int64_t const first = field->next_expiry();
         field->expire(wall_now());
+        if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
+            sim_observer != nullptr && field->next_expiry() != first) {
+            sim_observer->expires(grain_.cell(), "a call's key",
+                                  Timestamp::from_milliseconds(first));
+        }
     }
     next_expiry_ = grain_.now() + key_expiry_interval;
 }
