@@ -120,7 +120,7 @@ void Lane::read_snapshot(Requests requests)
         return BatchingStore::fail(requests, session_failure(), false);
     }
     try {
-        if (!std::exchange(has_begun_snapshot_, true)) {
+        if (!session_.server().is_in_transaction()) {
             session_.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
             session_.server().queue("SELECT 1"); // the first query takes the snapshot
             session_.server().run();

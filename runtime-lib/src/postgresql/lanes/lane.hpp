@@ -172,7 +172,6 @@ private:
     SessionMarks marks_;
     Checks checks_ = Checks::guards_and_marks;
     bool has_reached_server_ = false; // with a check of the watch, before the present batch
-    bool has_begun_snapshot_ = false;
     BatchQueue queue_;
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { ping(); }};
 };

@@ -4,6 +4,7 @@
 #include <catch2.hpp>
 
 #include "postgresql_buckets.hpp"
+#include "store/purging.hpp"
 #include "store/writer_history.hpp"
 
 namespace write_marks_test {
@@ -54,6 +55,26 @@ TEST_CASE("processes reuse the marks of PostgreSQL, and only writes raise them",
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("DELETE FROM janus_writes"));
     admin.sql("DELETE FROM janus_writes WHERE type = 't'");
     CHECK(load(*server.open(), key).status == StoreStatus::done);
+}
+
+TEST_CASE("a process continues after another one has purged the row of its last write", "[store]")
+{
+    PostgresqlServer const server;
+    postgresql_clients::AwaitedLog log;
+    auto const late = server.open();
+    late->features().diagnosis->exit_when_replaced(log);
+    StoreKey const key{"t", "k"};
+    load(*late, key);
+    REQUIRE(commit(*late, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+
+    auto const other = server.open();
+    janus::detail::RowEdit const removal{
+        janus::detail::RowEdit::Kind::remove, key,
+        result_of<janus::LoadResult>(*other, &janus::Store::read, key).row};
+    std::promise<janus::CommitResult> removed;
+    other->features().purging->edit(removal, [&](auto result) { removed.set_value(result); });
+    REQUIRE(wait_for(removed.get_future()).status == StoreStatus::done);
+    CHECK(load(*late, {"t", "next"}).status == StoreStatus::done);
 }
 
 TEST_CASE("a copy of the coordinator is refused, and so are missing buckets", "[store]")
