@@ -34,6 +34,8 @@ public:
     std::uint64_t epoch() const { return ownership_->epoch; }
     /// See GrainRoute::has_row.
     bool has_row() const { return row_ != nullptr; }
+    /// Makes the next `load` read the row again.
+    void forget_row() { row_.reset(); }
     /// See GrainRoute::load.
     void load(StoreKey key, Store::Loaded done);
     /// Returns whether the row has turned out to belong to another node.

@@ -74,10 +74,12 @@ bool Route::try_release_cell(Subscription const& subscription)
 // activation.
 bool Route::try_give_up_row(bool row_stays)
 {
-    if (!is_settled() || is_lost() || context_.is_needed() || context_.state) {
+    if (!is_settled() || is_lost() || context_.state || (!row_stays && context_.is_needed())) {
         return false;
     }
-    if (Hosting* const here = hosting(); here != nullptr && (!row_stays || here->has_row())) {
+    if (Hosting* const here = hosting(); here != nullptr && row_stays) {
+        here->forget_row();
+    } else if (here != nullptr) {
         if (context_.now() < context_.retain_until || here->has_watchers() ||
             !context_.receivers.are_reached()) {
             return false;
