@@ -72,6 +72,8 @@ def wrong_clock_at_start():
             done = attempt(*command, input="lost\n", env=clock)
             expect(done.returncode != 0 and text in done.stderr, done.stderr)
         expect_output("items", "janusc", "state", "get", "wrong_clock.Cart", env=clock)
+    done = attempt(PROGRAM, "--purge-after", "1s", env=shifted_clock("+5"))
+    expect(done.returncode != 0 and "a quarter of --purge-after" in done.stderr, done.stderr)
 
 
 def jumps_with_postgresql():

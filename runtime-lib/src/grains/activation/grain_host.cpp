@@ -24,6 +24,7 @@
 #include "store/faulty_store.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
+#include "store/purge_period.hpp"
 #include "store/recovering_store.hpp"
 #include "store/view/view_request.hpp"
 
@@ -64,6 +65,16 @@ void compare_clocks(Store& store, Runtime& runtime)
     }
     if (std::string const problem = runtime.clock().start_problem(); !problem.empty()) {
         throw StoreError(problem);
+    }
+    // The purge assumes that two nodes differ by less than half of its period.
+    Duration const difference = runtime.clock().difference();
+    if (PurgePeriod const* const period = runtime.find<PurgePeriod>();
+        period != nullptr &&
+        std::max(difference, Duration() - difference) >= divide(period->length(), 4)) {
+        throw StoreError(
+            "cannot use the store, because the clocks of this machine and the database "
+            "server differ by a quarter of --purge-after or more\n"
+            "Correct the clock that is wrong, or choose a longer period.");
     }
 }
 
