@@ -29,8 +29,10 @@ struct ClientSetting {
     char const* is_needed; // a condition on a session that has its defaults
 };
 
-// The formats of values must not depend on the defaults of the server or the role.
-constexpr std::array<ClientSetting, 6> client_settings{{
+// The formats of values must not depend on the defaults of the server or the role, and neither
+// must the warning that a standby may lack a commit.
+constexpr std::array<ClientSetting, 7> client_settings{{
+    {"SET client_min_messages = warning", "current_setting('client_min_messages') = 'error'"},
     {"SET client_encoding = 'UTF8'", "current_setting('client_encoding') <> 'UTF8'"},
     {"SET DateStyle = 'ISO'", "current_setting('DateStyle') NOT LIKE 'ISO%'"},
     {"SET TimeZone = 'UTC'", "true"},
@@ -300,6 +302,7 @@ private:
     void complete_if_ready(std::optional<std::vector<Pipeline::Rows>> results)
     {
         if (results) {
+            pipeline().require_confirmed_commit();
             std::size_t const later_results = server_->options.read_only ? 2 : 0; // see `send`
             complete(
                 {postgresql_rows(std::move(results->at(results->size() - 1 - later_results)))});

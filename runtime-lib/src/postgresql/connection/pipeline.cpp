@@ -116,11 +116,19 @@ Pipeline::Pipeline(std::string const& url, Endpoint const& endpoint, Limits limi
     pq().setNoticeReceiver(connection_.get(), &on_notice, this);
 }
 
+// The warning about a cancelled wait for the standby has no code of its own, and its text depends
+// on the server's language. Only the source file identifies it. Citus warns in the other two files
+// when a worker has failed during a commit. A warning without a source could be any of these.
 void Pipeline::on_notice(void* pipeline, pg_result const* notice)
 {
     char const* const severity = pq().resultErrorField(notice, PG_DIAG_SEVERITY_NONLOCALIZED);
     char const* const text = pq().resultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
-    if (severity != nullptr && std::string_view(severity) == "WARNING") {
+    char const* const source = pq().resultErrorField(notice, PG_DIAG_SOURCE_FILE);
+    std::string_view const file = source != nullptr ? source : "";
+    bool const concerns_commit = file.empty() || file.ends_with("syncrep.c") ||
+                                 file.ends_with("remote_transaction.c") ||
+                                 file.ends_with("remote_commands.c");
+    if (severity != nullptr && std::string_view(severity) == "WARNING" && concerns_commit) {
         static_cast<Pipeline*>(pipeline)->warning_ = text != nullptr ? text : "";
     }
 }
@@ -241,11 +249,16 @@ std::vector<Pipeline::Rows> Pipeline::commit()
 {
     warning_.reset();
     std::vector<Rows> results = run();
-    if (warning_) {
-        throw PostgresError(fmt::format("the server warned during a commit: {}", *warning_),
+    require_confirmed_commit();
+    return results;
+}
+
+void Pipeline::require_confirmed_commit()
+{
+    if (std::optional<std::string> const warning = std::exchange(warning_, std::nullopt)) {
+        throw PostgresError(fmt::format("the server warned during a commit: {}", *warning),
                             PostgresError::Kind::warned);
     }
-    return results;
 }
 
 pollfd Pipeline::awaited_event() const

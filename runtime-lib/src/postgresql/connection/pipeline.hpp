@@ -112,9 +112,12 @@ public:
     void send();
     /// Sends the queued statements, and returns one result for each statement since the last run.
     std::vector<Rows> run();
-    /// Does what `run` does, for statements whose writes must be durable. It also throws if the
-    /// server warns, because that is the only sign of a cancelled wait for the standby.
+    /// Does what `run` does, for statements whose writes must be durable. It ends with
+    /// `require_confirmed_commit`.
     std::vector<Rows> commit();
+    /// Throws if the server has warned since the last call that another server may lack a commit,
+    /// which is the only sign of a cancelled wait for the standby. Other warnings are ignored.
+    void require_confirmed_commit();
     /// Returns the results of the statements before the last one that the server has rejected.
     std::vector<Rows> take_results_before_error() { return std::move(results_before_error_); }
 

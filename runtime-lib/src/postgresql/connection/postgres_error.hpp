@@ -22,7 +22,7 @@ public:
         // The transaction may have been committed, and the session must be closed.
         disconnected, ///< The connection failed or was given up.
         timed_out,    ///< The server did not respond in time.
-        warned        ///< The server sent a warning, so the commit may not have been replicated.
+        warned        ///< The server has warned that the commit may not have been replicated.
     };
 
     /// Describes an error that the server has reported with the code `sqlstate`.
