@@ -68,7 +68,7 @@ std::set<std::string> kept_out(detail::MembershipView const& membership)
 
 std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
 {
-    std::vector<std::string> found = store.find_lock_holders();
+    std::vector<std::string> found = store.find_problems();
     if (std::string const warning = store.clock().warning(); !warning.empty()) {
         found.push_back("where this command runs, " + warning);
     }
@@ -87,6 +87,11 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
         }
         for (String const& warning : view.report(member.id).warnings) {
             found.push_back(fmt::format("node '{}': {}", name, warning.view()));
+        }
+        if (detail::ReachReport const reach = view.report(member.id).reach;
+            !reach.gaps.is_empty()) {
+            found.push_back(fmt::format("node '{}' cannot activate {}: {}", name,
+                                        describe_gaps(reach), reach.failure.view()));
         }
         for (detail::NodeId const id : view.report(member.id).unreachable) {
             if (detail::Member const* const other = view.membership.find(id);
@@ -114,6 +119,13 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
     return found;
 }
 
+void print_problems(std::vector<std::string> const& problems, bool as_json)
+{
+    for (std::string const& problem : problems) {
+        std::cout << (as_json ? text_of(json::object{{"problem", problem}}) : problem) << '\n';
+    }
+}
+
 } // namespace
 
 int show_status(Command const& command)
@@ -123,13 +135,17 @@ int show_status(Command const& command)
     for (detail::Member const& member : view.living) {
         grains += view.report(member.id).load();
     }
-    return print_rows(
-        command,
-        {json::object{{"cluster", view.membership.settings.name.to_std()},
-                      {"nodes", view.membership.count(detail::Member::active)},
-                      {"grains", grains},
-                      {"rebalancing_paused", view.membership.settings.is_rebalancing_paused},
-                      {"problems", problems_of(view, command.store).size()}}});
+    std::vector<std::string> const problems = problems_of(view, command.store);
+    print_rows(command,
+               {json::object{{"cluster", view.membership.settings.name.to_std()},
+                             {"nodes", view.membership.count(detail::Member::active)},
+                             {"grains", grains},
+                             {"rebalancing_paused", view.membership.settings.is_rebalancing_paused},
+                             {"problems", problems.size()}}});
+    if (!command.as_json) {
+        print_problems(problems, false);
+    }
+    return 0;
 }
 
 int show_nodes(Command const& command)
@@ -206,14 +222,30 @@ int show_events(Command const& command)
 
 int diagnose(Command const& command)
 {
-    std::vector<std::string> const problems =
-        problems_of(ClusterView(command.store), command.store);
-    for (std::string const& problem : problems) {
-        std::cout << (command.as_json ? text_of(json::object{{"problem", problem}}) : problem)
-                  << '\n';
+    std::vector<std::string> problems;
+    try {
+        problems = problems_of(ClusterView(command.store), command.store);
+    } catch (Problem const& unknown_members) {
+        // A program without a cluster, or one that cannot write, has the server's problems too.
+        problems = command.store.find_problems();
+        if (problems.empty()) {
+            throw;
+        }
+        problems.emplace_back(unknown_members.what());
     }
+    print_problems(problems, command.as_json);
     std::cout << (problems.empty() && !command.as_json ? "no problems found\n" : "");
     return problems.empty() ? 0 : 1;
+}
+
+int report_unusable_store(StoreError const& error, bool as_json)
+{
+    print_problems({String(error.what()).replace("\n", ". ").to_std(),
+                    "nothing is known about the nodes, because they report through the store. If "
+                    "they cannot use it either, they keep their grains and wait for it. Their logs "
+                    "and the /readyz of their --admin ports show that"},
+                   as_json);
+    return 1;
 }
 
 } // namespace janus::tool

@@ -48,6 +48,8 @@ int show_grains(Command const& command);
 int show_host(Command const& command);
 int show_events(Command const& command);
 int diagnose(Command const& command);
+// Does the work of `status` and `doctor` if the store cannot be opened.
+int report_unusable_store(StoreError const& error, bool as_json);
 int migrate_grain(Command const& command);
 int drain_node(Command const& command);
 int evict_node(Command const& command);

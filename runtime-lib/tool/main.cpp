@@ -213,8 +213,16 @@ int run(std::span<std::string const> words)
                           std::string(action.usage));
         }
         char const* const where = std::getenv("JANUS_STORE");
-        OpenStore store(where != nullptr ? where : "", access_for(action, words.subspan(2)));
-        int const code = action.run({store, words.subspan(2), words[0] == "json",
+        std::optional<OpenStore> store;
+        try {
+            store.emplace(where != nullptr ? where : "", access_for(action, words.subspan(2)));
+        } catch (StoreError const& error) {
+            if (action.run != &show_status && action.run != &diagnose) {
+                throw;
+            }
+            return report_unusable_store(error, words[0] == "json");
+        }
+        int const code = action.run({*store, words.subspan(2), words[0] == "json",
                                      reveals ? Secrets::revealed : Secrets::masked});
         if (action.run == &dump) {
             sync_standard_output();

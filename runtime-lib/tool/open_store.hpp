@@ -64,8 +64,8 @@ public:
     Store& engine() { return *store_; }
 
     detail::TableResult exchange(detail::TableRequest request);
-    // Describes the other clients that keep a part of the store locked.
-    std::vector<std::string> find_lock_holders();
+    // See `StoreDiagnosis::find_problems`.
+    std::vector<std::string> find_problems();
 
     // Returns the newest schema of the type.
     // Given a row, it skips the schemas and fields that would misread that row, and prefers the

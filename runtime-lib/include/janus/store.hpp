@@ -228,9 +228,9 @@ public:
     /// Makes all later reads see the rows as they were at one moment. Call it only in a process
     /// that never writes, such as a backup. Throws StoreError.
     virtual void read_from_snapshot() = 0;
-    /// Describes each other client that has kept a part of the store locked for a second. It may
-    /// block for that second. Throws StoreError.
-    virtual std::vector<std::string> find_lock_holders() { return {}; }
+    /// Describes what harms the store or could not be checked, such as a server that is out of
+    /// reach, a lasting lock or an old snapshot. It may block for a few seconds for each server.
+    virtual std::vector<std::string> find_problems() { return {}; }
 
 protected:
     ~StoreDiagnosis() = default;
@@ -300,6 +300,13 @@ public:
     }
     /// Sends an empty request, which waits in line with the other requests for a shard.
     virtual void probe(std::size_t /* shard */, Listed done) { list({}, 0, std::move(done)); }
+    /// Proves that this process can claim and write rows of the key's type in the key's shard, and
+    /// leaves no row behind. No grain may have the key. An engine needs this only if a process can
+    /// lose that ability while its heartbeats succeed.
+    virtual void prove(StoreKey /* key */, Committed done) { done({StoreStatus::done}); }
+    /// Returns a number that changes whenever an earlier `prove` for the shard may have ceased to
+    /// hold, as after a failed request or a lost connection. It sends no request.
+    virtual std::uint64_t interruptions(std::size_t /* shard */) { return 0; }
     /// Calls `done` after all earlier requests, except those that wait for a locked row.
     virtual void flush(Listed done) { list({}, 0, std::move(done)); }
     /// Returns the number of shards, which never changes, even if shards move between servers.

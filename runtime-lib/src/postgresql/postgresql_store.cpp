@@ -14,6 +14,7 @@
 #include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
+#include "postgresql/server_problems.hpp"
 
 namespace janus::detail {
 
@@ -26,18 +27,17 @@ constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 // start.
 constexpr std::chrono::seconds max_wait_for_types{3};
 
-std::vector<std::string> lock_holders_in(std::shared_ptr<SessionGroup> group,
-                                         std::string const& prefix)
-{
-    Session session(std::move(group), rows_timeout);
-    session.open();
-    std::vector<std::string> holders;
-    if (session.access().sees_locks) {
-        for (std::string const& advice : describe_lasting_holders(session.server())) {
-            holders.push_back(prefix + advice);
-        }
+// A server that cannot be examined is a problem too.
+std::vector<std::string> problems_of(std::shared_ptr<SessionGroup> group, std::string const& server)
+try {
+    std::vector<std::string> problems = find_server_problems(std::move(group));
+    for (std::string& problem : problems) {
+        problem.insert(0, server.empty() ? "" : fmt::format("on {}, ", server));
     }
-    return holders;
+    return problems;
+} catch (PostgresError const& error) {
+    return {fmt::format("{} is out of reach: {}. {}", server.empty() ? "the store" : server,
+                        error.cause(), error.hint())};
 }
 
 class PostgresqlStore final : public BatchingStore,
@@ -97,6 +97,15 @@ public:
         enqueue(
             {.call = Call::list, .write = {}, .listed = std::move(done), .route = route_of(shard)});
     }
+    void prove(StoreKey key, Committed done) override
+    {
+        enqueue({.call = Call::prove, .write = {std::move(key)}, .committed = std::move(done)});
+    }
+    std::uint64_t interruptions(std::size_t shard) override
+    {
+        return shards_ != nullptr ? shards_->interruptions(shard)
+                                  : main_->server()->interruptions.load();
+    }
     // A lane that has no session has finished its requests too, so its failure does not count.
     void flush(Listed done) override
     {
@@ -134,21 +143,20 @@ public:
         }
     }
 
-    std::vector<std::string> find_lock_holders() override
-    try {
-        std::vector<std::string> holders = lock_holders_in(group_, "");
+    std::vector<std::string> find_problems() override
+    {
+        std::vector<std::string> problems = problems_of(group_, "");
         if (shards_ != nullptr) {
             std::shared_ptr<ShardMap const> const map = shards_->map();
             for (auto const& [group, worker] : map->workers) {
                 std::ranges::move(
-                    lock_holders_in(shards_->coordinator().make_worker_group(worker),
-                                    fmt::format("on the worker {}:{}, ", worker.host, worker.port)),
-                    std::back_inserter(holders));
+                    problems_of(shards_->coordinator().make_worker_group(worker),
+                                fmt::format("the worker {}:{}", worker.host, worker.port)),
+                    std::back_inserter(problems));
             }
+            std::ranges::copy(shards_->refusals(), std::back_inserter(problems));
         }
-        return holders;
-    } catch (PostgresError const& error) {
-        throw StoreError(log_line_for(group_->finder.url(), error));
+        return problems;
     }
 
     StoreFeatures features() override

@@ -60,6 +60,9 @@ void prepare_claims(Preparer const& prepare)
         FROM unnest($1::text[], $2::bytea[]) c(type, key)
         WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
             AND g.owner = ANY ($4::int8[]) /*+AND length(c.key) * 0 = 0*/)");
+    prepare(
+        "end_proof",
+        "DELETE FROM janus_grains WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ RETURNING etag");
     prepare("release", R"(
         DELETE FROM janus_grains
         WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");

@@ -63,6 +63,7 @@ std::string is_attached_sql(std::string_view name)
 bool needs_table(BatchingStore::Request const& request)
 {
     return request.call == BatchingStore::Call::load ||
+           request.call == BatchingStore::Call::prove ||
            request.call == BatchingStore::Call::claim || request.write.restores;
 }
 

@@ -277,8 +277,11 @@ bool World::is_stable()
     return store_.membership().count(Member::active) == all.size() &&
            std::ranges::all_of(all, [this](std::size_t number) {
                Placement& placement = member(number).placement();
+               auto const reach = placement.chooser.reach();
+               bool const has_gaps = std::ranges::any_of(
+                   reach->reports, [](auto const& one) { return !one.second.gaps.is_empty(); });
                return placement.lease.is_held() && !placement.is_draining &&
-                      !is_shutting_down(number) &&
+                      (!has_gaps || store_.has_faults()) && !is_shutting_down(number) &&
                       placement.membership()->view == store_.membership().view;
            });
 }

@@ -79,7 +79,8 @@ public:
     Peers& peers(std::size_t number);
     std::vector<std::size_t> living() const;
     // Returns whether all live nodes hold a lease, none is draining, and all have the current
-    // membership view, in which exactly they are active.
+    // membership view, in which exactly they are active. Unless the store has faults, no node may
+    // know of a gap in a member's reach either.
     bool is_stable();
     // Returns false if the world is not stable within five minutes of virtual time.
     bool run_until_stable();

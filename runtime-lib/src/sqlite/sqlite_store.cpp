@@ -266,6 +266,7 @@ void SqliteStore::run_one(Request& request)
     case Call::edit:
         request.commit_result = ensure_purging().edit(request.purge->edit);
         break;
+    case Call::prove: // is never sent, because a heartbeat proves the same
     case Call::ping:
         request.list_result = {StoreStatus::done};
         break;

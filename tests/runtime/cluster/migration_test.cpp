@@ -94,7 +94,7 @@ TEST_CASE("only activations and drains fall back to an unsuitable host", "[clust
                   [&](Member const& one) { return one.id == placement.lease.holder(); });
     janus::detail::NodeId const older = view.members.at(0).id;
     auto const choose = [&](PlacementReason reason) {
-        return placement.chooser.choose(view, {type, 2, reason});
+        return placement.chooser.choose(view, {type, 0, 2, reason});
     };
     CHECK(choose(PlacementReason::activation) == older);
     CHECK(choose(PlacementReason::drain) == older);
@@ -105,6 +105,10 @@ TEST_CASE("only activations and drains fall back to an unsuitable host", "[clust
     newer.id = 100;
     newer.program.types = {{janus::String(type.name), 2}};
     view.members.push_back(newer);
+    CHECK(choose(PlacementReason::activation) == older); // the newer member has proved nothing yet
+    auto const reach = std::make_shared<janus::detail::ReachTable>(*placement.chooser.reach());
+    reach->reports[newer.id] = {};
+    placement.set_reach(reach);
     for (int i = 0; i < 10; ++i) {
         CHECK(choose(PlacementReason::activation) == newer.id);
         CHECK(choose(PlacementReason::drain) == newer.id);

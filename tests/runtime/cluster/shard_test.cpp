@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "peer/cluster_bugs.hpp"
 #include "store_cluster.hpp"
 
 namespace world_test {
@@ -12,11 +13,12 @@ using janus::detail::ModelShards;
 using janus::detail::StoreReach;
 
 struct ShardedCluster : StoreCluster {
-    ShardedCluster() : StoreCluster(sharded()) {}
+    explicit ShardedCluster(std::optional<PlantedBug> planted = {}) : StoreCluster(sharded(planted))
+    {}
 
-    static World::Settings sharded()
+    static World::Settings sharded(std::optional<PlantedBug> planted)
     {
-        World::Settings made = settings(3, Replication::synchronous);
+        World::Settings made = settings(3, Replication::synchronous, planted);
         made.is_sharded = true;
         return made;
     }
@@ -26,6 +28,16 @@ struct ShardedCluster : StoreCluster {
         return shards().part_of({"", *janus::detail::encode_key(std::tuple{key})});
     }
     std::size_t worker_of(std::int64_t key) { return shards().worker_of(shard_of(key)); }
+    bool is_ready(std::size_t node) { return world.member(node).readiness_problem().empty(); }
+    std::size_t start_without_workers(StoreReach reach)
+    {
+        for (std::size_t worker = 0; worker < ModelShards::workers; ++worker) {
+            shards().cut(world.size(), worker, janus::minutes(5), reach);
+        }
+        std::size_t const node = world.start_another();
+        REQUIRE(world.run_until_stable());
+        return node;
+    }
 };
 
 } // namespace
@@ -55,6 +67,93 @@ TEST_CASE("a dead worker stops only its own grains, and ends no lease", "[cluste
     CHECK(sim.write());
     CHECK(sim.count(Member::dead) == 0);
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a worker that is dead for all nodes leaves them ready, and members", "[cluster]")
+{
+    ShardedCluster sim;
+    std::uint64_t const view = sim.world.store().membership().view;
+    for (std::size_t node = 0; node < 3; ++node) {
+        sim.shards().cut(node, sim.worker_of(1), janus::seconds(25),
+                         node == 0 ? StoreReach::refused : StoreReach::ignored);
+    }
+    for (int step = 0; step < 160; ++step) {
+        sim.world.run_for(janus::milliseconds(250));
+        REQUIRE((sim.is_ready(0) && sim.is_ready(1) && sim.is_ready(2)));
+    }
+    CHECK(sim.world.store().membership().view == view);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a node without workers gets no grains, is not ready, and passes calls on", "[cluster]")
+{
+    ShardedCluster sim;
+    std::size_t const node =
+        sim.start_without_workers(GENERATE(StoreReach::refused, StoreReach::ignored));
+    for (std::int64_t key = 2; key < 60; ++key) {
+        REQUIRE(sim.ask(key, 1, key % 2 == 0 ? node : 0) == "1");
+    }
+    CHECK(sim.move(1, "node-4") != "");
+    sim.world.drain(1);
+    sim.world.run_for(janus::seconds(10));
+    CHECK(sim.hosted(node) == 0);
+    CHECK((sim.is_ready(0) && !sim.is_ready(node)));
+
+    sim.world.heal();
+    sim.world.run_for(janus::seconds(4));
+    CHECK(sim.is_ready(node));
+    CHECK(sim.move(1, "node-4") == "");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a node that loses a worker gives its grains up, and only once", "[cluster]")
+{
+    ShardedCluster sim;
+    std::int64_t other = 2;
+    while (sim.worker_of(other) == sim.worker_of(1)) {
+        ++other;
+    }
+    REQUIRE(sim.move(other, "node-2") == "");
+    REQUIRE(sim.ask(other, 1) == "1");
+    StoreReach const reach = GENERATE(StoreReach::refused, StoreReach::ignored);
+    sim.shards().cut(1, sim.worker_of(1), janus::minutes(5), reach);
+    sim.world.run_for(janus::seconds(35));
+    CHECK(sim.write());
+    CHECK(sim.write(1));
+    CHECK(sim.ask(other, 2) == "2");
+    CHECK(!sim.is_ready(1));
+    sim.world.run_for(janus::seconds(45));
+    CHECK((sim.count(Member::left) == 1 && sim.count(Member::active) == 3));
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("nodes that each lack another worker stay ready, and serve all grains", "[cluster]")
+{
+    ShardedCluster sim;
+    for (std::size_t node = 0; node < 3; ++node) {
+        sim.shards().cut(node, node, janus::minutes(5), StoreReach::refused);
+    }
+    sim.world.run_for(janus::seconds(25));
+    CHECK((sim.is_ready(0) && sim.is_ready(1) && sim.is_ready(2)));
+    for (std::int64_t key = 2; key < 30; ++key) {
+        REQUIRE(sim.ask(key, 1, static_cast<std::size_t>(key % 3)) == "1");
+    }
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("the simulator finds a node that hides what it cannot reach", "[cluster]")
+{
+    ShardedCluster sim(janus::detail::bugs::ignores_failed_proof);
+    if (GENERATE(true, false)) {
+        sim.start_without_workers(StoreReach::refused);
+        sim.move(1, "node-4");
+        sim.world.run_for(janus::seconds(2));
+        CHECK(sim.world.violation().ends_with("but was given one of its grains"));
+    } else {
+        sim.shards().cut(1, sim.worker_of(1), janus::minutes(5), StoreReach::refused);
+        sim.world.run_for(janus::seconds(45));
+        CHECK(sim.world.violation().starts_with("node-2 cannot reach shard"));
+    }
 }
 
 TEST_CASE("a dead worker does not prolong the failover of the coordinator", "[cluster]")
@@ -113,6 +212,7 @@ TEST_CASE("only a cluster of at least 64 nodes divides the reminder scan", "[clu
     grow_to(100);
     view.members[1].is_draining = true;
     CHECK(choose_scanners(view, "Cart") == Ids{1, 3, 4});
+    CHECK(choose_scanners(view, "Cart", {1}) == Ids{3, 4, 5});
     view.members[70].program.types = {{janus::String("Cart"), 2}};
     CHECK(choose_scanners(view, "Cart") == Ids{71});
     CHECK(choose_scanners(view, "Unknown").empty());

@@ -19,8 +19,8 @@ import postgresql
 from citus import Citus, Schema
 from damaged_tables import check_tables
 from network import SUBNET, Network
-from nodes import configure
-from processes import Process, attempt, run, wait_until
+from nodes import configure, request
+from processes import Process, attempt, await_output, run, wait_until
 from processes import expect, expect_equal, expect_output, expect_refusal
 from services import Adder, Load, Payer, Service
 
@@ -229,6 +229,53 @@ def dead_worker(lab):
         wait_until(lambda: fired() >= set(living), "the other workers' reminders have fired")
         worker.process.resume()
         wait_until(lambda: fired() >= set(COUNTERS), "all reminders have fired")
+
+
+def partial_reach(lab):
+    """A node that cannot log in to a worker gets none of its grains, and gives up those it has."""
+    citus, worker = lab.citus, lab.citus.workers[0]
+    rules = worker.data / "pg_hba.conf"
+    usual_rules = rules.read_text()
+
+    def admit_second_node(is_admitted):
+        rules.write_text(("" if is_admitted else "host all second all reject\n") + usual_rules)
+        worker.sql("SELECT pg_reload_conf()")
+        if not is_admitted:
+            sessions = "FROM pg_stat_activity WHERE usename = 'second'"
+            worker.sql(f"SELECT pg_terminate_backend(pid) {sessions}")
+
+    def is_ready():
+        return request("http://127.0.0.1:9091/readyz")[0] == "200 OK"
+
+    citus.sql("CREATE ROLE second LOGIN; GRANT app TO second")
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS, timeout=60)
+        admit_second_node(False)
+        url = service.schema.url().replace("user=app", "user=second")
+        second = service.start(1, "--store", url, "--admin=127.0.0.1:9091")
+        for number in COUNTERS:
+            adder.add(number)
+        expect(not is_ready(), "the node is ready")
+        expect_output("node 'n1' cannot activate", "janusc", "cluster", "doctor", code=1)
+
+        admit_second_node(True)
+        await_output("no problems found", "janusc", "cluster", "doctor")
+        expect(is_ready(), "the repaired node is not ready")
+        number = min(numbers_on(service, worker))
+        run("janusc", "cluster", "migrate", "counters.Counter", number, "n1")
+        admit_second_node(False)
+        second.await_log("drops its grains and joins again")
+        wait_until(lambda: len(second.logged("this node 'n1' is up")) == 2, "it has joined again")
+        for number in COUNTERS:
+            adder.add(number)
+        adder.check_store()
+        admit_second_node(True)
+
+        worker.kill()
+        outage = f"the worker {worker.host}:5432 is out of reach"
+        expect_output(outage, "janusc", "cluster", "doctor", code=1)
+        expect("shop" in expect_output(outage, "janusc", "cluster", "status"), "no status")
+        worker.start()
 
 
 def new_type(lab):
@@ -504,7 +551,7 @@ def wallet(lab):
 
 
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
-SCENARIOS += [new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
+SCENARIOS += [partial_reach, new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
 SCENARIOS += [features, wallet, rebalance, upgrade]
 SCENARIOS += [damaged_tables, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}

@@ -39,9 +39,9 @@ class Service:
         for node in self.nodes.values():
             node.kill()
 
-    def start(self, number):
+    def start(self, number, *more_options):
         """A node returns to its former address, which proves that its predecessor is dead."""
-        options = ["--cluster=shop", f"--listen=127.0.0.1:{7470 + number}"]
+        options = ["--cluster=shop", f"--listen=127.0.0.1:{7470 + number}", *more_options]
         node = Node(f"n{number}", f"./{self.program}", *options, "--", 8080 + number)
         self.nodes[number] = node
         node.await_log("serving|is served")

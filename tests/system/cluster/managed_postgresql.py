@@ -7,7 +7,8 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure, join
 from postgresql import Server
-from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from processes import Process, attempt, run, wait_until
+from processes import expect, expect_equal, expect_output, expect_refusal
 
 SOURCE = Path(__file__).with_suffix(".jan")
 BANK = ["janusc", "run", SOURCE, "--"]
@@ -101,7 +102,8 @@ def check_internals():
     node = join("blind", *NODE, reads_input=True)
     node.await_log("without pg_stat_replication")
     node.await_log("without pg_locks")
-    expect_output("no problems found", "janusc", "cluster", "doctor")
+    report = attempt("janusc", "cluster", "doctor")
+    expect("old snapshots cannot be checked" in report.stdout, report.stdout + report.stderr)
     node.send("")
     node.await_log("balance 7")
     node.drain()

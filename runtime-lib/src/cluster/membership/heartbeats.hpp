@@ -32,6 +32,11 @@ public:
     std::uint64_t timeline_of(NodeId node) const { return find(node).report.timeline; }
     // Returns the changes that the node asks for in its NodeReport.
     RequestedChanges const& requested_by(NodeId node) const { return find(node).report.requested; }
+    // Returns the reach from the node's NodeReport, or null if the node has no heartbeat.
+    ReachReport const* reach_of(NodeId node) const
+    {
+        return find(node).last.report.empty() ? nullptr : &find(node).report.reach;
+    }
     // Returns whether the store has proof that the node's process is gone.
     bool has_ended(NodeId node) const { return find(node).last.has_ended; }
     // Returns whether the node's counter has changed since the measurement started.

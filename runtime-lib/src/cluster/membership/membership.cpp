@@ -58,7 +58,7 @@ std::string names_and_addresses(List<NodeId> const& members, MembershipView cons
 Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock,
                        Lease& lease)
     : context_(store, peers, clock), lease_(lease), self_(std::move(settings.identity)),
-      report_(std::move(settings.report)), grace_period_(settings.grace_period),
+      callbacks_(std::move(settings.callbacks)), grace_period_(settings.grace_period),
       table_(context_, [this] { poll(); }), failover_(context_, table_, [this] {
           table_.make_heartbeat_due();
           poll();
@@ -171,8 +171,15 @@ PolledTask<> Membership::serve()
 {
     phase_ = Serving{};
     self_.begin_serving();
-    co_await until(
-        [this] { return is_over() || failover_.has_lost_claims() || goal_ == Goal::leave; });
+    auto const has_ended = [this] {
+        return is_over() || failover_.has_lost_claims() || goal_ == Goal::leave;
+    };
+    co_await until([&] {
+        return has_ended() || (std::get<Serving>(phase_).gives_up_rows && failover_.is_recovered());
+    });
+    if (!has_ended()) {
+        co_await leave("cut_off");
+    }
 }
 
 // Prepares to rejoin. The grains end at once, but the member may still have duties.
@@ -237,6 +244,14 @@ void Membership::begin_leaving()
 {
     goal_ = Goal::leave;
     poll();
+}
+
+void Membership::give_up_rows()
+{
+    if (Serving* const serving = std::get_if<Serving>(&phase_)) {
+        serving->gives_up_rows = true;
+        poll();
+    }
 }
 
 void Membership::tick()
@@ -304,7 +319,7 @@ void Membership::send_heartbeat()
         return;
     }
     reported_ballot_ = requested.ballot;
-    NodeReport report = report_();
+    NodeReport report = callbacks_.report();
     report.requested = std::move(requested);
     report.unreachable = detector_->missing_grants();
     report.timeline = failover_.recovered_timeline();
@@ -334,7 +349,7 @@ Proposal Membership::propose()
         // No node joins or votes on a timeline that the table has not adopted.
     } else if (Applying* const applying = std::get_if<Applying>(&phase_)) {
         applying->yield_to_new_nodes(context_.now(), view_);
-        if (!applying->is_backing_off(context_.now(), view_)) {
+        if (!applying->is_backing_off(context_.now(), view_) && callbacks_.may_join()) {
             if (auto const why = proposal.apply_to_join(grace_period_.to_record()); !why.empty()) {
                 notify_listeners([&](auto& listener) { listener.on_join_refused(why); });
             }
@@ -388,6 +403,7 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
     auto const loads = table_.heartbeats().loads();
     auto const overdue = table_.heartbeats().overdue();
     notify_listeners([&](auto& listener) { listener.on_heartbeats(loads, overdue); });
+    notify_listeners([&](auto& listener) { listener.on_reports(table_.heartbeats()); });
 }
 
 // Decides whether this member keeps its vote after a failover, and when it may adopt the timeline.

@@ -16,11 +16,16 @@ namespace janus::detail {
 
 class Membership final : FailureDetector::Owner {
 public:
+    struct Callbacks {
+        // Returns what other layers report with a heartbeat. Membership adds its own fields.
+        std::function<NodeReport()> report;
+        // Returns false while the node should not yet apply to join.
+        std::function<bool()> may_join = [] { return true; };
+    };
     struct Settings {
         Identity identity;
         Duration grace_period; // zero chooses it by how the store is replicated
-        // Returns what other layers report with a heartbeat. Membership adds its own fields.
-        std::function<NodeReport()> report;
+        Callbacks callbacks;
     };
 
     // The references must outlive this object. It may be constructed on any thread. Throws
@@ -34,6 +39,8 @@ public:
     void begin_draining();
     // Gives up the lease and announces that this node has left.
     void begin_leaving();
+    // Leaves and joins again as a new member, so that other nodes can claim this member's rows.
+    void give_up_rows();
 
     // Returns whether this node's heartbeat is overdue although another member reaches the store.
     // Any thread may call it.
@@ -52,7 +59,9 @@ private:
     // The node is listed as joining, and waits for every member to confirm it.
     struct Joining {};
     // The node is active. Only in this phase can it hold a lease.
-    struct Serving {};
+    struct Serving {
+        bool gives_up_rows = false;
+    };
     // The node is active and votes, but has dropped its grains.
     struct Voting {};
     // The node only replies to probes, so that it is not evicted before it has written back.
@@ -97,7 +106,7 @@ private:
     MembershipContext context_;
     Lease& lease_;
     Identity self_;
-    std::function<NodeReport()> const report_;
+    Callbacks const callbacks_;
     std::vector<MembershipListener*> listeners_;
     GracePeriod grace_period_;
     TableClient table_;

@@ -9,6 +9,8 @@
 
 namespace janus::detail {
 
+class Heartbeats;
+
 // Describes a new membership view, or a new member id of this node.
 struct ViewChange {
     MembershipView const& before;
@@ -37,6 +39,8 @@ public:
     virtual void on_heartbeats(std::map<NodeId, std::int64_t> const& /* loads */,
                                std::set<NodeId> const& /* overdue */)
     {}
+    // Called after `on_heartbeats`, with what the members have reported.
+    virtual void on_reports(Heartbeats const& /* heartbeats */) {}
     // Called when the lease has lost its holder, so that all grains of this node must end.
     virtual void on_grains_lost() {}
     // `why` has one line with the reason and one with a hint. The node keeps trying to join.

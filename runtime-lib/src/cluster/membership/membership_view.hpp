@@ -13,6 +13,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "membership/operator_request.hpp"
+#include "membership/reach_report.hpp"
 #include "message/node_directory.hpp"
 
 namespace janus::detail {
@@ -181,6 +182,7 @@ struct NodeReport {
     List<NodeId> disconnected;  // the members to which it has no working data connection
     std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
     RequestedChanges requested; // valid only on that timeline
+    ReachReport reach;
 
     // Returns an empty report if the bytes are invalid.
     static NodeReport read(std::string_view bytes);
@@ -195,6 +197,7 @@ struct NodeReport {
         archive& stored_field("disconnected", disconnected, "#4");
         archive& stored_field("timeline", timeline, "#5");
         archive& stored_field("requested", requested, "#6");
+        archive& stored_field("reach", reach, "#7");
     }
 };
 

@@ -34,6 +34,7 @@ inline constexpr PlantedBug ignores_pending_subscriber{"ignores_pending_subscrib
 inline constexpr PlantedBug overtakes_itself{"overtakes_itself", PlantedBug::always};
 inline constexpr PlantedBug misses_end_of_activation{"misses_end_of_activation",
                                                      PlantedBug::always};
+inline constexpr PlantedBug ignores_failed_proof{"ignores_failed_proof", PlantedBug::always};
 inline constexpr PlantedBug drops_transferred_state{"drops_transferred_state"};
 
 // -- rebalancing

@@ -12,29 +12,38 @@ namespace {
 // because local calls are cheaper. The Leveller tolerates about twice that difference.
 constexpr std::int64_t local_preference_percent = 10;
 
+} // namespace
+
 // A member lists only the types whose `@requires` it meets.
 bool can_host_type(Member const& member, GrainType const& type)
 {
     return member.status == Member::active && member.revision_of(type.name) != 0;
 }
 
-} // namespace
-
-// A grain without a host takes any member that knows its type, because it could not run otherwise.
-// A draining node may also fall back to an older revision. Nothing else justifies a compromise.
-std::optional<int> HostChooser::rank(Member const& member, HostQuery const& query) const
+// A grain without a host takes any member that can activate it, because it could not run otherwise.
+// This node comes last if it has no proof, because its own claim will show whether it can.
+// A draining node may also fall back to an older revision or an unfit member. Nothing else
+// justifies a compromise.
+std::optional<int> HostChooser::rank(Member const& member, HostQuery const& query,
+                                     ReachTable const& reach) const
 {
     if (!can_host_type(member, query.type) || (query.only != 0 && member.id != query.only)) {
         return std::nullopt;
     }
+    bool const is_proven = reach.serves(member.id, query.type.name, query.shard);
+    if (!is_proven && member.id != lease_.holder()) {
+        return std::nullopt;
+    }
+    bool const is_unfit = reach.is_unfit(member.id);
     bool const is_overdue = overdue_.contains(member.id);
     bool const is_older = member.revision_of(query.type.name) < query.revision;
     if (query.reason != PlacementReason::activation &&
         (member.id == lease_.holder() || member.is_draining || is_overdue ||
-         (is_older && query.reason != PlacementReason::drain))) {
+         ((is_older || is_unfit) && query.reason != PlacementReason::drain))) {
         return std::nullopt;
     }
-    return (member.is_draining ? 0 : 4) + (is_overdue ? 0 : 2) + (is_older ? 0 : 1);
+    return (is_proven ? 16 : 0) + (member.is_draining ? 0 : 8) + (is_overdue ? 0 : 4) +
+           (is_unfit ? 0 : 2) + (is_older ? 0 : 1);
 }
 
 std::vector<NodeId> HostChooser::most_suitable(MembershipView const& membership,
@@ -42,8 +51,9 @@ std::vector<NodeId> HostChooser::most_suitable(MembershipView const& membership,
 {
     std::vector<NodeId> best;
     std::optional<int> best_rank;
+    auto const table = reach();
     for (Member const& member : membership.members) {
-        std::optional<int> const member_rank = rank(member, query);
+        std::optional<int> const member_rank = rank(member, query, *table);
         if (member_rank > best_rank) {
             best.clear();
             best_rank = member_rank;
@@ -62,7 +72,7 @@ NodeId HostChooser::choose(MembershipView const& membership, HostQuery const& qu
 }
 
 NodeId HostChooser::choose_blindly(MembershipView const& membership, GrainType const& type,
-                                   bool is_proposed)
+                                   std::size_t shard, bool is_proposed)
 {
     if (std::ranges::any_of(membership.members, [&](Member const& member) {
             return can_host_type(member, type) && member.revision_of(type.name) != type.revision;
@@ -70,11 +80,37 @@ NodeId HostChooser::choose_blindly(MembershipView const& membership, GrainType c
         return 0;
     }
     std::vector<NodeId> best =
-        most_suitable(membership, {type, type.revision, PlacementReason::activation});
+        most_suitable(membership, {type, shard, type.revision, PlacementReason::activation});
     if (is_proposed) {
         std::erase_if(best, [this](NodeId node) { return node != lease_.holder(); });
     }
     return best.empty() ? 0 : pick_less_loaded(best);
+}
+
+NodeId HostChooser::choose_delegate(MembershipView const& membership, GrainType const& type,
+                                    std::size_t shard)
+{
+    auto const table = reach();
+    std::vector<NodeId> able;
+    for (Member const& member : membership.members) {
+        if (member.id != lease_.holder() && can_host_type(member, type) &&
+            !overdue_.contains(member.id) && table->serves(member.id, type.name, shard)) {
+            able.push_back(member.id);
+        }
+    }
+    return able.empty() ? 0 : able[runtime_.random().next() % able.size()];
+}
+
+std::shared_ptr<ReachTable const> HostChooser::reach() const
+{
+    LockGuard const guard(lock_);
+    return reach_;
+}
+
+void HostChooser::set_reach(std::shared_ptr<ReachTable const> reach)
+{
+    LockGuard const guard(lock_);
+    reach_ = std::move(reach);
 }
 
 // A heartbeat may have replaced the load that included the choice.

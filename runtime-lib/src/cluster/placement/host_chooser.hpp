@@ -10,6 +10,7 @@
 #include "membership/lease.hpp"
 #include "membership/membership_view.hpp"
 #include "membership/overdue_members.hpp"
+#include "placement/reach_table.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
@@ -25,10 +26,14 @@ enum class PlacementReason : std::uint8_t {
 
 struct HostQuery {
     GrainType const& type;
+    std::size_t shard;      // of the store
     std::uint32_t revision; // of the grain's row
     PlacementReason reason;
     NodeId only = 0; // the only member to consider, or 0 for all members
 };
+
+/// Returns whether the member is active, knows the type and meets its `@requires`.
+bool can_host_type(Member const& member, GrainType const& type);
 
 class HostChooser {
 public:
@@ -44,12 +49,18 @@ public:
     /// the choice depends on the row's revision. With `is_proposed`, another node has already
     /// chosen this one, so the result is this node if it is among the most suitable, and else 0.
     NodeId choose_blindly(MembershipView const& membership, GrainType const& type,
-                          bool is_proposed);
+                          std::size_t shard, bool is_proposed);
+    /// Returns a random other member that can look a grain up for this node, or 0 if there is none.
+    NodeId choose_delegate(MembershipView const& membership, GrainType const& type,
+                           std::size_t shard);
     /// Undoes the effect of a choice on the loads, because the grain has another host.
     void retract(NodeId chosen);
     /// Returns whether another member can take over grains of the type, either now or as soon as
     /// its heartbeat resumes.
     bool has_successor(MembershipView const& membership, GrainType const& type) const;
+
+    std::shared_ptr<ReachTable const> reach() const;
+    void set_reach(std::shared_ptr<ReachTable const> reach);
 
     /// Returns how many grains each member hosts.
     std::map<NodeId, std::int64_t> loads();
@@ -61,7 +72,8 @@ public:
 
 private:
     // Returns nothing if the member is unsuitable. A higher rank is better.
-    std::optional<int> rank(Member const& member, HostQuery const& query) const;
+    std::optional<int> rank(Member const& member, HostQuery const& query,
+                            ReachTable const& reach) const;
     std::vector<NodeId> most_suitable(MembershipView const& membership,
                                       HostQuery const& query) const;
     NodeId pick_less_loaded(std::vector<NodeId> const& nodes);
@@ -69,7 +81,8 @@ private:
     Runtime& runtime_;
     Lease const& lease_;
     OverdueMembers const& overdue_;
-    Lock lock_;
+    mutable Lock lock_;
+    std::shared_ptr<ReachTable const> reach_ = std::make_shared<ReachTable>();
     std::map<NodeId, std::int64_t> reported_loads_;
     std::map<NodeId, std::int64_t> loads_; // the reported loads plus the choices made since
 };

@@ -199,7 +199,8 @@ bool Hosting::try_begin_migration()
         ownership_->revision = std::max(ownership_->revision,
                                         type_.revision); // the target must read the unsaved state
     }
-    HostQuery const query{type_, ownership_->revision, migration_->reason, migration_->target};
+    HostQuery const query{type_, context_.grain.store_shard(), ownership_->revision,
+                          migration_->reason, migration_->target};
     NodeId const target =
         may_migrate(query.reason) ? placement.chooser.choose(*membership, query) : 0;
     // If this node has just lost its member id, the chooser takes that id for another member.

@@ -16,8 +16,17 @@ constexpr Duration attempt_pause = milliseconds(50);
 // A host delays its reply for as long as a migration takes. After that time the row is read again,
 // because the grain may have left a node that cannot be reached.
 constexpr Duration subscribe_timeout = seconds(2);
+// A delegate can fail once because the grain is migrating, and a node without a proof may have to
+// wait for a timeout of the store.
+constexpr int attempts_per_own_read = 3;
 // A member replies at once whether it hosts a grain, so a silent member is soon skipped.
 constexpr Duration member_timeout = milliseconds(500);
+
+bool has_member_for(MembershipView const& membership, GrainType const& type)
+{
+    return std::ranges::any_of(membership.members,
+                               [&](Member const& member) { return can_host_type(member, type); });
+}
 
 } // namespace
 
@@ -30,10 +39,14 @@ PolledTask<Location> Lookup::run(NodeId hint)
             Countdown const pause(context_.cell(), attempt_pause);
             co_await until_end_of(pause);
         }
+        std::optional<PolledTask<Attempt>> asking;
         std::optional<LoadResult> owned;
-        // Pending subscribers believe that the grain is here, which only the row can decide.
-        if (attempt > max_quick_attempts || hint == context_.self ||
-            context_.has_pending_subscribers() || !context_.placement.membership()->is_live(hint)) {
+        bool const reads_row = needs_row(hint, attempt);
+        // The delegate's report may be outdated, so this node also tries the store now and then.
+        bool const may_delegate = reads_row && attempt % attempts_per_own_read != 0;
+        if (NodeId const delegate = may_delegate ? choose_delegate() : 0; delegate != 0) {
+            asking.emplace(ask_delegate(delegate));
+        } else if (reads_row) {
             auto finding = find_owner(hint == context_.self);
             owned = co_await finding;
             release_permit();
@@ -41,22 +54,10 @@ PolledTask<Location> Lookup::run(NodeId hint)
                 break;
             }
         }
-        if (owned) {
+        if (owned && is_transient(*owned)) {
+            asking.emplace(recover(retry, owned->failure, std::exchange(is_store_away, false)));
+        } else if (owned) {
             LoadResult& row = *owned;
-            if (is_transient(row)) {
-                auto asking = ask_all_members();
-                Attempt found = co_await asking;
-                if (auto* const subscription = std::get_if<Subscription>(&found)) {
-                    co_return *subscription;
-                }
-                if (std::exchange(is_store_away, false)) {
-                    refuse_all_asks(context_.cell()); // they have all arrived during the outage
-                }
-                auto waiting = context_.back_off(retry, row.failure);
-                co_await waiting;
-                hint = 0;
-                continue;
-            }
             if (row.status != StoreStatus::done || row.row.owner == 0) {
                 refuse(row);
                 break;
@@ -72,10 +73,10 @@ PolledTask<Location> Lookup::run(NodeId hint)
                 co_return Unlocated{hint};
             }
         }
-        if (request_.number == 0) {
+        if (!asking && request_.number == 0) {
             subscribe(hint, {GrainControl::subscribe});
         }
-        auto subscribing = await_reply(subscribe_timeout);
+        auto subscribing = asking ? *std::move(asking) : await_reply(subscribe_timeout);
         Attempt found = co_await subscribing;
         if (auto* const subscription = std::get_if<Subscription>(&found)) {
             co_return *subscription;
@@ -83,6 +84,63 @@ PolledTask<Location> Lookup::run(NodeId hint)
         hint = std::get<Unlocated>(found).hint;
     }
     co_return Unlocated{};
+}
+
+// Pending subscribers believe that the grain is here, which only the row can decide.
+bool Lookup::needs_row(NodeId hint, int attempt) const
+{
+    return attempt > max_quick_attempts || hint == context_.self ||
+           context_.has_pending_subscribers() || !context_.placement.membership()->is_live(hint);
+}
+
+// Returns the member that should read the row because this node cannot use it, or else 0.
+NodeId Lookup::choose_delegate() const
+{
+    Placement& placement = context_.placement;
+    if (placement.can_activate(context_.grain)) {
+        return 0;
+    }
+    View const membership = placement.membership();
+    NodeId const chosen = placement.chooser.choose_delegate(*membership, context_.grain.type(),
+                                                            context_.grain.store_shard());
+    return membership->is_active(context_.self) && chosen != context_.self ? chosen : 0;
+}
+
+// The delegate becomes the host or names it. If it names this node, the lookup is repeated until
+// this node can read the row, or has given up its rows.
+PolledTask<Lookup::Attempt> Lookup::ask_delegate(NodeId delegate)
+{
+    context_.redirect_subscribers(0);
+    if (!context_.is_needed()) {
+        co_return Unlocated{};
+    }
+    subscribe(delegate, {.kind = GrainControl::subscribe, .proposes_host = true});
+    auto proposing = await_reply(subscribe_timeout);
+    Attempt found = co_await proposing;
+    if (auto const* const redirection = std::get_if<Unlocated>(&found);
+        redirection != nullptr && !needs_row(redirection->hint, 1)) {
+        subscribe(redirection->hint, {GrainControl::subscribe});
+        auto subscribing = await_reply(subscribe_timeout);
+        found = co_await subscribing;
+    }
+    co_return found;
+}
+
+// Follows a transient failure of the store. With `refuses_asks`, all asks in the mailbox have
+// arrived during the outage.
+PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure failure,
+                                            bool refuses_asks)
+{
+    auto asking = ask_all_members();
+    Attempt found = co_await asking;
+    if (std::holds_alternative<Unlocated>(found)) {
+        if (refuses_asks) {
+            refuse_all_asks(context_.cell());
+        }
+        auto waiting = context_.back_off(retry, failure);
+        co_await waiting;
+    }
+    co_return found;
 }
 
 // Yields the row once a living member owns it. The owner is 0 if no member can host the grain.
@@ -126,8 +184,8 @@ NodeId Lookup::choose_blindly()
     if (!has_lease || !membership->is_active(context_.self)) {
         return 0;
     }
-    NodeId const chosen =
-        placement.chooser.choose_blindly(*membership, context_.grain.type(), is_proposed);
+    NodeId const chosen = placement.chooser.choose_blindly(
+        *membership, context_.grain.type(), context_.grain.store_shard(), is_proposed);
     if (chosen != 0 && chosen != context_.self && std::exchange(has_proposed_host_, true)) {
         placement.chooser.retract(chosen);
         return 0;
@@ -189,18 +247,20 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         if (!context_.is_needed()) {
             co_return std::nullopt;
         }
-        if (!knows_all_members) {
+        // An older revision might not be able to read the key of a grain that was never stored.
+        std::uint32_t const revision = result.row.has_fields()
+                                           ? result.row.revision
+                                           : std::max(result.row.revision, type.revision);
+        HostQuery const query{type, context_.grain.store_shard(), revision,
+                              PlacementReason::activation};
+        NodeId const chosen = knows_all_members ? placement.chooser.choose(*membership, query) : 0;
+        // A member that has the type may only lack its proof.
+        if (chosen == 0 && (!knows_all_members || has_member_for(*membership, type))) {
             release_permit();
             Countdown const pause(context_.cell(), RouteContext::poll_interval);
             co_await until_end_of(pause);
             continue;
         }
-        // An older revision might not be able to read the key of a grain that was never stored.
-        std::uint32_t const revision = result.row.has_fields()
-                                           ? result.row.revision
-                                           : std::max(result.row.revision, type.revision);
-        NodeId const chosen =
-            placement.chooser.choose(*membership, {type, revision, PlacementReason::activation});
         if (chosen == 0) {
             result.row.owner = 0;
             break;

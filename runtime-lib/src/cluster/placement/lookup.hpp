@@ -35,6 +35,10 @@ private:
     void release_permit() noexcept { context_.placement.host.store_gates().release(permit_); }
     void subscribe(NodeId node, GrainControl request);
     PolledTask<Attempt> await_reply(Duration timeout);
+    bool needs_row(NodeId hint, int attempt) const;
+    NodeId choose_delegate() const;
+    PolledTask<Attempt> ask_delegate(NodeId delegate);
+    PolledTask<Attempt> recover(StoreRetry& retry, StoreFailure failure, bool refuses_asks);
     PolledTask<Attempt> ask_all_members();
     void refuse(LoadResult const& result);
 

@@ -18,15 +18,17 @@ std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
 
 // The oldest members that have the type's highest revision do the scanning. A draining member scans
 // only if no other member knows the type. A large cluster divides the work.
-std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type)
+std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type,
+                                    std::set<NodeId> const& lagging)
 {
     constexpr std::size_t members_per_scanner = 32;
     std::size_t const wanted = std::max<std::size_t>(view.count_live() / members_per_scanner, 1);
     std::vector<NodeId> scanners;
-    std::pair<bool, std::uint32_t> best{false, 0};
+    std::tuple<bool, bool, std::uint32_t> best{false, false, 0};
     for (Member const& member : view.members) {
-        std::pair const rank{!member.is_draining, member.revision_of(type)};
-        if (member.status != Member::active || rank.second == 0 || rank < best) {
+        std::uint32_t const revision = member.revision_of(type);
+        std::tuple const rank{!lagging.contains(member.id), !member.is_draining, revision};
+        if (member.status != Member::active || revision == 0 || rank < best) {
             continue;
         }
         if (std::exchange(best, rank) != rank) {
@@ -46,7 +48,7 @@ GrainRoutes::ScanShare Placement::share_of_scan(GrainType const& type)
     auto const [entry, is_new] = scanners_.try_emplace(&type);
     std::vector<NodeId>& scanners = entry->second;
     if (is_new) {
-        scanners = choose_scanners(*membership_, type.name);
+        scanners = choose_scanners(*membership_, type.name, chooser.reach()->lagging);
     }
     auto const self = std::ranges::find(scanners, lease.holder());
     if (self == scanners.end() || !lease.is_held_by(*self)) {
@@ -90,6 +92,20 @@ void Placement::set_membership(MembershipView membership)
         former.if_dead = former_owners_->if_dead;
     }
     former_owners_ = std::make_shared<FormerOwners>(std::move(former));
+}
+
+void Placement::set_reach(std::shared_ptr<ReachTable const> reach)
+{
+    LockGuard const guard(lock_);
+    if (reach->lagging != chooser.reach()->lagging) {
+        scanners_.clear();
+    }
+    chooser.set_reach(std::move(reach));
+}
+
+bool Placement::can_activate(GrainContext const& grain) const
+{
+    return chooser.reach()->serves(lease.holder(), grain.type().name, grain.store_shard());
 }
 
 std::shared_ptr<FormerOwners const> Placement::former_owners()

@@ -15,8 +15,9 @@
 namespace janus::detail {
 
 /// Returns the members that scan the store for overdue rows of the type, each for a part of the
-/// keys.
-std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type);
+/// keys. The `lagging` members come last; see ReachTable.
+std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type,
+                                    std::set<NodeId> const& lagging = {});
 
 class Placement final : public GrainRoutes {
 public:
@@ -33,6 +34,9 @@ public:
 
     std::shared_ptr<MembershipView const> membership();
     void set_membership(MembershipView membership);
+    void set_reach(std::shared_ptr<ReachTable const> reach);
+    /// Returns whether this node has proved that it can activate the grain.
+    bool can_activate(GrainContext const& grain) const;
     /// Returns the owners that are not members and never will be. Former members are listed only
     /// while this node is active. Use the result only if this node has just held its lease.
     std::shared_ptr<FormerOwners const> former_owners();

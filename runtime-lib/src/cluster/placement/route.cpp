@@ -455,7 +455,8 @@ void Route::on_offer(GrainControl const& control)
     bool const is_outdated = (subscription != nullptr && subscription->epoch() >= control.epoch) ||
                              (earlier != nullptr && earlier->source_epoch() > control.epoch) ||
                              hosting() != nullptr || state_as<MigrationSource>() != nullptr;
-    if (is_outdated || is_lost() || context_.self == 0 || context_.placement.is_draining) {
+    if (is_outdated || is_lost() || context_.self == 0 || context_.placement.is_draining ||
+        !context_.placement.can_activate(grain())) {
         return context_.reply(ExchangeId::of(control), 0);
     }
     if (subscription != nullptr) {

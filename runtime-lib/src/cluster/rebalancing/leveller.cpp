@@ -64,15 +64,17 @@ void Leveller::level()
     }
     auto const membership = placement_.membership();
     auto counts = placement_.chooser.loads();
+    NodeId const self = placement_.lease.holder();
+    auto const reach = placement_.chooser.reach();
     std::erase_if(counts, [&](auto const& count) {
-        return !membership->is_active(count.first) || membership->find(count.first)->is_draining;
+        return !membership->is_active(count.first) || membership->find(count.first)->is_draining ||
+               (count.first != self && reach->lagging.contains(count.first));
     });
     std::int64_t own = 0;
     for (auto const& [type, count] : placement_.hosted.counts()) {
         own += count;
     }
     // Grains that are new since the last report do not count, because the others' do not either.
-    NodeId const self = placement_.lease.holder();
     own = std::min(own, counts[self]);
     for (auto const& [node, count] : plan_levelling(counts, self, own)) {
         for (Address const grain :

@@ -84,10 +84,11 @@ void LoadBalancer::invite_next_member()
 {
     auto const membership = placement_.membership();
     NodeId const self = placement_.lease.holder();
+    auto const reach = placement_.chooser.reach();
     std::vector<NodeId> others;
     for (Member const& member : membership->members) {
         if (member.status == Member::active && member.id != self &&
-            !placement_.overdue.contains(member.id)) {
+            !placement_.overdue.contains(member.id) && !reach->lagging.contains(member.id)) {
             others.push_back(member.id);
         }
     }

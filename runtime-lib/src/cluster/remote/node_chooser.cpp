@@ -91,8 +91,9 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
         }
         // A draining node starts actors only for itself, because it stops them before it leaves.
         if (!member.is_draining || member.id == self) {
-            bool const is_healthy =
-                !member.is_draining && !own->placement().overdue.contains(member.id);
+            bool const is_healthy = !member.is_draining &&
+                                    !own->placement().overdue.contains(member.id) &&
+                                    !own->placement().chooser.reach()->lagging.contains(member.id);
             (is_healthy ? healthy : doubtful).push_back(member.id);
         }
     }

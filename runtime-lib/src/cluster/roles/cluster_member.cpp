@@ -35,9 +35,12 @@ void ClusterMember::start()
     runtime_.get<Groups>().connect(peers_);
     RecoveringStore& store = placement_.host.shared_store();
     Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
+    reach_.monitor.start(identity.description.program);
     membership_ = std::make_unique<Membership>(
-        Membership::Settings{std::move(identity), options_.cluster.store_grace_period,
-                             [this] { return report(); }},
+        Membership::Settings{
+            std::move(identity),
+            options_.cluster.store_grace_period,
+            {[this] { return report(); }, [this] { return reach_.monitor.has_first_results(); }}},
         store, peers_, clock_, lease_);
     membership_->add_listener(log_);
     membership_->add_listener(*this);
@@ -125,7 +128,7 @@ std::string ClusterMember::readiness_problem()
     }
     // If no node reaches the store, a load balancer has no better node to choose.
     return membership_->is_cut_off_from_store() ? "cannot reach the store, but other nodes can"
-                                                : "";
+                                                : reach_.monitor.readiness_problem();
 }
 
 void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
@@ -202,6 +205,12 @@ void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
     placement_.overdue.assign(overdue);
 }
 
+void ClusterMember::on_reports(Heartbeats const& heartbeats)
+{
+    reach_.monitor.on_reports(heartbeats);
+    reach_.evacuation.start_if_needed();
+}
+
 StatusFrame ClusterMember::status_for_clients()
 {
     StatusFrame status{.is_serving = lease_.is_held()};
@@ -219,6 +228,7 @@ StatusFrame ClusterMember::status_for_clients()
 NodeReport ClusterMember::report()
 {
     NodeReport report;
+    report.reach = reach_.monitor.report(reach_.evacuation.is_running());
     report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});

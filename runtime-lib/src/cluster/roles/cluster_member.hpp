@@ -9,6 +9,7 @@
 #include "client/gateway.hpp"
 #include "membership/membership.hpp"
 #include "placement/drain.hpp"
+#include "placement/evacuation.hpp"
 #include "placement/operator_commands.hpp"
 #include "rebalancing/leveller.hpp"
 #include "roles/cluster_network.hpp"
@@ -62,9 +63,20 @@ public:
     std::string describe(NodeId node) override;
 
 private:
+    // Knows which grains this node can activate, and frees the rows of the others.
+    struct Reach {
+        Reach(Placement& placement, std::function<void()> end_membership)
+            : monitor(placement), evacuation(placement, monitor, std::move(end_membership))
+        {}
+
+        ReachMonitor monitor;
+        Evacuation evacuation;
+    };
+
     void on_view_changed(ViewChange const& change) override;
     void on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
                        std::set<NodeId> const& overdue) override;
+    void on_reports(Heartbeats const& heartbeats) override;
     void on_grains_lost() override { placement_.host.wake_all(); }
     void update_peers(ViewChange const& change);
     NodeReport report();
@@ -80,6 +92,7 @@ private:
     Sessions sessions_{placement_};
     Gateway gateway_{peers_, placement_.host, [this] { return status_for_clients(); }};
     Drain drain_;
+    Reach reach_{placement_, [this] { membership_->give_up_rows(); }};
     LoadBalancer balancer_{placement_};
     Leveller leveller_{placement_, balancer_};
     OperatorCommands operator_commands_;

@@ -18,6 +18,7 @@ bool SessionContext::refresh_members()
 {
     auto const former_membership = std::exchange(membership_, placement.membership());
     List<NodeId> const former_silent = std::exchange(silent_, placement.peers.disconnected());
+    reach_ = placement.chooser.reach();
     best_rank_ = unsuitable;
     for (Member const& member : membership_->members) {
         best_rank_ = std::max(best_rank_, rank(member));
@@ -30,7 +31,8 @@ bool SessionContext::refresh_members()
 bool SessionContext::knows_all_members(NodeId self)
 {
     bool const has_lease = placement.lease.is_held_by(self);
-    if (placement.membership() != membership_) {
+    if (placement.membership() != membership_ ||
+        placement.chooser.reach()->lagging != reach_->lagging) {
         refresh_members();
     }
     return has_lease && membership_->is_active(self);
@@ -43,7 +45,13 @@ SessionContext::Rank SessionContext::rank(Member const& member) const
         member.is_draining) {
         return unsuitable;
     }
-    return is_silent(member.id) ? silent : member.zone == self->zone ? same_zone : other_zone;
+    if (is_silent(member.id)) {
+        return silent;
+    }
+    if (reach_->lagging.contains(member.id)) {
+        return lagging;
+    }
+    return member.zone == self->zone ? same_zone : other_zone;
 }
 
 bool SessionContext::must_replace_backup(NodeId backup) const

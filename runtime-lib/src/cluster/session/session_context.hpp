@@ -54,13 +54,14 @@ public:
 
 private:
     // A silent member is better than none, because a change must then wait instead of going
-    // unreplicated.
-    enum Rank : std::uint8_t { unsuitable, silent, same_zone, other_zone };
+    // unreplicated. A lagging member can keep a copy, but may be unable to take the session over.
+    enum Rank : std::uint8_t { unsuitable, silent, lagging, same_zone, other_zone };
 
     Rank rank(Member const& member) const;
 
     std::shared_ptr<MembershipView const> membership_;
     List<NodeId> silent_;
+    std::shared_ptr<ReachTable const> reach_ = placement.chooser.reach();
     Rank best_rank_ = unsuitable;
 };
 

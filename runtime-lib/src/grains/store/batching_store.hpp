@@ -39,6 +39,7 @@ public:
         due,
         candidates,
         edit,
+        prove,
         ping // asks for nothing, and calls `listed`
     };
     // Holds the large arguments and results of `candidates` and `edit`, so that requests stay

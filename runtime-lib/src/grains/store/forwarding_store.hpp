@@ -36,6 +36,8 @@ public:
         store_->due_in_shard(shard, from, until, limit, done);
     }
     void probe(std::size_t shard, Listed done) override { store_->probe(shard, done); }
+    void prove(StoreKey key, Committed done) override { store_->prove(key, done); }
+    std::uint64_t interruptions(std::size_t shard) override { return store_->interruptions(shard); }
     void flush(Listed done) override { store_->flush(done); }
     std::size_t shard_count() const override { return store_->shard_count(); }
     bool is_shared() const override { return store_->is_shared(); }

@@ -49,7 +49,10 @@ std::vector<std::string> ShardRouter::connect()
     std::vector<std::string> warnings;
     for (auto const& [group, worker] : workers_) {
         if (std::optional<PostgresError> const error = worker->first_error()) {
-            if (!error->may_have_committed()) {
+            if (!error->may_have_committed() &&
+                worker->sessions().schema_changes == SchemaChanges::forbidden) {
+                refusals_.push_back(fmt::format("{}. {}", error->cause(), error->hint()));
+            } else if (!error->may_have_committed()) {
                 throw StoreError(fmt::format("cannot use store '{}': {}\n{}", context_.store.name(),
                                              error->cause(), error->hint()));
             }
@@ -186,6 +189,13 @@ void ShardRouter::end_move_if_idle(std::size_t index)
             shard.lane->add(std::move(request));
         }
     }
+}
+
+std::uint64_t ShardRouter::interruptions(std::size_t shard)
+{
+    LockGuard const guard(lock_);
+    std::uint64_t const group = map_->shards[shard].group;
+    return (group << 32) + workers_.at(group)->interruptions();
 }
 
 std::vector<Lane*> ShardRouter::lanes()

@@ -29,8 +29,11 @@ public:
     ~ShardRouter() override;
 
     /// Makes one attempt to connect to each worker, and begins to follow the map. Returns a warning
-    /// for each worker that cannot be reached. Throws StoreError if a worker is not fit for use.
+    /// for each worker that cannot be reached. Throws StoreError if a worker is not fit for use,
+    /// unless the store is only being read. The requests for such a worker then fail.
     std::vector<std::string> connect();
+    /// Returns why `connect` has found workers not fit for use.
+    std::vector<std::string> const& refusals() const { return refusals_; }
     /// Ends the threads that follow the map and create tables.
     void stop_threads();
     void set_log(Log& log);
@@ -40,6 +43,8 @@ public:
     void finish(Requests requests) override;
     std::vector<Lane*> lanes() override;
     std::size_t shard_count() const { return shards_.size(); }
+    /// Implements `Store::interruptions`. A move to another worker counts too.
+    std::uint64_t interruptions(std::size_t shard);
     /// Implements `StoreDiagnosis::read_from_snapshot`. Throws PostgresError and StoreError.
     void begin_snapshot();
 
@@ -72,6 +77,7 @@ private:
     Lane& main_;
     Coordinator coordinator_;
     ShardMap snapshot_map_;
+    std::vector<std::string> refusals_;
     Lock refresh_lock_; // keeps an older map from replacing a newer one
     Lock lock_;
     std::shared_ptr<ShardMap const> map_;

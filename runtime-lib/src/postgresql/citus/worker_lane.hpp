@@ -14,6 +14,8 @@ public:
     WorkerLane(LaneContext& context, ShardRouter& router, std::uint64_t group,
                std::shared_ptr<SessionGroup> sessions);
 
+    /// Returns `RowServer::interruptions`. Any thread may call it.
+    std::uint64_t interruptions() const { return server_->interruptions; }
     SessionGroup& sessions() const { return *server_->group; }
     /// Returns why the first attempt to open a session has failed. Call it after that attempt.
     std::optional<PostgresError> first_error() const { return first_error_; }

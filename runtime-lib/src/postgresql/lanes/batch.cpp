@@ -327,6 +327,8 @@ void Batch::queue_alone(Request& request)
               [&request](Rows const& written) {
                   request.commit_result = result_of(request.write, written.count() == 1);
               });
+    } else if (request.call == Call::prove) {
+        queue_proof(request);
     } else if (request.call == Call::release) {
         queue("release", {type, key, owner_});
     } else if (request.call == Call::candidates) {
@@ -338,6 +340,36 @@ void Batch::queue_alone(Request& request)
     } else if (request.call == Call::ping) {
         request.list_result = {StoreStatus::done};
     }
+}
+
+// The row is claimed, erased and deleted with the statements of a grain, in one transaction. The
+// append matches no row, and so tests only the right to it. One row proves a type for all shards
+// in the batch, because they are on one server.
+void Batch::queue_proof(Request& request)
+{
+    auto const [entry, is_new] = proofs_.try_emplace(request.write.key.type);
+    Proof& proof = entry->second;
+    proof.requests.push_back(&request);
+    if (!is_new) {
+        return;
+    }
+    StoreKey const& key = request.write.key;
+    proof.steps = {{.call = Call::load, .write = {key}},
+                   {.call = Call::commit, .write = {.key = key, .appends = true, .bytes = "-"}},
+                   {.call = Call::commit, .write = {.key = key, .epoch = 1, .erase = true}}};
+    queue_new_rows({&proof.steps[0]});
+    queue_alone(proof.steps[1]);
+    queue_alone(proof.steps[2]);
+    queue("end_proof", {key.type, key.key}, [&proof](Rows const& deleted) {
+        CommitResult result{StoreStatus::done};
+        if (deleted.count() != 1 || deleted.number(0) != 1) {
+            result = {.failure = {"the store ignores a write. Check the policies and triggers of "
+                                  "the tables named janus_*."}};
+        }
+        for (Request* const one : proof.requests) {
+            one->commit_result = result;
+        }
+    });
 }
 
 void Batch::refuse_if_elsewhere(Request& request) const

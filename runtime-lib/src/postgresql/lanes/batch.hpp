@@ -62,6 +62,7 @@ private:
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
     void queue_alone(Request& request);
+    void queue_proof(Request& request);
     void refuse_if_elsewhere(Request& request) const;
 
     // -- These are in batch_purging.cpp.
@@ -74,7 +75,14 @@ private:
     void queue_whole_key_removal(std::string_view stored_key);
     void queue_purge_times(Group const& commits);
 
+    // The trial of one type's table, and the requests that share its result.
+    struct Proof {
+        std::vector<Request> steps;
+        Group requests;
+    };
+
     Pipeline& server_;
+    std::map<std::string, Proof> proofs_; // by type
     std::uint64_t const owner_;
     StoredKeys const& keys_;
     TypeTables const& types_;

@@ -240,6 +240,7 @@ Lane::Requests Lane::provide_tables(Requests requests)
             if (error.kind() == Kind::locked) {
                 locked_.hold_all(affected);
             } else {
+                ++server_->interruptions;
                 std::string const line = log_line_for(server_->group->finder.url(), error);
                 BatchingStore::fail(affected, {line, error.kind() == Kind::bad_row}, false);
             }
@@ -250,6 +251,7 @@ Lane::Requests Lane::provide_tables(Requests requests)
 
 void Lane::close_session(PostgresError const& error)
 {
+    ++server_->interruptions;
     if (std::exchange(may_have_written_, false)) {
         server_->add_session_in_doubt(session_number_);
     }
@@ -440,6 +442,7 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     if (requests.size() > 1) {
         return execute_halves(requests, locks);
     }
+    ++server_->interruptions;
     bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
     BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
                         false);

@@ -59,6 +59,8 @@ public:
 
     std::shared_ptr<SessionGroup> const group;
     DatabaseWatch watch;
+    /// Counts the sessions that have ended with an error, and the errors that have failed requests.
+    std::atomic<std::uint64_t> interruptions{0};
 
 private:
     Lock lock_;

@@ -114,6 +114,7 @@ void ClusterCheck::check_progress()
     verdict.see(is_calm && verdict.now() >= recovers_until_ms_ && world_.is_stable());
     if (verdict.now() - last_progress_check_ms_ >= 1'000) {
         last_progress_check_ms_ = verdict.now();
+        reach_.check();
         checks.progress.check(living_runtimes(), world_.store().rows(), world_.store().membership(),
                               world_.store().shards());
     }

@@ -4,6 +4,7 @@
 
 #include "message/observation/observer.hpp"
 #include "sim/checks/checks.hpp"
+#include "sim/checks/reach_check.hpp"
 
 namespace janus::detail {
 
@@ -34,6 +35,7 @@ private:
     std::vector<Peers*> living_peers();
 
     World& world_;
+    ReachCheck reach_{world_, verdict};
     std::int64_t last_progress_check_ms_ = 0;
     std::int64_t recovers_until_ms_ = 0; // the end of the recovery from a failover
     bool has_found_all_grains_ = false;

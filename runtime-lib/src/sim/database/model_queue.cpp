@@ -94,6 +94,7 @@ void ModelQueue::run_first_request()
                                  session_.wanted_timeline_ != 0 &&
                                  session_.wanted_timeline_ != model_.server_of(node_).timeline;
     if (reach != Reach::served || has_failed_over) {
+        ++session_.interruptions_[part_];
         fail_set_aside();
         bool const is_in_doubt = reach == Reach::ignored && request.is_write;
         return request.fail(is_in_doubt ? StoreStatus::unknown : StoreStatus::unavailable);
@@ -127,6 +128,7 @@ void ModelQueue::run_first_request()
 void ModelQueue::execute(Request const& request)
 {
     std::unique_ptr<Store> const rows = model_.server_of(node_).rows.open(session_.owner_);
+    session_.reached_.insert(part_);
     bool const breaks = request.is_write && std::exchange(session_.breaks_, false);
     awaits_standby_ = request.is_write && model_.missing_standby_of(part_);
     if (!breaks && !awaits_standby_) {

@@ -248,6 +248,22 @@ void ModelSession::probe(std::size_t shard, Listed done)
            [](Store&, Listed const& report) { report({StoreStatus::done}); });
 }
 
+void ModelSession::prove(StoreKey key, Committed done)
+{
+    submit(write_to(key), std::move(done),
+           [](Store&, Committed const& report) { report({StoreStatus::done}); });
+}
+
+// Like a lane of the PostgreSQL store, an idle session notices that its server is out of reach.
+std::uint64_t ModelSession::interruptions(std::size_t shard)
+{
+    ModelShards::Part const part = model_.shards_.count() == 0 ? ModelShards::coordinator : shard;
+    if (std::max(model_.reach(node_), model_.shards_.reach(node_, part)) != StoreReach::served) {
+        ++interruptions_[part];
+    }
+    return interruptions_[part];
+}
+
 void ModelSession::flush(Listed done)
 {
     auto const left = std::make_shared<std::size_t>(queues_.size());

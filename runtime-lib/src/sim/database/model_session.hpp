@@ -29,6 +29,8 @@ public:
     void close();
     /// Returns the number of requests that have not completed.
     std::size_t queued() const;
+    /// Returns whether a server has ever run a request of this session for the shard.
+    bool has_reached(std::size_t shard) const { return reached_.contains(shard); }
 
     void read(StoreKey key, Loaded done) override;
     void locate(StoreKey key, Loaded done) override { read(std::move(key), std::move(done)); }
@@ -41,6 +43,8 @@ public:
     void due_in_shard(std::size_t shard, std::int64_t from, std::int64_t until, std::size_t limit,
                       Listed done) override;
     void probe(std::size_t shard, Listed done) override;
+    void prove(StoreKey key, Committed done) override;
+    std::uint64_t interruptions(std::size_t shard) override;
     void flush(Listed done) override;
     std::size_t shard_count() const override
     {
@@ -92,6 +96,8 @@ private:
     std::uint64_t owner_;
     std::uint64_t wanted_timeline_ = 0;
     std::map<ModelShards::Part, ModelQueue> queues_;
+    std::set<ModelShards::Part> reached_;
+    std::map<ModelShards::Part, std::uint64_t> interruptions_;
     bool is_closed_ = false;
     bool breaks_ = false;
     std::optional<Stall> stall_;

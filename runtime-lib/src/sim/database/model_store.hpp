@@ -4,6 +4,7 @@
 // for each node, and row locks. Its public members inject faults. ModelSession is the other half,
 // through which a node uses it. It is not thread-safe.
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <set>
@@ -93,6 +94,12 @@ public:
     /// Returns whether any fault or service time is delaying requests.
     bool has_faults() const noexcept { return has_faults_beyond_shards() || shards_.has_faults(); }
     bool has_faults_beyond_shards() const noexcept;
+    /// Returns whether the synchronous standby of any server is away.
+    bool lacks_standby() const
+    {
+        return std::ranges::any_of(missing_standbys_,
+                                   [](auto const& one) { return one.has_value(); });
+    }
     /// Returns how often a fault that affects whole nodes has begun or ended.
     std::uint64_t changes() const noexcept;
     /// Returns whether the node has yet to recover from a failover, in which case the rows and the

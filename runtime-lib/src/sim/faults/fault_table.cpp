@@ -254,10 +254,28 @@ std::string lock_row(World& world, SeededRandom& random)
                        connection == Connection::rows ? "write" : "heartbeat");
 }
 
-// Moves a shard, or makes a worker fail for all nodes or for some.
+// Starts a node that reaches the coordinator, but not some or all of the workers.
+std::string start_without_workers(World& world, SeededRandom& random)
+{
+    constexpr std::size_t max_nodes = 7; // keeps the simulation fast
+    if (world.living().size() >= max_nodes) {
+        return {};
+    }
+    std::size_t const first = random.below(ModelShards::workers);
+    std::size_t const count = 1 + random.below(ModelShards::workers);
+    Duration const time = long_time(random);
+    for (std::size_t worker = first; worker < first + count; ++worker) {
+        world.store().shards().cut(world.size(), worker % ModelShards::workers, time,
+                                   any_failure_of_store(random));
+    }
+    return fmt::format("{} starts, and cannot reach {} of the store's workers for {} ms",
+                       World::name_of(world.start_another()), count, time.millis());
+}
+
+// Moves a shard, or makes a worker fail for all nodes, for some, or for a new one.
 std::string disturb_shards(World& world, SeededRandom& random)
 {
-    enum How { moves, fails_over, cuts_some_nodes, cuts_all_nodes, ways };
+    enum How { moves, fails_over, cuts_some_nodes, cuts_all_nodes, cuts_new_node, ways };
     constexpr Duration max_pause_of_move = milliseconds(1'200); // as measured on Citus
     ModelShards& shards = world.store().shards();
     if (shards.count() == 0) {
@@ -265,6 +283,9 @@ std::string disturb_shards(World& world, SeededRandom& random)
     }
     std::size_t const worker = random.below(ModelShards::workers);
     auto const how = static_cast<How>(random.below(ways));
+    if (how == cuts_new_node) {
+        return start_without_workers(world, random);
+    }
     if (how == moves) {
         std::size_t const shard = random.below(shards.count());
         return shards.try_move(shard, worker, time_below(random, max_pause_of_move))

@@ -98,7 +98,7 @@ public:
                                                 cluster.totals_)),
           peers(cluster.system_.runtime(), *net, "sim"),
           membership(
-              {Identity(describe_node(number), false), Duration(), [] { return NodeReport(); }},
+              {Identity(describe_node(number), false), Duration(), {[] { return NodeReport(); }}},
               store, peers, clock, lease)
     {
         // The start is delayed, so that the ticks of the nodes are spread over time.

@@ -1,0 +1,82 @@
+#pragma once
+// ReachMonitor proves for each grain type and each shard of the store that this node can activate
+// those grains, and compares the results with those of the other members. docs/internals/reach.md
+// gives the rules. It runs on the network thread, unless a method says otherwise.
+
+#include <optional>
+
+#include "membership/heartbeats.hpp"
+#include "placement/placement.hpp"
+
+namespace janus::detail {
+
+class ReachMonitor {
+public:
+    explicit ReachMonitor(Placement& placement) : placement_(placement) {}
+
+    /// Sends the first proofs for the types that `program` can host. The store must be open. Any
+    /// thread may call it, once and before the other methods.
+    void start(MemberProgram const& program);
+    /// Returns true once the first proofs have ended, or have taken too long to wait for.
+    bool has_first_results();
+    /// Sends the proofs that are due, and returns what the next heartbeat should report.
+    ReachReport report(bool is_unfit);
+    /// Takes the reports of the other members.
+    void on_reports(Heartbeats const& heartbeats);
+    /// Returns whether this member may own rows that it cannot use, although another member has
+    /// been able to use them for some time.
+    bool blocks_grains();
+    /// Returns why the node is not ready, or an empty string. Any thread may call it.
+    std::string readiness_problem();
+
+private:
+    // The grains of one type in one shard.
+    struct Part {
+        StoreKey key; // of the row that proves it
+        std::size_t shard = 0;
+        bool is_proven = false;
+        bool was_ever_proven = false;
+        bool is_pending = false;
+        bool may_own_rows = false;       // under the present member id
+        std::uint64_t interruptions = 0; // of the shard, when the last proof was sent
+        std::optional<Duration> sent_at = {};
+        Duration result_sent_at = {}; // when the last proof that has ended was sent
+        std::string failure = {};
+        // Since when another member has confirmed the part while this node has had no proof.
+        std::optional<Duration> outdone_since = {};
+
+        // Returns whether a proof has failed that was sent this long after `outdone_since`.
+        bool has_failed_alone_for(Duration time) const
+        {
+            return !is_proven && outdone_since && result_sent_at >= *outdone_since + time;
+        }
+    };
+
+    Duration now() const { return milliseconds(placement_.host.runtime().elapsed_milliseconds()); }
+    void send_due_proofs();
+    void on_result(Part& part, CommitResult const& result);
+    void publish();
+
+    // The caller of these holds the lock.
+    bool is_contested(Part const& part) const;
+    void compare(Part& part, MembershipView const& view);
+    ReachReport summarise() const;
+    bool has_better_member(MembershipView const& view) const;
+    void log_readiness(bool is_active);
+
+    Placement& placement_;
+    Store* store_ = nullptr;
+    Duration started_at_;
+    Lock lock_;
+    std::vector<Part> parts_; // by shard, and then by type; `start` fixes their addresses
+    std::size_t type_count_ = 0;
+    NodeId self_ = 0;
+    bool is_unfit_ = false;
+    ReachReport own_;
+    std::map<NodeId, ReachReport> others_;
+    std::vector<NodeId> others_with_gaps_;
+    bool has_logged_gaps_ = false;
+    std::string readiness_problem_;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,17 @@
+#pragma once
+// Finds what is wrong with one PostgreSQL server, for `janusc cluster doctor`.
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "postgresql/connection/session.hpp"
+
+namespace janus::detail {
+
+/// Returns a sentence for each lasting lock and old snapshot, for approaching wraparound, and for
+/// each of these that the role may not check. It opens its own session, and blocks for up to two
+/// seconds to see what lasts. Throws PostgresError.
+std::vector<std::string> find_server_problems(std::shared_ptr<SessionGroup> group);
+
+} // namespace janus::detail
