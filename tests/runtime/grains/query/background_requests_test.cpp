@@ -1,0 +1,110 @@
+// Counts the requests that the purge and the backfill add to those of the grains.
+
+#include <catch2.hpp>
+
+#include <future>
+
+#include "../../core/actor/virtual_world.hpp"
+#include "player.hpp"
+#include "store/forwarding_store.hpp"
+#include "store/view/view_request.hpp"
+
+template <> struct janus::actor_traits<players::Player<4>> : players::PlayerTraits {
+    static constexpr std::string_view name = "game.Locked";
+    static constexpr GrainView view{name, "locked", 1, {players::player_columns.data(), 3U}};
+};
+
+namespace background_requests_test {
+
+using namespace janus::detail;
+using players::Player;
+
+// The requests for the view of `game.Locked` always fail.
+struct CountedStores final : janus::Stores {
+    struct Store final : ForwardingStore, janus::StoreViews {
+        explicit Store(CountedStores& of) : ForwardingStore(janus::open_memory_store()), counts(of)
+        {}
+
+        void commit(janus::StoreWrite write, Committed done) override
+        {
+            counts.appends += write.appends ? 1 : 0;
+            counts.purge_times += write.purge_at != 0 ? 1 : 0;
+            store_->commit(std::move(write), std::move(done));
+        }
+        void use_view(ViewRequest const& request, ViewUsed done) override
+        {
+            auto const is_locked = [](janus::GrainView const& view) {
+                return view.type == "game.Locked";
+            };
+            auto const* const search = std::get_if<FindBacklogs>(&request.operation);
+            bool const fails = search != nullptr ? std::ranges::any_of(search->views, is_locked)
+                                                 : is_locked(request.view) && counts.is_failing;
+            if (search != nullptr && fails) {
+                counts.is_failing = true;
+            }
+            if (std::holds_alternative<UpdateSchema>(request.operation)) {
+                if (!is_locked(request.view)) {
+                    ++counts.other_schema_checks;
+                } else if (fails && ++counts.failed_schema_checks == 3) {
+                    counts.has_failed_often.set_value();
+                }
+            }
+            if (fails) {
+                return done({.failure = {"the table is locked."}});
+            }
+            store_->features().views->use_view(request, std::move(done));
+        }
+        bool is_shared() const override { return true; }
+        janus::StoreFeatures features() override { return {.views = this}; }
+
+        CountedStores& counts;
+    };
+
+    std::unique_ptr<janus::Store> open(std::string const&, std::string const&) override
+    {
+        return std::make_unique<Store>(*this);
+    }
+
+    std::atomic<int> appends{0};
+    std::atomic<int> purge_times{0};
+    std::atomic<int> other_schema_checks{0};
+    std::atomic<int> failed_schema_checks{0};
+    std::atomic<bool> is_failing{false}; // from the first search for backlogs on
+    std::promise<void> has_failed_often;
+    virtual_world::KeptLog log;
+};
+
+janus::Options two_worker_options()
+{
+    janus::Options options;
+    options.workers = 2;
+    options.store = "memory";
+    return options;
+}
+
+TEST_CASE("a large state sets the time of its purge once, however often it is written", "[purge]")
+{
+    CountedStores stores;
+    janus::ActorSystem system(
+        two_worker_options(),
+        {.log = &stores.log, .stores = &stores, .types = players::program<0>()});
+    for (std::int64_t score = 1; score <= 300; ++score) {
+        REQUIRE(system.run([=] { return players::tell_player<0>(2, score); }));
+    }
+    CHECK(stores.appends > 250);
+    CHECK(stores.appends < 299); // some later writes were snapshots
+    CHECK(stores.purge_times == 1);
+}
+
+TEST_CASE("a type whose backfill fails makes the others check their schemas once", "[query]")
+{
+    static ProgramTypes const types{{&grain_type_of<Player<1>>, &grain_type_of<Player<4>>},
+                                    {&number_message}};
+    CountedStores stores;
+    janus::ActorSystem system(two_worker_options(),
+                              {.log = &stores.log, .stores = &stores, .types = &types});
+    stores.has_failed_often.get_future().wait();
+    CHECK(stores.other_schema_checks <= 2); // including the check at the start
+}
+
+} // namespace background_requests_test
