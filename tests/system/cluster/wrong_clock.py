@@ -32,7 +32,8 @@ def set_clock(name, shift):
 
 def start(name, *options):
     set_clock(name, "+0")
-    return Node(name, PROGRAM, *options, env=settable_clock(f"{name}.clock"), reads_input=True)
+    env = {**settable_clock(f"{name}.clock"), "JANUS_NODE": name if options else None}
+    return Node(name, PROGRAM, *options, env=env, reads_input=True)
 
 
 def add(node, key):
