@@ -49,7 +49,7 @@ bool ProcessLock::is_held(std::int64_t number) const
 std::string ProcessLock::read(std::size_t size) const
 {
     std::string bytes(size, '\0');
-    ssize_t const count = ::pread(fd_, bytes.data(), size, 0);
+    ssize_t const count = ::pread(fd_, bytes.data(), size, lock_note_size);
     if (count < 0) {
         throw std::system_error(errno, std::generic_category(), "read");
     }
@@ -59,8 +59,8 @@ std::string ProcessLock::read(std::size_t size) const
 
 bool ProcessLock::try_write(std::size_t offset, std::string_view bytes)
 {
-    return ::pwrite(fd_, bytes.data(), bytes.size(), static_cast<off_t>(offset)) ==
-           static_cast<ssize_t>(bytes.size());
+    auto const start = static_cast<off_t>(lock_note_size + offset);
+    return ::pwrite(fd_, bytes.data(), bytes.size(), start) == static_cast<ssize_t>(bytes.size());
 }
 
 std::string ProcessLock::read_note() const

@@ -23,12 +23,12 @@ public:
     void release(std::int64_t number);
     bool is_held(std::int64_t number) const;
 
-    // The content of the file is one short line, which has no part in the locks. Errors are
-    // ignored.
+    // The file begins with a note of one short line. Errors are ignored.
     std::string read_note() const;
     void write_note(std::string note);
 
-    // Returns the first bytes of the file, which may be fewer. Throws std::system_error.
+    // These two work on the bytes after the note. `read` may return fewer bytes than `size`, and
+    // throws std::system_error.
     std::string read(std::size_t size) const;
     bool try_write(std::size_t offset, std::string_view bytes);
 
