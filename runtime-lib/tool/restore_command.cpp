@@ -125,10 +125,14 @@ bool prepare_unmarked_store(OpenStore& store, DumpFile const& file)
     return lacks_any;
 }
 
-// Another restore may change the mark at the same time.
+// Another restore may change the mark at the same time. A mark that is already there is written
+// again, because an interrupted commit may not have reached every worker of Citus.
 void set_own_mark(detail::RestoreMarking& marking, detail::RestoreMark found,
                   detail::RestoreMark own)
 {
+    if (found == own) {
+        found = marking.replace_restore_mark(own, own);
+    }
     while (found == detail::no_restore || found == detail::restore_of_any_dump) {
         found = marking.replace_restore_mark(found, own);
     }

@@ -119,9 +119,8 @@ KnownWrites::Loss DatabaseWatch::compare(Pipeline& server, Log& log,
         first = last;
     }
     std::vector<Pipeline::Rows> const results = server.run();
-    is_restore_unfinished_ = results.back().number(1) != 0;
     if (NodeClock* const clock = clock_) {
-        clock->compare(clock_reading_of(results.back().number(2), asked_at));
+        clock->compare(clock_reading_of(results.back().number(1), asked_at));
     }
     std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
     if (former_table != 0 && former_table != table_) {

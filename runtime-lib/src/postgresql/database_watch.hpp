@@ -31,8 +31,6 @@ public:
     bool is_check_due();
     /// Makes each check pass the server's time to `clock`.
     void report_time_to(NodeClock& clock) { clock_ = &clock; }
-    /// Returns whether the last check has found the mark of an unfinished restore.
-    bool is_restore_unfinished() const { return is_restore_unfinished_; }
     /// Queues statements that fail the batch if the database needs a `check`. It leaves out what
     /// the statements of `marks` for the written tables will guard.
     void queue_guards(Batch& batch, TableUses const& uses, SessionMarks const& marks);
@@ -49,7 +47,6 @@ private:
     std::string const store_;
     Tables const tables_;
     std::uint64_t const writer_;
-    std::atomic<bool> is_restore_unfinished_{false};
     std::atomic<NodeClock*> clock_{nullptr};
     Lock lock_; // is held during a check, so that no write is noted after the marks were read
     KnownWrites writes_;

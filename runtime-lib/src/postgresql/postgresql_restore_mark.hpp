@@ -1,6 +1,6 @@
 #pragma once
-// A PostgreSQL store has the mark of an unfinished restore in `janus_format`, which on Citus is a
-// table of the coordinator.
+// A PostgreSQL store has the mark of an unfinished restore in `janus_format`. On Citus, that is a
+// reference table, so each worker has a copy.
 
 #include "postgresql/connection/session.hpp"
 #include "store/restore_mark.hpp"
@@ -10,6 +10,10 @@ namespace janus::detail {
 /// Throws StoreError or PostgresError if `janusc state restore` or `pg_restore` has not finished.
 /// The store must have the present format.
 void require_whole_store(Pipeline& server, std::string_view name);
+/// Queues a statement that fails its transaction while the store has the mark.
+void queue_restore_guard(Pipeline& server);
+/// Returns whether that statement has caused the error.
+bool is_from_restore_guard(PostgresError const& error);
 
 /// Opens a session for each call. One thread at a time may use it.
 class PostgresqlMarking final : public RestoreMarking {

@@ -214,13 +214,7 @@ public:
     std::unique_ptr<MemberTable> open_members() override { return open_postgresql_members(group_); }
 
 private:
-    void enqueue(Request&& request) override
-    {
-        if (main_->server()->watch.is_restore_unfinished() && try_refuse_activation(request)) {
-            return request.loaded(std::move(request.load_result));
-        }
-        router_->submit(std::move(request));
-    }
+    void enqueue(Request&& request) override { router_->submit(std::move(request)); }
     std::uint32_t route_of(std::size_t shard) const
     {
         return shards_ != nullptr ? static_cast<std::uint32_t>(shard) : no_route;

@@ -21,9 +21,11 @@ bool PrimaryProof::is_wanted_by(BatchingStore::Requests requests)
 }
 
 // A row lock is logged like a write, but leaves no dead row and nothing for logical replication.
-void PrimaryProof::queue(Pipeline& server)
+// Citus would lock the row of `janus_format` on every worker.
+void PrimaryProof::queue(Pipeline& server, bool has_buckets)
 {
-    server.queue("SELECT FROM janus_format LIMIT 1 FOR KEY SHARE");
+    server.queue(has_buckets ? "SELECT FROM janus_buckets LIMIT 1 FOR KEY SHARE"
+                             : "SELECT FROM janus_format LIMIT 1 FOR KEY SHARE");
 }
 
 } // namespace janus::detail

@@ -19,7 +19,7 @@ public:
     /// Returns whether one of the requests lists grains.
     static bool is_wanted_by(BatchingStore::Requests requests);
     /// Queues one statement that makes its transaction wait for the standby.
-    static void queue(Pipeline& server);
+    static void queue(Pipeline& server, bool has_buckets);
 
 private:
     std::atomic<bool> has_synchronous_standby_{false};

@@ -146,9 +146,7 @@ std::string table_id_sql(Tables const& all)
 
 std::string store_status_sql(Tables const& all)
 {
-    return table_id_sql(all) +
-           all.sql(", /*-(SELECT restore FROM janus_format LIMIT 1)*//*+0::bigint*/, ") +
-           server_time_sql;
+    return fmt::format("{}, {}", table_id_sql(all), server_time_sql);
 }
 
 std::optional<PostgresError> find_stale_table(Pipeline& server, std::set<Tables> const& all)
@@ -229,7 +227,7 @@ void queue_mark_reads(Pipeline& server, std::span<WriteMark const> marks)
 
 std::uint64_t count_reached(Pipeline::Rows const& rows, int row, std::uint64_t writer)
 {
-    return std::min(count_reached_by(writer, rows.bytes(3, row)), rows.number(4, row));
+    return std::min(count_reached_by(writer, rows.bytes(2, row)), rows.number(3, row));
 }
 
 // A server has fewer than 2^18 sessions, and it tries the locks only until the limit is reached.

@@ -46,8 +46,7 @@ struct TableUses {
 void queue_write_record(Pipeline& server, Tables const& tables);
 /// Returns an SQL expression for the object id of `janus_grains`, which is 0 with buckets.
 std::string table_id_sql(Tables const& all);
-/// Returns three expressions: that id, the mark of an unfinished restore, which is 0 with
-/// buckets, and the server's time.
+/// Returns two expressions: that id and the server's time.
 std::string store_status_sql(Tables const& all);
 
 /// Returns the error to report if a table lacks a write that `janus_writes` records. A table that

@@ -94,12 +94,16 @@ void BatchingStore::enqueue_commit(StoreWrite&& write, Committed&& done)
     enqueue({.call = Call::commit, .write = std::move(write), .committed = std::move(done)});
 }
 
-bool BatchingStore::try_refuse_activation(Request& request) const
+bool BatchingStore::takes_grain(Request const& request) const
 {
     bool const hands_over = request.from == owner() && request.to != owner();
-    bool const takes_row =
-        request.call == Call::load || (request.call == Call::claim && !hands_over);
-    if (!takes_row || is_runtime_row_type(request.write.key.type)) {
+    return (request.call == Call::load || (request.call == Call::claim && !hands_over)) &&
+           !is_runtime_row_type(request.write.key.type);
+}
+
+bool BatchingStore::try_refuse_activation(Request& request) const
+{
+    if (!takes_grain(request)) {
         return false;
     }
     fail(Requests(&request, 1), {unfinished_restore_line(name_)}, false);

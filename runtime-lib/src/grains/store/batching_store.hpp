@@ -79,8 +79,9 @@ public:
     std::string const& name() const { return name_; }
     // Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
-    // Fails the request and returns true, if it could activate a grain. Call it for each request
-    // while a restore is unfinished. A process may still hand its own rows over.
+    // Returns whether the request could activate a grain. Handing an own row over does not count.
+    bool takes_grain(Request const& request) const;
+    // Fails such a request because a restore is unfinished, and returns false for any other.
     bool try_refuse_activation(Request& request) const;
     // Passes the results to the callers. It waits while another thread does the same.
     void report(Requests requests) const;

@@ -20,7 +20,7 @@ class RestoreMarking {
 public:
     virtual RestoreMark read_restore_mark() = 0;
     /// Replaces the mark durably, if it is `expected`, and returns the mark that the store has
-    /// afterwards. Running programs have had time to notice the change when it returns.
+    /// afterwards. Every claim that begins later sees the change.
     virtual RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) = 0;
 
 protected:

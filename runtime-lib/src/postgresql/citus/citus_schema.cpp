@@ -121,6 +121,7 @@ void create_distributed_tables(Session& session, RestoreMark mark)
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
         queue_format(server, mark);
+        server.queue("SELECT create_reference_table('janus_format')");
     }
     server.queue("COMMIT");
     server.commit();

@@ -26,7 +26,7 @@ constexpr char const* layout_query = R"(
         logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_writes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|writes|types|members|heartbeats|format|buckets|catalog.*)$')";
+        ~ '^janus_(grains|changes|writes|types|members|heartbeats|buckets|catalog.*)$')";
 
 // A missing row would change the shard of most keys, whose grains would then seem to be new.
 constexpr char const* buckets_query = R"(

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
 #include "store/replaced_store.hpp"
 
@@ -395,6 +396,11 @@ Batch Lane::begin_batch(Requests requests, StoredKeys const& keys, Locks locks, 
     if (locks == Locks::expected) {
         batch.expect_locks();
     }
+    auto const takes_grain = [this](Request const& one) { return context_.store.takes_grain(one); };
+    if (context_.watch_log != nullptr && std::ranges::any_of(requests, takes_grain)) {
+        queue_restore_guard(session_.server());
+        batch.skip_result();
+    }
     if (checks_ == Checks::none) {
         return batch;
     }
@@ -430,6 +436,13 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
         Requests const others = locked_.hold_locked(session_.server(), tables, keys, requests);
         return others.size() < requests.size() ? execute(others, locks)
                                                : execute_halves(requests, Locks::expected);
+    }
+    if (is_from_restore_guard(error)) {
+        Requests const others = std::ranges::stable_partition(
+            requests, [this](Request& one) { return context_.store.try_refuse_activation(one); });
+        if (others.size() < requests.size()) {
+            return execute(others, locks);
+        }
     }
     if (checks_ == Checks::guards_and_marks && DatabaseWatch::may_be_from_guard(error)) {
         check_after_failed_guard(requests);

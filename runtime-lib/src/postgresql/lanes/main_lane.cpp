@@ -134,7 +134,7 @@ void MainLane::run_transaction(Requests requests, StoredKeys const& keys, Locks 
 {
     Batch batch = begin_batch(requests, keys, locks);
     if (needs_proof() && PrimaryProof::is_wanted_by(requests)) {
-        PrimaryProof::queue(session_.server());
+        PrimaryProof::queue(session_.server(), server_->group->has_buckets);
         batch.skip_result();
     }
     batch.add(tables_, requests);

@@ -28,6 +28,7 @@ inline void pretend_to_be_citus(PostgresqlServer const& server)
         CREATE FUNCTION column_to_column_name(t regclass, key text) RETURNS text RETURN key;
         CREATE FUNCTION get_shard_id_for_distribution_column(t regclass, bucket bigint)
             RETURNS bigint RETURN 100 + bucket / 3 % 4;
+        CREATE FUNCTION create_reference_table(t regclass) RETURNS void LANGUAGE sql AS '';
         CREATE FUNCTION create_distributed_table(t regclass, key text, colocate_with text)
             RETURNS void LANGUAGE sql AS 'INSERT INTO pg_dist_partition VALUES (t, key, 1)')");
 }

@@ -77,6 +77,24 @@ TEST_CASE("a process continues after another one has purged the row of its last 
     CHECK(load(*late, {"t", "next"}).status == StoreStatus::done);
 }
 
+TEMPLATE_TEST_CASE("the first claim after the mark of a restore is refused", "[store]",
+                   PostgresqlServer, PostgresqlBuckets)
+{
+    TestType const server;
+    Person admin(server.url());
+    postgresql_clients::AwaitedLog log;
+    auto const store = server.open();
+    store->features().diagnosis->exit_when_replaced(log);
+    StoreKey const active{"t", "active"}, missing{"t", "missing"};
+    load(*store, active);
+    admin.sql("UPDATE janus_format SET restore = 7");
+    CHECK_THAT(load(*store, missing).failure.text, ContainsSubstring("restore is unfinished"));
+    CHECK(admin.sql("SELECT count(*) FROM janus_grains WHERE type = 't'") == 1);
+    CHECK(commit(*store, write_of(active, 0, 1, "a")).status == StoreStatus::done);
+    admin.sql("UPDATE janus_format SET restore = 0");
+    CHECK(load(*store, missing).status == StoreStatus::done);
+}
+
 TEST_CASE("a copy of the coordinator is refused, and so are missing buckets", "[store]")
 {
     PostgresqlServer const coordinator;
