@@ -19,11 +19,12 @@ constexpr int bits_per_key = 7;
 // A mark in `janus_grains` is hidden like an erased row, but the purge never lists it. Its type
 // is that of its grains and the byte 1, so that no request for a grain can find it.
 constexpr char const* insert_grains_mark_sql = R"(
-    INSERT INTO janus_grains (type, key, owner, indexed_fields, purge_at, write_id/*+, bucket*/)
-    SELECT type || chr(1), key, 0, '{}', -1, count/*+, ?*/ FROM janus_writes)";
+    INSERT INTO janus_grains (type, key, owner, indexed_fields, purge_at, stored_at, write_id
+                              /*+, bucket*/)
+    SELECT type || chr(1), key, 0, '{}', -1, writer, count/*+, ?*/ FROM janus_writes)";
 constexpr char const* insert_changes_mark_sql = R"(
     INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
-    SELECT chr(1), key, 0, int8send(count)/*+, ?*/ FROM janus_writes)";
+    SELECT chr(1), key, writer, int8send(count)/*+, ?*/ FROM janus_writes)";
 constexpr char const* in_slot_sql =
     "key BETWEEN $2::bytea AND $2::bytea || decode('ff', 'hex') /*+AND bucket = ?*/";
 
@@ -32,10 +33,14 @@ struct MarkColumn {
     char const* table;
     char const* name;
     char const* from_number; // an SQL function, or nothing
-    char const* as_bytes;
+    char const* as_bytes;    // the writer and the count
 };
-constexpr MarkColumn grains_column{"janus_grains", "write_id", "", "int8send(write_id)"};
-constexpr MarkColumn changes_column{"janus_changes", "bytes", "int8send", "bytes"};
+constexpr MarkColumn grains_column{"janus_grains", "write_id", "",
+                                   "int8send(stored_at) || int8send(write_id)"};
+constexpr MarkColumn changes_column{"janus_changes", "bytes", "int8send",
+                                    "int8send(etag) || bytes"};
+// A table from another store or a later backup can have any count, so a mark must equal its record.
+constexpr char const* differs_sql = "<> int8send(w.writer) || int8send(w.count)";
 
 MarkColumn const& column_of(MarkedTable const& table)
 {
@@ -82,8 +87,8 @@ PostgresError stale_table(Tables const& tables, std::string_view type)
     std::string const table = type.empty()                  ? tables.sql("janus_changes")
                               : tables == Tables::catalog() ? "janus_catalog"
                                                             : table_of_type(type);
-    return {fmt::format("its table {} lacks writes that {} records, so one of them was emptied or "
-                        "replaced by another copy",
+    return {fmt::format("its table {} lacks writes that {} records, or has others, so one of them "
+                        "was emptied or replaced by another copy",
                         table, tables.sql("janus_writes")),
             PostgresError::Kind::refused,
             fmt::format("Restore all tables from one backup. To give the missing writes up "
@@ -99,27 +104,17 @@ std::string key_for(Tables const& own, MarkedTable const& table, std::string_vie
 
 } // namespace
 
-// On Citus, a commit marks only one bucket of its type, because each statement there is costly. A
-// commit cannot create a row, and so it cannot take a grain for a new one.
 void TableUses::add(Tables const& tables, BatchingStore::Requests requests, TypeTables const& types)
 {
-    auto const add_commit = [&](std::string const& type) {
-        if (std::ranges::find(written, type, &MarkedTable::type) == written.end()) {
-            written.insert({tables, type});
-        }
-    };
     for (BatchingStore::Request const& request : requests) {
         StoreKey const& key = request.write.key;
         if (request.listed || !(types.contains(key.type) || tables == Tables::catalog())) {
             continue;
         }
-        if (request.call != BatchingStore::Call::commit) {
-            (request.only_reads() ? read : written).insert({tables, key.type});
-            continue;
-        }
-        add_commit(key.type);
-        if (request.write.appends || key.key.size() > max_plain_key) {
-            add_commit("");
+        (request.only_reads() ? read : written).insert({tables, key.type});
+        if (request.call == BatchingStore::Call::commit &&
+            (request.write.appends || key.key.size() > max_plain_key)) {
+            written.insert({tables, ""});
         }
     }
 }
@@ -154,9 +149,9 @@ try {
     if (all.empty()) {
         return std::nullopt;
     }
-    std::string const sql = fmt::format(
-        "SELECT type FROM janus_writes w WHERE {} < int8send(count) /*+AND bucket = ?*/ LIMIT 1",
-        any_mark_lookup_sql());
+    std::string const sql =
+        fmt::format("SELECT type FROM janus_writes w WHERE {} {} /*+AND bucket = ?*/ LIMIT 1",
+                    any_mark_lookup_sql(), differs_sql);
     for (Tables const& tables : all) {
         server.queue(tables.sql(sql).c_str());
     }
@@ -287,8 +282,8 @@ void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint
         batch.server().queue(own.sql(sql).c_str(), values);
     };
     queue_one(fmt::format("SELECT 1 / (count(*) = 0)::int FROM janus_writes w WHERE type = $1"
-                          " AND {} < int8send(w.count) /*+AND bucket = ?*/",
-                          mark_lookup_sql(column)),
+                          " AND {} {} /*+AND bucket = ?*/",
+                          mark_lookup_sql(column), differs_sql),
               {table.type});
     queue_one(fmt::format(R"(
         WITH taken AS (

@@ -3,6 +3,7 @@
 
 #include <catch2.hpp>
 
+#include "postgresql/write_marks.hpp"
 #include "postgresql_buckets.hpp"
 #include "store/purging.hpp"
 #include "store/writer_history.hpp"
@@ -55,6 +56,34 @@ TEST_CASE("processes reuse the marks of PostgreSQL, and only writes raise them",
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("DELETE FROM janus_writes"));
     admin.sql("DELETE FROM janus_writes WHERE type = 't'");
     CHECK(load(*server.open(), key).status == StoreStatus::done);
+}
+
+TEST_CASE("a table from another store is refused, however often it was written", "[store]")
+{
+    PostgresqlServer const server;
+    Person admin(server.url());
+    admin.sql("CREATE SCHEMA other");
+    auto const other = janus::open_store(server.url() + "&options=-csearch_path%3Dother", "test");
+    load(*server.open(), {"t", "own"});
+    for (char const* const key : {"as often", "more often"}) {
+        load(*other, {"t", key});
+        admin.sql("TRUNCATE janus_grains");
+        admin.sql("INSERT INTO janus_grains TABLE other.janus_grains");
+        CHECK_THROWS_WITH(server.open(), ContainsSubstring("lacks writes"));
+    }
+}
+
+TEST_CASE("a batch of commits marks each of its shards", "[store]")
+{
+    janus::detail::TypeTables types;
+    types.add("t");
+    janus::detail::BatchingStore::Request commit{janus::detail::BatchingStore::Call::commit,
+                                                 {{"t", "k"}}};
+    janus::detail::TableUses uses;
+    for (std::uint64_t const bucket : {1U, 2U}) {
+        uses.add(janus::detail::Tables::of_bucket(bucket), {&commit, 1}, types);
+    }
+    CHECK(uses.written.size() == 2);
 }
 
 TEST_CASE("a process continues after another one has purged the row of its last write", "[store]")
