@@ -361,7 +361,9 @@ void Lane::execute(Requests requests, Locks locks)
             may_have_written_ |= !std::ranges::all_of(requests, &Request::only_reads);
             run_transaction(requests, keys, locks);
         } catch (PostgresError const& error) {
-            if (error.ends_session()) {
+            // A privilege may be missing for only one of the types in the batch.
+            constexpr std::string_view insufficient_privilege = "42501";
+            if (error.ends_session() && error.sqlstate() != insufficient_privilege) {
                 is_in_doubt = error.may_have_committed();
                 throw;
             }

@@ -111,6 +111,18 @@ void new_type_needs_no_right_to_create_tables(PostgresqlServer const& server, Pe
                                 table_of_type(key.type))) == 0);
     CHECK(admin.sql("SELECT has_function_privilege('writer', 'janus_create_type_table()',"
                     " 'EXECUTE')") == 0);
+
+    // A table that the role may not write fails no other request of the batch.
+    auto const writer = janus::open_store(server.url() + "&user=writer", "test");
+    write_row(*writer, {"other", "k"});
+    admin.sql(fmt::format("REVOKE ALL ON {} FROM writer", table_of_type(key.type)));
+    std::promise<CommitResult> denied, allowed;
+    writer->read({}, [&](LoadResult const&) {
+        writer->prove({key.type, "proof"}, [&](auto result) { denied.set_value(result); });
+        writer->prove({"other", "proof"}, [&](auto result) { allowed.set_value(result); });
+    });
+    CHECK_THAT(wait_for(denied.get_future()).failure.text, ContainsSubstring("permission denied"));
+    CHECK(wait_for(allowed.get_future()).status == StoreStatus::done);
 }
 
 // A restore without grants lets every role use the function.
