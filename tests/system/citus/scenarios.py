@@ -380,6 +380,24 @@ def rebalance(lab):
         print(f"  {moved} shards moved; the slowest of {load.steps} calls: {adder.slowest:.2f} s")
 
 
+def split_shard(lab):
+    """A store keeps working after Citus has split one of its shards."""
+    with Service(lab, "counters", count=1) as service:
+        adder = Adder(service, COUNTERS)
+        for number in COUNTERS:
+            adder.add(number)
+        lab.citus.sql(
+            f"SELECT isolate_tenant_to_new_shard('{service.schema.name}.janus_grains', 0,"
+            " 'CASCADE', 'block_writes')"
+        )
+        for number in COUNTERS:
+            adder.add(number)
+        service.nodes[0].kill()
+        service.start(0)
+        adder.add(0)
+        adder.check_store()
+
+
 def rows_read(lab, service):
     """Ends the node and its sessions, which publishes their statistics."""
     service.nodes[0].kill()
@@ -553,7 +571,7 @@ def wallet(lab):
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
 SCENARIOS += [partial_reach, new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
 SCENARIOS += [features, wallet, rebalance, upgrade]
-SCENARIOS += [damaged_tables, copied_coordinator]
+SCENARIOS += [damaged_tables, split_shard, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

@@ -28,10 +28,12 @@ constexpr char const* layout_query = R"(
     FROM pg_dist_partition WHERE logicalrelid::text
         ~ '^janus_(grains|changes|writes|types|members|heartbeats|buckets|catalog.*)$')";
 
-// A missing row would change the shard of most keys, whose grains would then seem to be new.
+// A missing row would change the shard of most keys, whose grains would then seem to be new. The
+// colocation group keeps the original number of shards when one of them is split.
 constexpr char const* buckets_query = R"(
     SELECT count(*) = count(DISTINCT id) AND count(*) = (
-        SELECT count(*) FROM pg_dist_shard WHERE logicalrelid = 'janus_grains'::regclass)
+        SELECT shardcount FROM pg_dist_colocation JOIN pg_dist_partition USING (colocationid)
+        WHERE logicalrelid = 'janus_grains'::regclass)
     FROM (SELECT get_shard_id_for_distribution_column('janus_grains', bucket) AS id
           FROM janus_buckets) b)";
 

@@ -20,8 +20,7 @@ inline void pretend_to_be_citus(PostgresqlServer const& server)
             FROM generate_series(0, 1) groupid;
         CREATE TABLE pg_dist_placement AS
             SELECT shardid::bigint, 0 AS groupid FROM generate_series(100, 103) shardid;
-        CREATE VIEW pg_dist_shard AS
-            SELECT to_regclass('janus_grains') AS logicalrelid, shardid FROM pg_dist_placement;
+        CREATE TABLE pg_dist_colocation AS SELECT 1 AS colocationid, 4 AS shardcount;
         CREATE TABLE pg_dist_partition (logicalrelid regclass, partkey text, colocationid int);
         CREATE TABLE pg_dist_schema (schemaid oid);
         CREATE FUNCTION citus_version() RETURNS text RETURN 'Citus 14.0.1 on a stand-in';
