@@ -55,6 +55,12 @@ SessionMarks::Writer DatabaseWatch::writer_for(Session const& session)
             }};
 }
 
+std::optional<WriteMark> DatabaseWatch::newest()
+{
+    LockGuard const guard(lock_);
+    return writes_.newest();
+}
+
 void DatabaseWatch::forget()
 {
     LockGuard const guard(lock_);

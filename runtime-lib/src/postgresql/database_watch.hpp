@@ -38,6 +38,8 @@ public:
     static bool may_be_from_guard(PostgresError const& error);
     /// Returns a writer whose marks this watch remembers. `session` must outlive the batch.
     SessionMarks::Writer writer_for(Session const& session);
+    /// Returns the last write that this process has made on the server.
+    std::optional<WriteMark> newest();
     /// Forgets the known writes, because their marks may now be on another server.
     void forget();
 

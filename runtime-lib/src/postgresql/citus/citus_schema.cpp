@@ -117,7 +117,8 @@ void create_distributed_tables(Session& session, RestoreMark mark)
                          " colocate_with => 'janus_grains')",
                          {table});
         }
-        server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
+        server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint,"
+                     " type text, slot bigint, count bigint)");
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
         queue_format(server, mark);

@@ -12,7 +12,7 @@ constexpr Duration coordinator_timeout = seconds(5);
 
 constexpr char const* shard_map_query = R"(
     SELECT b.shard, b.bucket, p.shardid, p.groupid::bigint, p.xmin::text::bigint, n.nodename,
-        n.nodeport::text
+        n.nodeport::text, b.type, b.slot, b.count
     FROM (SELECT *, get_shard_id_for_distribution_column('janus_grains', bucket) AS id
           FROM janus_buckets OFFSET 0) b
     LEFT JOIN pg_dist_placement p ON p.shardid = b.id
@@ -71,6 +71,12 @@ ShardMap read_shard_map(Pipeline& server)
             {rows.number(1, row), rows.number(2, row), rows.number(3, row), rows.number(4, row)});
         map.workers[map.shards.back().group] = {std::string(rows.bytes(5, row)), "",
                                                 std::string(rows.bytes(6, row))};
+        if (!rows.is_null(9, row)) {
+            MarkedTable const table{Tables::of_bucket(map.shards.back().bucket),
+                                    std::string(rows.bytes(7, row))};
+            map.writes.insert(
+                {map.shards.back().id, {table, rows.number(8, row), rows.number(9, row)}});
+        }
     }
     return map;
 }
@@ -140,6 +146,21 @@ template <class Use> auto Coordinator::with_session(Use use)
 ShardMap Coordinator::read_map()
 {
     return with_session(read_shard_map);
+}
+
+// The commit need not wait for a standby, because a former record is true too. A store that was
+// created again has other shard ids, and so gets no record of its predecessor.
+void Coordinator::record(ShardMap::Writes const& writes)
+{
+    with_session([&](Pipeline& server) {
+        server.queue("SELECT set_config('synchronous_commit', 'off', true)");
+        for (auto const& [shard_id, mark] : writes) {
+            server.queue("UPDATE janus_buckets SET type = $2, slot = $3, count = $4"
+                         " WHERE get_shard_id_for_distribution_column('janus_grains', bucket) = $1",
+                         {shard_id, mark.table.type, mark.slot, mark.count});
+        }
+        server.run();
+    });
 }
 
 std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& owners)

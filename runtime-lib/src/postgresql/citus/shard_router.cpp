@@ -1,6 +1,7 @@
 #include "postgresql/citus/shard_router.hpp"
 
 #include <future>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -31,6 +32,7 @@ ShardRouter::ShardRouter(LaneContext& context, Lane& main,
                      [this] {
                          try {
                              refresh();
+                             record_writes();
                          } catch (PostgresError const&) { // the main lane reports an outage
                          }
                          refresh_alarm_.set((time_since_boot() + map_refresh_interval).millis());
@@ -41,7 +43,13 @@ ShardRouter::ShardRouter(LaneContext& context, Lane& main,
     follow(std::move(map));
 }
 
-ShardRouter::~ShardRouter() = default;
+ShardRouter::~ShardRouter()
+{
+    try {
+        record_writes();
+    } catch (PostgresError const&) { // the former record is true too
+    }
+}
 
 std::vector<std::string> ShardRouter::connect()
 {
@@ -223,6 +231,31 @@ void ShardRouter::refresh()
                             "Restart the program.");
     }
     follow(std::move(map));
+}
+
+void ShardRouter::note_write(ShardMap::Shard const& shard, WriteMark mark)
+{
+    LockGuard const guard(lock_);
+    unrecorded_.insert_or_assign(shard.group, std::pair(shard.id, std::move(mark)));
+}
+
+// After a failure, the same writes are recorded by the next call.
+void ShardRouter::record_writes()
+{
+    decltype(unrecorded_) taken;
+    if (LockGuard const guard(lock_); !unrecorded_.empty()) {
+        taken.swap(unrecorded_);
+    } else {
+        return;
+    }
+    try {
+        auto const writes = std::views::values(taken);
+        coordinator_.record({writes.begin(), writes.end()});
+    } catch (PostgresError const&) {
+        LockGuard const guard(lock_);
+        unrecorded_.merge(taken);
+        throw;
+    }
 }
 
 void ShardRouter::follow(ShardMap map)

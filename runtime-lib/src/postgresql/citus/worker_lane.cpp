@@ -64,6 +64,36 @@ void WorkerLane::on_opened()
         throw *stale;
     }
     has_found_tables_whole_ = true;
+    require_recorded_writes();
+}
+
+void WorkerLane::note_newest_write()
+{
+    std::optional<WriteMark> const newest = server_->watch.newest();
+    for (ShardMap::Shard const& shard : map_->shards) {
+        if (newest && newest->table.tables == Tables::of_bucket(shard.bucket)) {
+            router_.note_write(shard, *newest);
+        }
+    }
+}
+
+// A backup of a worker is consistent in itself, and the processes that knew more may have ended.
+void WorkerLane::require_recorded_writes()
+try {
+    for (ShardMap::Shard const& shard : map_->shards) {
+        if (shard.group == group_ && map_->writes.contains(shard.id)) {
+            queue_record_guard(session_.server(), map_->writes.at(shard.id), 0);
+        }
+    }
+    session_.server().run();
+} catch (PostgresError const& error) {
+    if (!DatabaseWatch::may_be_from_guard(error)) {
+        throw;
+    }
+    throw PostgresError("it lacks writes that the coordinator records, so it was set back",
+                        PostgresError::Kind::refused,
+                        "Restore the store from a dump. To give the missing writes up instead, "
+                        "stop all nodes and run: UPDATE janus_buckets SET count = NULL;");
 }
 
 PostgresError WorkerLane::explain(PostgresError const& error)
@@ -137,6 +167,9 @@ try {
     queue_placement_check(shard_ids);
     session_.server().queue("COMMIT");
     batch.run();
+    if (!std::ranges::all_of(requests, &Request::only_reads)) {
+        note_newest_write();
+    }
     mark_dead_candidates(requests);
 } catch (PostgresError const& error) {
     // Citus also reports a lost connection to another server as an internal error.

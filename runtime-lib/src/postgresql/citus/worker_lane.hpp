@@ -36,6 +36,8 @@ private:
     void wait_for_standbys() override;
 
     void follow_map();
+    void note_newest_write();
+    void require_recorded_writes();
     std::set<std::uint64_t> find_dead_owners(Requests requests, StoredKeys const& keys);
     void mark_dead_candidates(Requests requests);
     void queue_wait_for_standby(Requests requests);

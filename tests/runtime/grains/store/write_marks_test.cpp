@@ -124,6 +124,26 @@ TEMPLATE_TEST_CASE("the first claim after the mark of a restore is refused", "[s
     CHECK(load(*store, missing).status == StoreStatus::done);
 }
 
+TEST_CASE("a worker that was set back while no process ran is refused", "[store]")
+{
+    PostgresqlServer const server;
+    pretend_to_be_citus(server);
+    postgresql_clients::AwaitedLog log;
+    for (char const* const next :
+         {"CREATE TABLE rows AS TABLE janus_grains; CREATE TABLE writes AS TABLE janus_writes",
+          "TRUNCATE janus_grains, janus_writes; INSERT INTO janus_grains TABLE rows;"
+          " INSERT INTO janus_writes TABLE writes"}) {
+        auto store = server.open();
+        store->features().diagnosis->exit_when_replaced(log);
+        load(*store, {"t", "k"});
+        store.reset();
+        server.tell("sql", next);
+    }
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("UPDATE janus_buckets SET count = NULL"));
+    server.tell("sql", "UPDATE janus_buckets SET count = NULL");
+    CHECK(load(*server.open(), {"t", "k"}).status == StoreStatus::done);
+}
+
 TEST_CASE("a copy of the coordinator is refused, and so are missing buckets", "[store]")
 {
     PostgresqlServer const coordinator;
