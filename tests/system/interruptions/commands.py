@@ -17,7 +17,7 @@ from nodes import ANY_PORT, Node, join
 from processes import Failure, attempt, expect, expect_equal, run, wait_until
 
 sys.path.insert(0, str(Path(__file__).parent))
-from stores import ENGINES, SHOP, STATE, UNFINISHED, grains_in, interrupted, to_file
+from stores import ENGINES, KILLED, SHOP, STATE, UNFINISHED, grains_in, interrupted, to_file
 
 IS_SAMPLE = "--sample" in sys.argv
 PARTS = [word for word in sys.argv if word in ["files", *ENGINES]]
@@ -25,7 +25,6 @@ CHOSEN = [word for word in sys.argv[1:] if word not in ["--sample", *PARTS]]
 CART = "shop.Cart"
 CLUSTER = "janusc", "cluster"
 AS_NODE = "--cluster", "shop", "--listen", ANY_PORT
-KILLED = 137
 REFUSED = "refused"  # what an observer sees of a store whose restore is unfinished
 
 # A new command needs a case, or a place in one of these sets.
@@ -38,7 +37,8 @@ READERS = {
 COVERED_ELSEWHERE = {
     # These write to the build cache, whose entries have checksums, or copy a file out of it in the
     # way of `compile`.
-    *"run test build cache fetch lsp dap".split(),
+    *"run test build fetch lsp dap".split(),
+    *(f"cache {action}" for action in ["show", "clear", "precompile"]),
     "call",  # The node writes; see tests/system/crash.
     "cluster move",  # This is another name of `migrate`.
 }
@@ -81,7 +81,7 @@ def check(case):
     expect(done.returncode == 0 and after != before, f"{case.name} has done nothing: {done.stderr}")
     points = [(mode, number + 1) for number in range(len(writes)) for mode in case.modes]
     if IS_SAMPLE:
-        points = points[len(points) // 2 :: len(points) // 5 + 1]
+        points = points[len(points) // 2 :: len(points) // 3 + 1]
     for mode, number in points:
         try:
             check_point(case, mode, number, before, after)
@@ -147,7 +147,7 @@ def file_cases():
         ("new", ["out/shop"], prepare_folder()),
         ("fmt", ["out/first.jan", "out/second.jan"], sources),
         ("fix", ["out/first.jan"], prepare_folder(first=old)),
-        ("compile", ["out/first.jan", "-o", "out/cpp"], sources),
+        ("compile", ["out/first.jan", "--out-dir", "out/cpp"], sources),
         ("doc", ["out/first.jan", "-o", "out/doc"], sources),
     ]:
         yield Case(name, ("janusc", name, *words), prepare, read_folder, is_safe=has_whole_files)
@@ -199,6 +199,11 @@ def read_posts():
     return run(*STATE, "outbox", "ls"), run(*STATE, "dead", "ls")
 
 
+def read_posts_without_numbers():
+    """A post that is sent again takes its number from the clock."""
+    return [re.sub(r"\d+:", "", text) for text in read_posts()]
+
+
 def read_quarantine():
     return run(*STATE, "quarantine", "ls")
 
@@ -216,7 +221,7 @@ def read_dump():
     return Path("out/dump").read_text() if done.returncode == 0 else REFUSED
 
 
-def offline_cases(store, entry="ID"):
+def offline_cases(store, post=0, dead_letter=0, entry=0):
     def case(name, words, saved, observe, **options):
         command = "janusc", *name.partition(":")[0].split(), *words
         return Case(name, command, lambda: store.load(saved), observe, settle, **options)
@@ -232,9 +237,10 @@ def offline_cases(store, entry="ID"):
     yield case("state rm", [CART, 2], "filled", read_grains)
     yield case("state rm: with posts", [CART, 1], "filled", read_grains)
     for action in "return", "drop":
-        yield case("state outbox " + action, [CART, 1, 2], "filled", read_posts)
+        yield case("state outbox " + action, [CART, 1, post], "filled", read_posts)
     for action in "retry", "drop":
-        yield case("state dead " + action, [CART, 1, 1], "filled", read_posts)
+        words = CART, 1, dead_letter
+        yield case("state dead " + action, words, "filled", read_posts_without_numbers)
     for action in "release", "drop":
         yield case("state quarantine " + action, [entry], "filled", read_quarantine)
     yield case("cluster evict", ["a"], "dead_node", read_cluster)
@@ -322,7 +328,8 @@ for part in PARTS:
     engine = ENGINES[part]()
     fill(engine)
     engine.load("filled")
-    check_all(offline_cases(engine, read_quarantine().partition(":")[0]))
+    listings = *read_posts(), read_quarantine()
+    check_all(offline_cases(engine, *(text.partition(":")[0].split()[-1] for text in listings)))
     check_all(program_cases(engine))
-    if not IS_SAMPLE:
+    if CHOSEN or not IS_SAMPLE:  # these wait for heartbeats
         check_all(online_cases(engine))

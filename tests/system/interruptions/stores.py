@@ -2,15 +2,20 @@
 
 import json
 import shutil
+import sqlite3
+from contextlib import suppress
 from pathlib import Path
 
 from nodes import configure
 from postgresql import Server
 from processes import SKIPPED, Skip, attempt, wait_until
+from sqlite_store import on_grains
 
+KILLED = 137  # the exit code of interrupt.cpp after SIGKILL
 SHOP = "interrupted_shop"
 STATE = "janusc", "state"
 UNFINISHED = "its restore is unfinished"
+COUNT_CARTS = "SELECT count(*) FROM grains WHERE type = 'shop.Cart' AND bytes IS NOT NULL"
 
 
 def interrupted(mode, number, *command, **options):
@@ -45,6 +50,12 @@ class Sqlite:
         shutil.rmtree("store", ignore_errors=True)
         shutil.copytree(name, "store")
 
+    def count_carts(self):
+        """Reads the tables themselves, because the commands may refuse the store."""
+        with suppress(sqlite3.OperationalError):  # the store has no tables yet
+            return on_grains("store/shop.db", COUNT_CARTS)
+        return 0
+
     def settle(self):
         """Waits until the store has noticed that its processes have ended."""
 
@@ -66,6 +77,10 @@ class Postgresql:
     def load(self, name):
         self.server.sql("DROP DATABASE IF EXISTS store WITH (FORCE)")
         self.server.sql(f"CREATE DATABASE store TEMPLATE {name} STRATEGY FILE_COPY")
+
+    def count_carts(self):
+        query = COUNT_CARTS.replace("grains", "janus_grains")
+        return int(attempt(*self.server.psql("store"), input=query).stdout or 0)
 
     def settle(self):
         query = "SELECT count(*) FROM pg_stat_activity WHERE datname = 'store'"

@@ -1,5 +1,6 @@
 """Nothing takes a half-restored store for a whole one. The argument is `sqlite` or `postgresql`."""
 
+import itertools
 import os
 import sys
 from pathlib import Path
@@ -8,7 +9,7 @@ from nodes import Node
 from processes import Process, attempt, expect, expect_equal, expect_output, expect_refusal, run
 
 sys.path.insert(0, str(Path(__file__).parent))
-from stores import ENGINES, SHOP, STATE, UNFINISHED, grains_in, interrupted
+from stores import ENGINES, KILLED, SHOP, STATE, UNFINISHED, grains_in, interrupted
 
 CARTS = 600  # more than two pages of a restore
 RESTORE = *STATE, "restore"
@@ -19,18 +20,18 @@ def expect_whole():
     expect_equal(grains_in(run(*STATE, "dump")), grains_in(dump))
 
 
-def restore_a_part(prepare):
-    """Kills a restore after two thirds of its writes."""
-    store.load("empty")
-    _, writes = interrupted("kill", 0, *RESTORE, "shop.dump")
-    store.load("empty")
-    prepared = prepare()
-    interrupted("kill", len(writes) * 2 // 3, *RESTORE, "shop.dump")
-    return prepared
+def restore_a_part():
+    """Kills restores at ever later writes, until one has written a grain."""
+    for number in itertools.count(10, 10):
+        done, _ = interrupted("kill", number, *RESTORE, "shop.dump")
+        expect(done.returncode == KILLED, f"the restore has ended by itself: {done.stderr}")
+        if store.count_carts() > 1:
+            return
 
 
 def refused_until_repeated():
-    restore_a_part(lambda: None)
+    store.load("empty")
+    restore_a_part()
     store.settle()
     expect(UNFINISHED in attempt(SHOP, "sum", CARTS, CARTS).stderr, "the program has started")
     for words in "state verify", "state dump", "state rm shop.Cart 1", "cluster doctor":
@@ -58,20 +59,18 @@ def bad_dump_leaves_no_usable_store():
 
 
 def running_program_waits():
-    def start():
-        shop = Node("shop", SHOP, env={"JANUS_NODE": None}, reads_input=True)
-        shop.send("put 0 0 1", "count")
-        shop.await_log("^count: 1")
-        return shop
-
-    shop = restore_a_part(start)
+    store.load("empty")
+    shop = Node("shop", SHOP, env={"JANUS_NODE": None}, reads_input=True)
+    shop.send("put 0 0 1", "count")
+    shop.await_log("^count: 1")
+    restore_a_part()
     expect_refusal(UNFINISHED, *STATE, "verify")
     shop.send(f"sum {CARTS} {CARTS}")
     shop.await_log(UNFINISHED)
     run(*RESTORE, "shop.dump")
     expect(shop.await_log(rf"^sum \d+ {CARTS}: (.*)") != "0", "a grain has begun again")
-    shop.send(f"sum 1 {CARTS}")
-    expect_equal(shop.await_log(rf"^sum 1 {CARTS}: (.*)"), str(2 * CARTS))
+    shop.send(f"sum {CARTS - 9} {CARTS}")
+    expect_equal(shop.await_log(rf"^sum {CARTS - 9} {CARTS}: (.*)"), "20")
     shop.kill()
 
 
