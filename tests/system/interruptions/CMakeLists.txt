@@ -19,7 +19,8 @@ function(janus_add_interruption name script)
 endfunction()
 
 janus_add_interruption("power loss" power_loss)
-janus_add_interruption("a sample of writes" commands --sample files sqlite)
+janus_add_interruption("a sample of writes" commands --sample files sqlite
+  cert "state restore: a new store" "state set" "state dump" "the first start")
 foreach(part sqlite postgresql)
   janus_add_interruption("unfinished restore on ${part}" unfinished_restore ${part})
 endforeach()
