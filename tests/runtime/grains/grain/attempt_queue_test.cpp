@@ -23,7 +23,7 @@ bool is_quarantined_after(std::vector<std::int64_t> running)
     for (std::int64_t const number : running) {
         detail::AttemptQueue queue(random);
         auto const& request = queue.add(grain, {.subject = 7, .first = 1, .last = 9});
-        ledger = queue.plan(ledger, {seconds(60), seconds(60), Duration()});
+        ledger = queue.plan(ledger, {seconds(60), Timestamp() + seconds(60), Timestamp()});
         processes.push_back(ledger.back().process);
         if (number != 0) {
             request.show_running(number);
@@ -48,7 +48,7 @@ std::ptrdiff_t started_effects(std::uint64_t losses, Duration wait)
             ledger.push_back(entry);
         }
     }
-    ledger = queue.plan(ledger, {wait, wait, Duration()});
+    ledger = queue.plan(ledger, {wait, Timestamp() + wait, Timestamp()});
     detail::remove_scoreboard(ledger.back().process);
     return std::ranges::count_if(ledger, [&](auto const& entry) { return queue.is_own(entry); });
 }
