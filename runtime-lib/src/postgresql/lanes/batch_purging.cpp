@@ -173,7 +173,8 @@ void Batch::queue_edits_with(std::string_view sql, Group const& edits)
 }
 
 // Grains of several types share a whole key. The UPDATE makes the first write of such a grain wait,
-// so that the DELETE either sees its claim, or the write stores the key again.
+// so that the DELETE either sees its claim, or the write stores the key again. The search for
+// the types skips those of the marks.
 void Batch::queue_whole_key_removal(std::string_view stored_key)
 {
     queue_text(tables_,
@@ -183,7 +184,7 @@ void Batch::queue_whole_key_removal(std::string_view stored_key)
         WITH RECURSIVE types(name) AS (
             SELECT min(type) FROM janus_grains /*+WHERE bucket = ?*/
             UNION ALL SELECT (SELECT min(type) FROM janus_grains
-                              WHERE type > name /*+AND bucket = ?*/)
+                              WHERE type > name || chr(1) /*+AND bucket = ?*/)
                       FROM types WHERE name IS NOT NULL)
         DELETE FROM janus_changes WHERE type = '' AND key = $1 /*+AND bucket = ?*/ AND NOT EXISTS (
             SELECT FROM janus_grains

@@ -109,7 +109,7 @@ class Workload {
 public:
     explicit Workload(Protocol& protocol) : protocol_(protocol)
     {
-        step("open", 1, [&] {
+        step("open", group_size, [&] {
             store_ = janus::open_store(protocol.engine.address(), "test");
             other_ = janus::open_store(protocol.engine.address(), "test");
             members_ = store_->open_members();
@@ -396,6 +396,10 @@ private:
                 });
             }
         }
+        step("prove a type", 1, [&] {
+            StoreKey const key{std::string(indexed.type), "proof"};
+            require_done(result_of<janus::CommitResult>(*store_, &Store::prove, key));
+        });
         step("probe and flush", 0, [&] {
             require_done(result_of<ListResult>(*store_, &Store::probe, std::size_t{0}));
             require_done(result_of<ListResult>(*store_, &Store::flush));

@@ -89,7 +89,9 @@ inline std::vector<std::string> find_unused(std::string_view engine,
     std::size_t count = 0;
     auto const folder = std::filesystem::path(JANUS_SOURCE_DIR "/runtime-lib/src") / engine;
     for (auto const& file : std::filesystem::recursive_directory_iterator(folder)) {
-        if (!file.path().string().ends_with("pp")) {
+        // A dump and the search for damage read every row on purpose.
+        if (std::string const name = file.path().filename();
+            !name.ends_with("pp") || name == "row_export.cpp" || name == "damage_search.cpp") {
             continue;
         }
         std::stringstream code;
