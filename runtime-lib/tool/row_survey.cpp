@@ -127,6 +127,9 @@ std::size_t for_each_row(Command const& command, std::ostream& report, UnusableR
 {
     std::vector<detail::StoreDamage> const found = command.store.find_damage();
     if (found.empty()) {
+        if (unusable == UnusableRows::rescue) { // a server may end a snapshot that idles
+            command.store.read_from_snapshot();
+        }
         return visit_listed_rows(command, report, visit);
     }
     Rescue rescue(command, report);

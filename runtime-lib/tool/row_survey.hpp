@@ -15,7 +15,7 @@ void report_damage(Command const& command, std::ostream& report, StoreKey const&
 /// Says whether `for_each_row` visits a row that is intact, but that a program cannot use.
 enum class UnusableRows : std::uint8_t { skip, rescue };
 
-/// Visits the intact rows that have state, as of one moment if the store reads from a snapshot.
+/// Visits the intact rows that have state, and with `rescue` as of one moment.
 /// Prints a line to `report` for each damaged row or other part, and returns the number of lines.
 std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
                          std::function<void(StoreKey const&, StoreRow const&)> const& visit);

@@ -60,7 +60,6 @@ int verify(Command const& command)
 // A dump of rows from different moments could hold a post twice or not at all.
 int dump(Command const& command)
 {
-    command.store.read_from_snapshot();
     std::size_t count = 0;
     std::size_t const damaged = for_each_row(
         command, std::cerr, UnusableRows::rescue, [&](StoreKey const& key, StoreRow row) {

@@ -1,5 +1,9 @@
 #include "postgresql/row_export.hpp"
 
+#include <algorithm>
+#include <optional>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "postgresql/citus/coordinator.hpp"
@@ -45,7 +49,8 @@ StoreKey key_in(Pipeline::Rows const& page, int at)
     return {std::string(page.bytes(0, at)), std::string(page.bytes(1, at))};
 }
 
-void visit_rows(Pipeline& server, Tables tables, char const* condition, RowVisitor const& visit)
+void visit_rows(Pipeline& server, Tables tables, std::string_view condition,
+                RowVisitor const& visit)
 {
     std::string const select = fmt::format(R"(
         SELECT type, {}, bytes || coalesce((
@@ -66,6 +71,105 @@ void visit_rows(Pipeline& server, Tables tables, char const* condition, RowVisit
         row.checksum = written_checksum(key, row);
         visit(key, std::move(row));
     });
+}
+
+// Reads all rows of tables that may have damaged pages. A row may be visited more than once.
+class TableRescue {
+public:
+    explicit TableRescue(RowVisitor const& visit) : visit_(visit) {}
+
+    void run(Pipeline& server, Tables tables)
+    {
+        server.queue("SET LOCAL enable_seqscan = on"); // an index may be damaged
+        server.queue("SAVEPOINT rescue");
+        server.run();
+        if (try_read(server, [&] { visit_rows(server, tables, "true", visit_); })) {
+            return;
+        }
+        server.queue("SET LOCAL enable_seqscan = off"); // it would not stay within a range
+        server.queue("SAVEPOINT rescue");
+        std::string const partitions_sql =
+            tables.sql("SELECT inhrelid::regclass::text FROM pg_inherits"
+                       " WHERE inhparent = 'janus_grains'::regclass");
+        server.queue(partitions_sql.c_str());
+        Pipeline::Rows const partitions = server.run().back();
+        if (partitions.count() == 0) {
+            visit_in_ranges(server, tables);
+        }
+        for (int at = 0; at < partitions.count(); ++at) {
+            visit_in_ranges(server, tables.with_partition(std::string(partitions.bytes(0, at))));
+        }
+    }
+
+    // The last error that damage has caused.
+    std::optional<PostgresError> const& error() const { return error_; }
+
+private:
+    // A position is the number of a page, followed by that of a row in the page.
+    static constexpr std::uint64_t rows_per_page = 2'048;
+    static constexpr std::uint64_t end_position = rows_per_page * (UINT32_MAX - 1);
+
+    static std::string ctid_of(std::uint64_t position)
+    {
+        position = std::min(position, end_position);
+        return fmt::format("'({},{})'::tid", position / rows_per_page, position % rows_per_page);
+    }
+
+    // A scan ends at the first damage, so the range shrinks there until it is a single row. If that
+    // row's key can be read, only its state is lost, and otherwise its whole page.
+    void visit_in_ranges(Pipeline& server, Tables const& table)
+    {
+        for (std::uint64_t first = 0, count = 1; first < end_position;) {
+            std::string const range =
+                fmt::format("g.ctid >= {} AND g.ctid < {}", ctid_of(first), ctid_of(first + count));
+            if (try_read(server, [&] { visit_rows(server, table, range, visit_); })) {
+                first += std::exchange(count, 2 * count);
+            } else if (count > 1) {
+                count /= 2;
+            } else if (try_read(server, [&] { visit_as_damaged(server, table, range); })) {
+                ++first;
+            } else {
+                first += rows_per_page - first % rows_per_page;
+            }
+        }
+    }
+
+    void visit_as_damaged(Pipeline& server, Tables const& table, std::string const& range)
+    {
+        for_each_result(server, table,
+                        "SELECT type, key FROM janus_grains g WHERE /*+bucket = ? AND*/ " + range,
+                        [&](Pipeline::Rows const& page, int at) {
+                            visit_(key_in(page, at), {.bytes = {}, .etag = 1, .checksum = 1});
+                        });
+    }
+
+    bool try_read(Pipeline& server, std::function<void()> const& read)
+    try {
+        read();
+        return true;
+    } catch (PostgresError const& error) {
+        if (!error.is_damaged_page()) {
+            throw;
+        }
+        error_ = error;
+        server.queue("ROLLBACK TO rescue");
+        server.run();
+        return false;
+    }
+
+    RowVisitor const& visit_;
+    std::optional<PostgresError> error_;
+};
+
+// The server keeps large values in pages of their own, which it reads only if it needs a value.
+void read_large_values(Pipeline& server, Tables tables)
+{
+    for (std::string const table : {"janus_grains", "janus_changes"}) {
+        server.queue(
+            tables.sql("SELECT count(bytes || '') FROM " + table + " /*+WHERE bucket = ?*/")
+                .c_str());
+    }
+    server.run();
 }
 
 // The session forbids scans of tables, so the inner queries below use the indexes. An outer query
@@ -121,6 +225,9 @@ bool lacks_index_entries(Pipeline& server, Tables tables)
 void begin_snapshot(Pipeline& server)
 {
     server.queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+    // The limits of a role suit short requests, but one check reads a whole table.
+    server.queue("SET LOCAL statement_timeout = 0");
+    server.queue("SET LOCAL idle_in_transaction_session_timeout = 0");
     server.queue("SELECT 1"); // the first query takes the snapshot
     server.run();
 }
@@ -178,11 +285,12 @@ try {
 
 void export_postgresql_rows(std::string const& address, RowVisitor const& visit)
 {
+    TableRescue rescue(visit);
     visit_tables(address, Snapshots::simultaneous, export_timeout,
-                 [&](Pipeline& server, Tables tables) {
-                     server.queue("SET LOCAL enable_seqscan = on"); // an index may be damaged
-                     visit_rows(server, tables, "true", visit);
-                 });
+                 [&](Pipeline& server, Tables tables) { rescue.run(server, tables); });
+    if (rescue.error()) {
+        throw StoreError(log_line_for(address, *rescue.error()));
+    }
 }
 
 // A listing leaves out the erased rows, so their checksums are checked here.
@@ -199,11 +307,12 @@ std::vector<StoreDamage> find_postgresql_damage(std::string const& address)
                      try {
                          visit_rows(server, tables, "bytes IS NULL", check_erased);
                          find_hidden_rows(server, tables, found);
+                         read_large_values(server, tables);
                          if (lacks_index_entries(server, tables)) {
                              found.push_back({"the index of the rows does not match their table"});
                          }
                      } catch (PostgresError const& error) {
-                         if (!error.sqlstate().starts_with("XX")) { // the class of damaged data
+                         if (!error.is_damaged_page()) {
                              throw;
                          }
                          found.push_back({log_line_for(address, error)});
