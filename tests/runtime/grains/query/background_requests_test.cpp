@@ -104,7 +104,7 @@ TEST_CASE("a type whose backfill fails makes the others check their schemas once
     janus::ActorSystem system(two_worker_options(),
                               {.log = &stores.log, .stores = &stores, .types = &types});
     stores.has_failed_often.get_future().wait();
-    CHECK(stores.other_schema_checks <= 2); // including the check at the start
+    CHECK(stores.other_schema_checks <= 3); // two of them belong to the start
 }
 
 } // namespace background_requests_test

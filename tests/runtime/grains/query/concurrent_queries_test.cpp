@@ -233,7 +233,8 @@ TEST_CASE("a query that waits or fails in the server spares the others", "[store
     keys_from(*store, all_loans);
     Person person(server.url());
     person.sql(
-        R"(UPDATE janus_grains SET indexed_fields = indexed_fields || '{"since:time:1":"x"}')");
+        R"(UPDATE janus_grains SET indexed_fields = indexed_fields || '{"since:time:1":"x"}')"
+        " WHERE key = 'ann'");
     person.begin("LOCK " + table_of_type(loans.type));
     std::vector<std::future<ViewResult>> waiting, failing, others;
     for (int i = 0; i < 20; ++i) {
