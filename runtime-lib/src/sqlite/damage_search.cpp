@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "sqlite/error_text.hpp"
 #include "sqlite/row_tables.hpp"
@@ -125,6 +126,17 @@ private:
     std::vector<StoreDamage> found_;
 };
 
+bool can_open(SqliteConnection& connection)
+try {
+    connection.run("SELECT count(*) FROM sqlite_master");
+    return true;
+} catch (SqliteError const& error) {
+    if (error.code() != SQLITE_CORRUPT) {
+        throw;
+    }
+    return false;
+}
+
 } // namespace
 
 std::vector<StoreDamage> find_sqlite_damage(std::string const& address)
@@ -132,8 +144,14 @@ try {
     SqliteConnection connection(address);
     connection.wait_when_busy();
     connection.forbid_changes();
+    bool const opens = can_open(connection);
+    connection.only_read();
     connection.run("BEGIN");
-    return DamageSearch(connection).run();
+    std::vector<StoreDamage> found = DamageSearch(connection).run();
+    if (!opens) {
+        found.push_back({"the file is cut off, or one of its definitions is damaged"});
+    }
+    return found;
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(address, error));
 }

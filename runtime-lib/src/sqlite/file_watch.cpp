@@ -10,6 +10,7 @@
 
 #include "platform/platform.hpp"
 #include "sqlite/log_index.hpp"
+#include "sqlite/process_lock.hpp"
 
 namespace janus::detail {
 
@@ -46,7 +47,7 @@ FileWatch::FileWatch(SqliteConnection& connection, std::string const& path)
     status_ = status_of(path_).value_or(Status());
     companions_ = {{resolved_path_ + "-shm", "index of the write-ahead log"},
                    {log_path_, "write-ahead log"},
-                   {path_ + ".processes", "lock file"}};
+                   {lock_path_of(path_), "lock file"}};
     for (Companion& file : companions_) {
         file.status = status_of(file.path);
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <filesystem>
 #include <system_error>
 
 #include <fcntl.h>
@@ -17,6 +18,18 @@ namespace {
 constexpr std::size_t lock_note_size = 128;
 
 } // namespace
+
+// The last link may lead to a file that does not exist.
+std::string lock_path_of(std::string const& store_path)
+{
+    constexpr int max_links = 100;
+    std::filesystem::path file = store_path;
+    std::error_code error;
+    for (int links = 0; links < max_links && is_symlink(file, error); ++links) {
+        file = file.parent_path() / read_symlink(file, error);
+    }
+    return file.string() + ".processes";
+}
 
 ProcessLock::ProcessLock(std::string const& path)
     : fd_(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666))

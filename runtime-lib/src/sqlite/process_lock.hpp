@@ -10,6 +10,10 @@
 
 namespace janus::detail {
 
+/// Returns the path of a store's lock file. Like SQLite's log, it is next to the file itself, and
+/// not next to a symbolic link, so that all names of a store share it.
+std::string lock_path_of(std::string const& store_path);
+
 class ProcessLock {
 public:
     // Throws std::system_error if the file cannot be opened or created.

@@ -106,7 +106,7 @@ try {
     }
     SqliteConnection connection(address);
     connection.wait_when_busy();
-    connection.forbid_changes();
+    connection.only_read();
     connection.run("BEGIN");
     require_sqlite_store(connection, address);
     require_finished_restore(address, read_sqlite_mark(connection));

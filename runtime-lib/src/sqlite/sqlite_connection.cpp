@@ -114,6 +114,12 @@ void SqliteConnection::forbid_changes()
     run("PRAGMA query_only=ON");
 }
 
+void SqliteConnection::only_read()
+{
+    forbid_changes();
+    run("PRAGMA writable_schema=ON");
+}
+
 void SqliteConnection::allow_changes()
 {
     sqlite3_db_config(handle_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, nullptr);

@@ -55,6 +55,9 @@ public:
     // Makes all writes fail, and leaves the log as it is. Call it before the first statement.
     void forbid_changes();
     void allow_changes();
+    // Works like `forbid_changes`, and reads what it can of a file that is cut off or whose
+    // definitions are damaged.
+    void only_read();
     // Appends a large value to `to`, avoiding the extra copy that a statement would make.
     void read_blob(char const* table, char const* column, std::int64_t row_id, std::string& to);
     sqlite3* handle() const { return handle_; }

@@ -14,7 +14,7 @@ namespace {
 class SqliteMembers {
 public:
     SqliteMembers(std::string const& path, bool only_reads)
-        : path_(path), connection_(path), processes_(path + ".processes")
+        : path_(path), connection_(path), processes_(lock_path_of(path))
     {
         connection_.wait_when_busy();
         if (only_reads) {

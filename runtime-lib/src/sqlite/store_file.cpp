@@ -107,8 +107,8 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
 {
     refuse(path, why,
            fmt::format("It was not changed. Put back the store's own file and log. If you have "
-                       "restored a backup or want to begin again, delete '{}.processes'.",
-                       path));
+                       "restored a backup or want to begin again, delete '{}'.",
+                       lock_path_of(path)));
 }
 
 // This precedes the connection, which would create a missing file and delete the log of an empty
@@ -116,10 +116,10 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
 std::vector<ProgressMark> read_marks_of(std::string const& path)
 try {
     std::error_code error;
-    if (!std::filesystem::exists(path + ".processes", error)) {
+    if (!std::filesystem::exists(lock_path_of(path), error)) {
         return {};
     }
-    std::vector<ProgressMark> marks = read_marks(ProcessLock(path + ".processes"));
+    std::vector<ProgressMark> marks = read_marks(ProcessLock(lock_path_of(path)));
     if (!marks.empty() && (std::filesystem::file_size(path, error) == 0 || error)) {
         refuse_for_loss(path, fmt::format("it has held grains, but its file is {}",
                                           error ? "missing" : "empty"));
@@ -173,7 +173,8 @@ StoreFile::StoreFile(std::string const& path, Mode mode)
 StoreFile::StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks)
 try : connection_(path) {
     connection_.wait_when_busy();
-    connection_.forbid_changes(); // so that a file that is refused stays unchanged
+    // A file that is refused must stay unchanged.
+    mode == Mode::read ? connection_.only_read() : connection_.forbid_changes();
     if (mode == Mode::read || has_tables(connection_) || !marks.empty()) {
         require_whole(path, mode, marks);
     }
@@ -185,7 +186,7 @@ try : connection_(path) {
     }
     connection_.allow_changes();
     prepare(path, mode);
-    lock_.emplace(path + ".processes");
+    lock_.emplace(lock_path_of(path));
     progress_.emplace(connection_);
     has_file_ = ::access(path.c_str(), F_OK) == 0;
     take_number();
@@ -209,11 +210,17 @@ void StoreFile::require_whole(std::string const& path, Mode mode,
         !part.empty()) {
         refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
     }
-    if (std::string const loss = marks.empty() ? "" : StoreProgress(connection_).find_loss(marks);
-        !loss.empty()) {
-        refuse_for_loss(path, loss);
+    try {
+        if (std::string const loss = StoreProgress(connection_).find_loss(marks); !loss.empty()) {
+            refuse_for_loss(path, loss);
+        }
+    } catch (SqliteError const& error) {
+        bool const is_damaged = error.code() == SQLITE_CORRUPT || error.code() == SQLITE_ERROR;
+        if (mode != Mode::read || !is_damaged) {
+            throw;
+        }
     }
-    connection_.run("COMMIT");
+    connection_.try_run("ROLLBACK"); // a COMMIT fails after any read of a damaged page
 }
 
 void StoreFile::acknowledge(ProgressMark mark)

@@ -139,10 +139,10 @@ unsigned StoreProgress::data_version() const
 std::string StoreProgress::find_loss(std::span<ProgressMark const> marks)
 {
     std::optional<Record> const record = read();
+    if (!record) {
+        return {};
+    }
     for (ProgressMark const& mark : marks) {
-        if (!record) {
-            return missing_record;
-        }
         if (mark.store_id != record->mark.store_id) {
             return "it is another store than the one that was used under this name";
         }
@@ -181,7 +181,7 @@ std::string StoreProgress::find_new_loss(ProcessLock const* lock_file)
         throw SqliteError(SQLITE_IOERR, "cannot read the lock file", error.code().value());
     }
     marks.push_back(known_);
-    std::string loss = find_loss(marks);
+    std::string loss = read() ? find_loss(marks) : missing_record;
     if (loss.empty() && count_reached_by(writer_, read_history()) < written_) {
         loss = "it lacks writes that it had confirmed";
     }

@@ -35,7 +35,8 @@ public:
     /// The table must exist.
     explicit StoreProgress(SqliteConnection& connection);
 
-    /// Returns why the store lacks one of these transactions, or an empty string.
+    /// Returns why the store lacks one of these transactions, or an empty string. It leaves a
+    /// damaged record to `find_stale_part`.
     std::string find_loss(std::span<ProgressMark const> marks);
     /// Returns which part of the store is older than the rest, or an empty string.
     std::string find_stale_part();

@@ -1,6 +1,6 @@
 """Damages each table and each file of a store. No grain may then lose a write without a refusal.
 
-The argument is `sample`, `postgresql`, `citus`, or `matrix=ROUNDS` for all damage to an SQLite store.
+The argument is `sample`, `postgresql`, `citus`, or `matrix=ROUNDS` for all damage to SQLite.
 """
 
 import contextlib
@@ -238,6 +238,17 @@ def check_sample():
     expect(named and rescued, "a damaged page hides all grains")
     expect_equal(named | rescued, set(ITEMS))
 
+    known, _ = begin("stopped")
+    FILE.write_bytes(FILE.read_bytes()[:-4096])
+    named, rescued = check_stopped(FILE, known)
+    expect(rescued, "nothing is rescued from a file that is cut off")
+    expect_equal(named | rescued, set(ITEMS))
+    known, _ = begin("stopped")
+    sql("CREATE VIEW mine AS SELECT 'marker'")
+    overwrite(FILE, FILE.read_bytes().index(b"SELECT 'marker'"), b"R")
+    expect_equal(check_stopped(FILE, known), (set(), set(ITEMS)))
+    expect_equal(check("progress", "zeroed", "stopped"), (set(), set(ITEMS)))
+
     begin("stopped")
     fill(FILE, *CHANGES)
     check_columns(FILE, sql, "grains", "pieces", lambda cart: f"instr(key, CAST('{cart}' AS BLOB))")
@@ -267,12 +278,53 @@ def check_index(server):
     server.sql("REINDEX TABLE janus_grains")
 
 
+def check_pages(server):
+    """Damages the first page of the rows, of their large values and of their changes."""
+    server.sql("CREATE DATABASE pages")
+    store = server.url("pages")
+
+    def query(statement):
+        return run(*server.psql("pages"), "-c", statement).strip()
+
+    fill(store, None, "a", "b", *CHANGES)
+    run("shop", "--store", store, input=f"add large {random.randbytes(4000).hex()}\n")
+    rows = query("SELECT tableoid::regclass FROM janus_grains WHERE type LIKE '%Cart' LIMIT 1")
+    values = query(f"SELECT reltoastrelid::regclass FROM pg_class WHERE oid = '{rows}'::regclass")
+    query(f"VACUUM FULL {rows}, janus_changes")
+    on_first_page = "WHERE type LIKE '%Cart' AND ctid < '(1,0)'"
+    for table, hit in (rows, rows), (values, None), ("janus_changes", "janus_changes"):
+        lost = int(query(f"SELECT count(DISTINCT key) FROM {hit} {on_first_page}")) if hit else 1
+        file = server.data / query(f"SELECT pg_relation_filepath('{table}')")
+        query("CHECKPOINT")
+        server.kill()
+        intact = file.read_bytes()
+        overwrite(file, 12, b"\xff" * 8)  # the page's header
+        server.start()
+        dumped = attempt(*STATE, "dump", "--store", store)
+        expect_equal((dumped.returncode, dumped.stdout.count('Cart","key')), (1, 31 - lost))
+        expect_equal(dumped.stderr.count("Cart ["), 0 if table == rows else lost)
+        file.write_bytes(intact)  # the server has not cached the damaged page
+
+
+def check_link():
+    """A store has the same locks under each of its names."""
+    _, shop = begin("running")
+    Path("link.db").symlink_to(FILE)
+    replies = attempt("shop", "--store", "link.db", input="add cart00 d\n").stdout
+    expect_equal(carts_in(replies), {})
+    shop.kill()
+
+
 def check_postgresql(has_files):
-    server = Server().create().start()
+    server = Server().create()
+    if has_files:
+        (server.data / "postgresql.auto.conf").write_text("fsync = off\n")  # for quick restarts
+    server.start()
     fill(server.url(), None, "a", "b", *CHANGES)
     expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", server.url())
     if has_files:
         check_index(server)
+        check_pages(server)
     tables = "janus_grains", "janus_changes"
     check_columns(server.url(), server.sql, *tables, lambda cart: f"position('{cart}' IN key) > 0")
 
@@ -285,6 +337,7 @@ else:
     prepare_copies()
 if mode == "sample":
     check_sample()
+    check_link()
 for seed, case in itertools.product(range(int(rounds or 0)), list(all_cases()) if rounds else []):
     if seed == 0 or case[1] in ("flipped", "zeroed", "truncated"):
         random.seed(f"{seed} {case}")
