@@ -86,7 +86,7 @@ def check_one_node(store):
     store.await_deletions()
     node.crash()
     node = start("count")
-    expect(node.logged("^4 4 2 3 2 done"), "a state has changed")
+    expect(node.logged("^3 3 2 3 2 3 3 done"), "a state has changed")
     node.crash()
 
 
