@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "postgresql/server_clock.hpp"
+#include "store/boot_time.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/writer_history.hpp"
 
@@ -15,6 +16,10 @@ namespace {
 // The key of a mark is its slot and its count without this many bits. An old snapshot keeps every
 // version of a row, and a lookup would read them all if the key never changed.
 constexpr int bits_per_key = 7;
+// A table that has this session's last mark may still be a later copy that lacks the writes of
+// other sessions. Only a busy session, for which comparing all slots would be costly, relies on its
+// mark.
+constexpr Duration max_age_of_proof = milliseconds(250);
 
 // A mark in `janus_grains` is hidden like an erased row, but the purge never lists it. Its type
 // is that of its grains and the byte 1, so that no request for a grain can find it.
@@ -100,6 +105,19 @@ PostgresError stale_table(Tables const& tables, std::string_view type)
 std::string key_for(Tables const& own, MarkedTable const& table, std::string_view statement)
 {
     return own.key_of(fmt::format("{} {}", statement, column_of(table).name));
+}
+
+// Compares a table with the records of all slots.
+void queue_comparison(Batch& batch, MarkedTable const& table)
+{
+    Tables const own = batch.types().narrow(table.tables, table.type);
+    auto const make_sql = [&] {
+        return own.sql(fmt::format("SELECT 1 / (count(*) = 0)::int FROM janus_writes w"
+                                   " WHERE type = $1 AND {} {} /*+AND bucket = ?*/",
+                                   mark_lookup_sql(column_of(table)), differs_sql));
+    };
+    batch.server().queue_cached(key_for(own, table, "compare_marks"), make_sql, {table.type});
+    batch.skip_result();
 }
 
 } // namespace
@@ -242,7 +260,11 @@ bool SessionMarks::continues(WriteMark const& mark) const
 
 void SessionMarks::queue(Batch& batch, MarkedTable const& table, Writer const& writer)
 {
-    if (auto const known = counts_.find(table); known == counts_.end()) {
+    auto const known = counts_.find(table);
+    if (known == counts_.end() || time_since_boot() - known->second.at > max_age_of_proof) {
+        queue_comparison(batch, table);
+    }
+    if (known == counts_.end()) {
         queue_first(batch, table, writer.id);
     } else {
         Tables const own = batch.types().narrow(table.tables, table.type);
@@ -260,18 +282,18 @@ void SessionMarks::queue(Batch& batch, MarkedTable const& table, Writer const& w
                                        column.table, column.name, column.from_number)) +
                    fmt::format("(0, {})", table_id_sql(table.tables));
         };
-        std::uint64_t const count = known->second;
+        std::uint64_t const count = known->second.count;
         batch.server().queue_cached(key_for(own, table, "mark"), make_sql,
                                     {table.type, mark_key(slot_, count), mark_key(slot_, count + 1),
                                      count, writer.table_id});
     }
     batch.take_result([this, table, report = writer.on_committed](Pipeline::Rows const& rows) {
-        report({table, slot_, counts_[table] = rows.number(0)});
+        counts_[table] = {rows.number(0), time_since_boot()};
+        report({table, slot_, rows.number(0)});
     });
 }
 
-// Compares the table with the records of all slots, and then takes this slot over. The last
-// statement returns the new count.
+// Takes the slot over. The last statement returns the new count.
 void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint64_t writer)
 {
     Tables const own = batch.types().narrow(table.tables, table.type);
@@ -281,10 +303,6 @@ void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint
                                std::initializer_list<Pipeline::Value> values) {
         batch.server().queue(own.sql(sql).c_str(), values);
     };
-    queue_one(fmt::format("SELECT 1 / (count(*) = 0)::int FROM janus_writes w WHERE type = $1"
-                          " AND {} {} /*+AND bucket = ?*/",
-                          mark_lookup_sql(column), differs_sql),
-              {table.type});
     queue_one(fmt::format(R"(
         WITH taken AS (
             DELETE FROM janus_writes WHERE type = $1 AND {}
@@ -299,7 +317,7 @@ void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint
     queue_one(fmt::format("DELETE FROM {} WHERE type = $1::text || chr(1) AND {}", column.table,
                           in_slot_sql),
               {table.type, slot});
-    for (int skipped = 0; skipped < 3; ++skipped) {
+    for (int skipped = 0; skipped < 2; ++skipped) {
         batch.skip_result();
     }
     queue_one(fmt::format("{} WHERE type = $1 AND {} RETURNING {}",

@@ -87,10 +87,15 @@ public:
     void queue(Batch& batch, MarkedTable const& table, Writer const& writer);
 
 private:
+    struct LastMark {
+        std::uint64_t count = 0;
+        Duration at;
+    };
+
     void queue_first(Batch& batch, MarkedTable const& table, std::uint64_t writer);
 
     std::uint64_t slot_ = 0;
-    std::map<MarkedTable, std::uint64_t> counts_; // of the tables that this session has marked
+    std::map<MarkedTable, LastMark> counts_; // of the tables that this session has marked
 };
 
 } // namespace janus::detail

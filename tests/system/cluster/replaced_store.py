@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure
 from postgresql import Server, find_programs
-from processes import Process, expect, expect_equal, expect_output, run, wait_until
+from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
 
 FILE = "data/shop.db"
 IN_CLUSTER = ["--cluster", "shop", "--listen", ANY_PORT]
@@ -25,7 +25,7 @@ def start(*options):
     return shop
 
 
-def expect_noticed(shop, is_idle=False):
+def expect_noticed(shop, is_idle=False, repair=()):
     """Ann's row is the same in the backup, so her write would meet no conflict."""
     if not is_idle:
         with contextlib.suppress(BrokenPipeError):
@@ -34,6 +34,9 @@ def expect_noticed(shop, is_idle=False):
     expect(not shop.logged("ann has .*lost"), "a write was acknowledged")
     shop.expect_exit(1)
     Path(FILE + ".processes").unlink(missing_ok=True)  # accepts the backup
+    if repair:
+        expect_refusal("DELETE FROM janus_writes", "shop")
+        run(*repair)
     expect("bob" not in expect_output("[ann: apples]", "shop", input="show\n"), "bob is back")
 
 
@@ -122,7 +125,7 @@ for mode, options in ("alone", []), ("member", IN_CLUSTER):
         dump = run(find_programs() / "pg_dump", *selection, server.url(name))
         add(shop, "bob", "figs")
         run(*server.psql(name), "--single-transaction", "-f", "-", input=f"{prelude}\n{dump}\n")
-        expect_noticed(shop)
+        expect_noticed(shop, repair=[*server.psql(name), "-c", "DELETE FROM janus_writes"])
 
 # Another process continues from the backup, and passes the frozen one's count of writes.
 shop = start_with_database("overtaken")
@@ -135,6 +138,19 @@ run(*server.psql("overtaken"), input=f"TRUNCATE janus_grains, janus_writes;\n{du
 run("shop", input="add bob plums\n" * 10)
 shop.resume()
 shop.await_log("was replaced or set back")
+shop.expect_exit(1)
+
+# The copy of one table has every write of this process, but lacks those of another one.
+shop = start_with_database("other")
+run("shop", input="add bob figs\n")
+dump = run(find_programs() / "pg_dump", "--data-only", "-t", "janus_grains*", server.url("other"))
+run("shop", input="add bob plums\n")
+run(*server.psql("other"), "-1", "-f", "-", input=f"DELETE FROM janus_grains;\n{dump}\n")
+idle = "SELECT now() - max(to_timestamp(stored_at / 1e3)) > '0.3 s' FROM janus_grains"
+idle += " WHERE etag > 0"
+wait_until(lambda: run(*server.psql("other"), "-c", idle) == "t", "the process has been idle")
+shop.send("add bob lost")
+shop.await_log("lacks writes that janus_writes records")
 shop.expect_exit(1)
 
 # A crash loses nothing, but a snapshot of the disk does, although the timeline stays the same.
