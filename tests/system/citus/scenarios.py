@@ -250,6 +250,8 @@ def partial_reach(lab):
     citus.sql("CREATE ROLE second LOGIN; GRANT app TO second")
     with Service(lab, "counters", count=1) as service:
         adder = Adder(service, COUNTERS, timeout=60)
+        adder.add(0)
+        await_output("no problems found", "janusc", "cluster", "doctor")  # all proofs have ended
         admit_second_node(False)
         url = service.schema.url().replace("user=app", "user=second")
         second = service.start(1, "--store", url, "--admin=127.0.0.1:9091")
@@ -419,7 +421,18 @@ def restore(lab):
         Path("counters.dump").write_text(run("janusc", "state", "dump") + "\n")
     plain.kill()
     with Service(lab, "counters", count=0) as service:
-        output = expect_output("12000 restored", "janusc", "state", "restore", "counters.dump")
+        command = "janusc", "state", "restore", "counters.dump"
+        first = Process(command, "restore.log")
+        count = "SELECT count(*) FROM janus_grains WHERE bytes IS NOT NULL"
+
+        def has_rows():
+            found = attempt("psql", "-XAtc", count, service.schema.url()).stdout
+            return int(found or 0) > 0
+
+        wait_until(has_rows, "the restore has written grains")
+        first.kill()
+        expect_refusal("its restore is unfinished", "janusc", "state", "verify")
+        output = expect_output(" restored", *command)
         expect("restoring: 10" in output, "the restore has shown no progress")
         service.start(0)
         expect_equal(service.fetch("add?n=777&amount=5000"), "778")
