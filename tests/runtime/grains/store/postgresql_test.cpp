@@ -227,7 +227,8 @@ TEST_CASE("the guard of a batch reads one row, although the table has no statist
     store.reset();
     postgresql_clients::Person admin(server.url());
     std::string const tables = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains'";
-    admin.await("sum(n_tup_upd) = " + std::to_string(grains) + tables);
+    // Each load and each commit also updates the mark, except that the first one inserts it.
+    admin.await("sum(n_tup_upd) = " + std::to_string(3 * grains - 1) + tables);
     CHECK(admin.sql("SELECT sum(seq_tup_read + idx_tup_fetch)::bigint" + tables) < 10 * grains);
 }
 
