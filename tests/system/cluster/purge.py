@@ -74,7 +74,7 @@ def start_alone(*steps):
 
 def check_queries(store):
     run("./purge", "300", "remind")
-    expired_at = int(store.sql("SELECT max(stored_at) FROM grains")) / 1000 + 1.2
+    expired_at = int(store.sql("SELECT max(stored_at) FROM grains WHERE etag > 0")) / 1000 + 1.2
     wait_until(lambda: time.time() > expired_at, "the visits have expired")
     # The rows with a reminder look overdue too, as they would after a long downtime.
     store.set_due_after(1001, "next_reminder > stored_at + 60000")
