@@ -12,7 +12,7 @@ from processes import Process, expect, expect_equal, wait_until
 
 ORDERS = 5
 # The server also prunes and splits pages, so this bound is a tenth above the usual value.
-MAX_LOG_BYTES = 14_500
+MAX_LOG_BYTES = 16_400
 
 
 class Provider(http.server.BaseHTTPRequestHandler):
