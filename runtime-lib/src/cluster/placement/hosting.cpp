@@ -6,6 +6,7 @@
 #include "actor/cold_state.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/turn_sample.hpp"
+#include "placement/activation_trials.hpp"
 #include "store/recovering_store.hpp"
 #include "task/task_group.hpp"
 
@@ -36,17 +37,32 @@ bool is_quiet(GrainActivation const& grain)
            !grain.incarnation().idle().is_deactivation_requested();
 }
 
+// Returns whether the incarnation is ending in a way that another node might have avoided.
+bool has_activation_failed(GrainActivation const& grain, ExitReason const& reason)
+{
+    if (!grain.is_active() || grain.phase() != Phase::starting || !reason.is_abnormal() ||
+        holds<ExitReason::killed>(reason)) {
+        return false;
+    }
+    AskError error = grain.error_for_callers();
+    auto const* const storage = get_if<AskError::StorageFailed>(&error.value);
+    return holds<AskError::ActorCrashed>(error) ||
+           (storage != nullptr && storage->is_permanent.value);
+}
+
 } // namespace
 
 Hosting::Hosting(RouteContext& context, LoadResult row, Option<ExitReason> recent_end)
     : Hosting(context, std::make_unique<Ownership>(context, row.row))
 {
+    is_stored_ = row.row.has_fields();
     row_ = std::make_unique<LoadResult>(std::move(row));
     ownership_->recent_end = std::move(recent_end);
 }
 
 Hosting::Hosting(RouteContext& context, std::unique_ptr<Ownership> ownership)
-    : context_(context), type_(context.grain.type()), ownership_(std::move(ownership))
+    : context_(context), type_(context.grain.type()), ownership_(std::move(ownership)),
+      stored_revision_(ownership_->revision)
 {}
 
 bool Hosting::may_hibernate() const
@@ -172,12 +188,12 @@ bool Hosting::may_migrate(PlacementReason reason)
     if (has_silent_subscriber) {
         return false;
     }
-    if (reason == PlacementReason::rebalance &&
-        (!may_rebalance() ||
-         context_.now() - migration_->requested_at > Migration::rebalance_timeout)) {
+    bool const is_optional = reason == PlacementReason::rebalance || migration_->is_probe;
+    if (is_optional && (!may_rebalance() ||
+                        context_.now() - migration_->requested_at > Migration::rebalance_timeout)) {
         return false;
     }
-    if (reason != PlacementReason::drain && !can_encode_state(context_.grain)) {
+    if ((reason != PlacementReason::drain || is_optional) && !can_encode_state(context_.grain)) {
         postpone_rebalancing();
         return false;
     }
@@ -237,6 +253,64 @@ void Hosting::pause_automatic_migrations()
 void Hosting::postpone_rebalancing()
 {
     ownership_->rebalanced_from = context_.now() + RouteContext::retention_time;
+}
+
+void Hosting::before_activation()
+{
+    is_activating_ = true;
+    if (context_.state && !arrived_state_) {
+        arrived_state_ = std::make_unique<TransferredState>(*context_.state);
+    }
+}
+
+void Hosting::report_if_activated()
+{
+    if (context_.grain.phase() != Phase::running || !context_.grain.is_in_use()) {
+        return;
+    }
+    is_activating_ = false;
+    arrived_state_.reset();
+    stored_revision_ = ownership_->revision;
+    context_.runtime().get<ActivationTrials>().on_success(context_.grain,
+                                                          std::exchange(is_stored_, true));
+    for (NodeId const member : std::exchange(failed_on_, {})) {
+        if (context_.placement.membership()->is_live(member)) {
+            context_.send({member}, {.kind = GrainControl::reply, .activates = true});
+        }
+    }
+}
+
+void Hosting::after_incarnation(ExitReason const& reason)
+{
+    std::vector<NodeId> failed_on = std::exchange(failed_on_, {});
+    std::unique_ptr<TransferredState> state = std::move(arrived_state_);
+    if (!has_activation_failed(context_.grain, reason) || handover_ || !context_.has_lease() ||
+        (migration_ && migration_->requester.number != 0) ||
+        context_.placement.host.is_stopping()) {
+        return;
+    }
+    NodeId const next = context_.runtime().get<ActivationTrials>().on_failure(
+        context_.placement, {context_.grain, is_stored_, stored_revision_, failed_on});
+    if (next == 0) {
+        return;
+    }
+    migration_.reset();
+    request_migration(PlacementReason::drain, next);
+    failed_on.push_back(context_.self);
+    migration_->failed_on = std::move(failed_on);
+    if (try_begin_migration() && state) {
+        context_.state = std::move(state);
+    }
+}
+
+// An inactive grain is left alone, because its `on_activate` could undo an `erase()`.
+void Hosting::request_probe(NodeId target)
+{
+    if (!migration_ && target != context_.self && context_.grain.is_in_use() &&
+        context_.grain.phase() == Phase::running) {
+        request_migration(PlacementReason::drain, target);
+        migration_->is_probe = true;
+    }
 }
 
 // A migration makes the target remember a recent write, which would otherwise leave with this node.

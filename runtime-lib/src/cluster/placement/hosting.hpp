@@ -20,6 +20,9 @@ struct Migration {
     Duration requested_at{};
     bool was_active = false;
     std::optional<WorkCounter::Token> in_flight{}; // set when the migration begins
+    // A trial and a probe have the reason `drain`, which allows an unfit target.
+    std::vector<NodeId> failed_on{}; // in a trial, the members that could not activate the grain
+    bool is_probe = false;
 };
 
 class Hosting {
@@ -82,6 +85,24 @@ public:
     /// Exempts the grain from rebalancing for a minute, because it was put here on purpose.
     void postpone_rebalancing();
 
+    // -- Trials; see ActivationTrials
+
+    /// Notes that the grain has come from members that could not activate it.
+    void continue_trial(std::vector<NodeId> failed_on) { failed_on_ = std::move(failed_on); }
+    /// Call it whenever the inactive grain may be about to activate.
+    void before_activation();
+    /// Reports the success of an activation, once the grain runs.
+    void note_progress()
+    {
+        if (is_activating_) [[unlikely]] {
+            report_if_activated();
+        }
+    }
+    /// Call it when an incarnation ends. A failed activation may begin a migration.
+    void after_incarnation(ExitReason const& reason);
+    /// Requests a migration to a member that has failed to activate the grain, if it is harmless.
+    void request_probe(NodeId target);
+
     // -- Unloading in a drain; see IdleUnloading
 
     /// Deactivates the grain if it is idle, and keeps the token until the route has forgotten it.
@@ -104,6 +125,7 @@ private:
     bool may_unload() const;
     bool may_rebalance() const;
     bool may_migrate(PlacementReason reason);
+    void report_if_activated();
 
     RouteContext& context_;
     GrainType const& type_;
@@ -114,6 +136,11 @@ private:
     std::unique_ptr<RowHandover> handover_;
     std::optional<WorkCounter::Token> unloading_;
     Duration paused_until_; // for automatic migrations
+    std::vector<NodeId> failed_on_;
+    std::unique_ptr<TransferredState> arrived_state_; // a copy, until the activation has succeeded
+    std::uint32_t stored_revision_;                   // unaffected by failed activations
+    bool is_stored_ = true;
+    bool is_activating_ = false;
 };
 
 } // namespace janus::detail

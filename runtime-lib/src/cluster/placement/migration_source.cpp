@@ -1,5 +1,8 @@
 #include "placement/migration_source.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <janus/mailbox.hpp>
 
 #include "message/mailbox/inbox_level.hpp"
@@ -17,9 +20,12 @@ namespace {
 // longer than this is probably dead or cut off.
 constexpr Duration silence_timeout = seconds(1);
 
-std::string_view metric_label(PlacementReason reason)
+std::string_view metric_label(Migration const& migration)
 {
-    switch (reason) {
+    if (migration.is_probe || !migration.failed_on.empty()) {
+        return "activation";
+    }
+    switch (migration.reason) {
     case PlacementReason::drain:
         return "drain";
     case PlacementReason::rebalance:
@@ -55,11 +61,13 @@ PolledTask<Location> MigrationSource::run()
 
     // Revoke the subscriptions, and offer the grain to the target.
     hosting_->revoke_subscriptions();
-    context_.send(offer_, {.kind = GrainControl::offer,
-                           .epoch = epoch,
-                           .activates = migration_->was_active || context_.is_activation_wanted ||
-                                        context_.state != nullptr,
-                           .is_requested = migration_->reason == PlacementReason::requested});
+    context_.send(offer_,
+                  {.kind = GrainControl::offer,
+                   .epoch = epoch,
+                   .activates = migration_->was_active || context_.is_activation_wanted ||
+                                context_.state != nullptr,
+                   .is_requested = migration_->reason == PlacementReason::requested,
+                   .bytes = Bytes(fmt::format("{}", fmt::join(migration_->failed_on, " ")))});
     bool const skips_releases = runtime.should_inject(bugs::leaves_early);
     auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
     auto const is_prepared = [&] { return has_target_replied() && are_released(); };
@@ -176,12 +184,12 @@ Location MigrationSource::abort(std::string_view outcome)
 void MigrationSource::finish(std::string_view outcome, NodeId host)
 {
     Runtime& runtime = context_.runtime();
-    runtime.get<ClusterMetrics>().migrations.increment(metric_label(migration_->reason), outcome);
+    runtime.get<ClusterMetrics>().migrations.increment(metric_label(*migration_), outcome);
     Duration const frozen = nanoseconds(runtime.elapsed_nanoseconds()) - started_;
     runtime.get<ClusterMetrics>().migration_frozen.observe(frozen);
     if (RecentEvents* const events = runtime.recent_events.load(std::memory_order_acquire)) {
         events->migrations.add({address_of(context_.cell()).generation, offer_.node,
-                                metric_label(migration_->reason), outcome, frozen});
+                                metric_label(*migration_), outcome, frozen});
     }
     context_.reply(migration_->requester, host);
 }

@@ -1,5 +1,8 @@
 #include "placement/migration_target.hpp"
 
+#include <iterator>
+#include <sstream>
+
 #include "activation/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
@@ -13,12 +16,22 @@ constexpr Duration row_check_interval = seconds(1);
 // The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
 constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
 
+std::vector<NodeId> failed_members_in(GrainControl const& offer)
+{
+    if (offer.bytes.view().empty()) {
+        return {};
+    }
+    std::istringstream ids{std::string(offer.bytes.view())};
+    return {std::istream_iterator<NodeId>(ids), std::istream_iterator<NodeId>()};
+}
+
 } // namespace
 
 MigrationTarget::MigrationTarget(RouteContext& context, GrainControl const& offer,
                                  WorkCounter::Token const& in_flight)
     : context_(context), in_flight_(in_flight), offer_(ExchangeId::of(offer)),
-      source_epoch_(offer.epoch), task_(run(offer.activates, offer.is_requested))
+      source_epoch_(offer.epoch), failed_on_(failed_members_in(offer)),
+      task_(run(offer.activates, offer.is_requested))
 {
     JANUS_ASSERT(!context.grain.is_active());
 }
@@ -61,6 +74,7 @@ PolledTask<Location> MigrationTarget::run(bool activates, bool is_requested)
     } else {
         discard_transferred_messages();
     }
+    hosting_->continue_trial(failed_on_);
     if (is_requested) {
         hosting_->postpone_rebalancing();
     }

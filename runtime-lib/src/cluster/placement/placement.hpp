@@ -58,6 +58,8 @@ public:
     WorkCounter migrations;
     /// Limits the location cache to about 50 MB. Only simulations may change it.
     std::int64_t max_cached_locations = 262'144;
+    /// The last member id under which this node may have claimed a row for which it had no proof.
+    std::atomic<NodeId> last_unproven_claimant{0};
     std::atomic<bool> is_draining{false};
     /// Set at the end of a drain. From then on no other node may send to a grain on this one.
     std::atomic<bool> is_leaving{false};

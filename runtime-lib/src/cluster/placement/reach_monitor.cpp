@@ -154,24 +154,22 @@ bool ReachMonitor::is_contested(Part const& part) const
     });
 }
 
-// A member gets rows while it has a proof, and it takes rows itself while no other member has one.
+// A member gets rows while it has a proof, and may claim rows itself while no other member has one.
 void ReachMonitor::compare(Part& part, MembershipView const& view)
 {
     if (part.is_proven) {
         part.may_own_rows = true;
         return;
     }
-    bool is_served = false;
     bool is_confirmed = false;
     for (auto const& [id, report] : others_) {
         if (view.is_active(id) && view.find(id)->revision_of(part.key.type) != 0 &&
             !report.lacks(part.key.type, part.shard)) {
-            is_served = true;
             is_confirmed = is_confirmed || (report.confirmed.contains(part.shard) &&
                                             !placement_.overdue.contains(id));
         }
     }
-    part.may_own_rows = part.may_own_rows || (!is_served && view.is_active(self_));
+    part.may_own_rows = part.may_own_rows || placement_.last_unproven_claimant == self_;
     part.outdone_since =
         is_confirmed ? std::optional(part.outdone_since.value_or(now())) : std::nullopt;
 }

@@ -8,6 +8,7 @@
 #include "actor/lifecycle.hpp"
 #include "message/signal.hpp"
 #include "peer/cluster_bugs.hpp"
+#include "placement/activation_trials.hpp"
 
 namespace janus::detail {
 
@@ -81,6 +82,9 @@ GrainRoute::Place Route::locate(bool is_wanted)
             return Place::unknown;
         }
         place = std::visit([this](auto& state) { return this->advance(state); }, state_);
+    }
+    if (place == Place::here) {
+        active_hosting().before_activation();
     }
     context_.release_pending_if_empty();
     return *place;
@@ -195,6 +199,7 @@ GrainRoute::Permit Route::permit()
     if (is_lost()) {
         return Permit::lost;
     }
+    active_hosting().note_progress();
     serve(active_hosting());
     if (context_.has_lease() || context_.runtime().should_inject(bugs::replies_without_lease)) {
         return Permit::held;
@@ -282,6 +287,9 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         grain().request_deactivation(DeactivationReason::requested);
         return hosting.request_handover(command.node);
     case GrainControl::migrate:
+        if (command.activates) {
+            return hosting.request_probe(command.node);
+        }
         context_.retain_until = context_.now() + RouteContext::retention_time;
         if (hosting.migration() != nullptr) {
             context_.pending().commands.push_back(command); // it runs after that migration
@@ -346,6 +354,7 @@ void Route::ended(ExitReason const& reason)
 {
     if (Hosting* const here = state_as<Hosting>()) {
         here->report_end(reason);
+        here->after_incarnation(reason);
     } else {
         context_.pending().commands.push_back({GrainControl::kill});
     }
@@ -402,6 +411,9 @@ void Route::on_control(GrainControl const& control)
 
 void Route::on_reply(GrainControl const& control)
 {
+    if (control.activates) {
+        return context_.runtime().get<ActivationTrials>().on_success_elsewhere(grain());
+    }
     if (auto* const lookup = state_as<Lookup>()) {
         lookup->on_control(control);
     } else if (auto* const source = state_as<MigrationSource>()) {

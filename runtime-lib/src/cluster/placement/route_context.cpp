@@ -126,8 +126,12 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
 {
     Completion<LoadResult> claiming(cell());
     StoreLoad& load = grain.store_gate().load();
+    bool const is_unproven = claim.to == self && !placement.can_activate(grain);
     placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;
+    if (is_unproven && result.status != StoreStatus::unavailable) {
+        placement.last_unproven_claimant = self;
+    }
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
         auto reading = read_row();
         result = co_await reading;

@@ -4,6 +4,7 @@
 
 #include "group/groups.hpp"
 #include "net/certificate_monitor.hpp"
+#include "placement/activation_trials.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 
@@ -127,8 +128,12 @@ std::string ClusterMember::readiness_problem()
                    : "not a member";
     }
     // If no node reaches the store, a load balancer has no better node to choose.
-    return membership_->is_cut_off_from_store() ? "cannot reach the store, but other nodes can"
-                                                : reach_.monitor.readiness_problem();
+    if (membership_->is_cut_off_from_store()) {
+        return "cannot reach the store, but other nodes can";
+    }
+    std::string const problem = reach_.monitor.readiness_problem();
+    return problem.empty() ? runtime_.get<ActivationTrials>().readiness_problem(placement_)
+                           : problem;
 }
 
 void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
@@ -209,6 +214,7 @@ void ClusterMember::on_reports(Heartbeats const& heartbeats)
 {
     reach_.monitor.on_reports(heartbeats);
     reach_.evacuation.start_if_needed();
+    runtime_.get<ActivationTrials>().advance(placement_);
 }
 
 StatusFrame ClusterMember::status_for_clients()
@@ -228,7 +234,11 @@ StatusFrame ClusterMember::status_for_clients()
 NodeReport ClusterMember::report()
 {
     NodeReport report;
-    report.reach = reach_.monitor.report(reach_.evacuation.is_running());
+    std::string const problem = runtime_.get<ActivationTrials>().problem();
+    if (!problem.empty()) {
+        report.warnings.push(String(problem + ". Its log gives the cause"));
+    }
+    report.reach = reach_.monitor.report(reach_.evacuation.is_running() || !problem.empty());
     report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});

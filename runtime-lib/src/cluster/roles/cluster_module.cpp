@@ -16,6 +16,7 @@
 #include "node/node.hpp"
 #include "parts/queries/backfill.hpp"
 #include "peer/cluster_metrics.hpp"
+#include "placement/activation_trials.hpp"
 #include "roles/cluster_client.hpp"
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_network.hpp"
@@ -297,6 +298,7 @@ void ClusterModule::start(NodeStage stage)
     if (stage == NodeStage::objects) {
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<ClusterMetrics>(runtime.metrics.registry());
+        runtime.slots.emplace<ActivationTrials>();
         groups_ = std::make_unique<Groups>(runtime);
         runtime.slots.set(groups_.get());
         runtime.slots.set(this);

@@ -397,7 +397,10 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         if (auto* const crashed = get_if<AskError::ActorCrashed>(&error.value)) {
             crashed->was_activating = {true};
         }
-        refuse_messages(error);
+        // A grain that another node is to try takes its messages along.
+        if (route() == nullptr || !route()->is_migrating()) {
+            refuse_messages(error);
+        }
     }
     cell().phase.store(Phase::inactive, std::memory_order_relaxed);
     if (!is_activation_requested_) {

@@ -1,0 +1,207 @@
+#include "placement/activation_trials.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "message/runtime.hpp"
+#include "store/key_hash.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr std::size_t min_witnesses = 3;
+constexpr std::size_t max_witnesses = 8;
+constexpr std::size_t max_members_per_trial = 4;
+// A grain has one failed trial in this time. Witnesses also count for this long after the last
+// proof, because there may be no active one with which to probe.
+constexpr Duration trial_memory = minutes(1);
+// A type may have 64 failed trials at once, and then one each second.
+constexpr Duration trial_cost = seconds(1);
+constexpr Duration trial_allowance = seconds(64);
+constexpr Duration witness_probe_interval = seconds(5);
+
+Duration elapsed_on(Runtime& runtime)
+{
+    return milliseconds(runtime.elapsed_milliseconds());
+}
+
+// Returns the other members that could take a grain of the type, or only the fit ones if any is.
+std::vector<NodeId> members_for_trial(Placement& placement, GrainType const& type,
+                                      std::function<bool(Member const&)> const& is_suitable)
+{
+    auto const view = placement.membership();
+    auto const reach = placement.chooser.reach();
+    std::vector<NodeId> fit, unfit;
+    for (Member const& member : view->members) {
+        if (member.id != placement.lease.holder() && can_host_type(member, type) &&
+            !member.is_draining && !placement.overdue.contains(member.id) && is_suitable(member)) {
+            (reach->is_unfit(member.id) ? unfit : fit).push_back(member.id);
+        }
+    }
+    return fit.empty() ? unfit : fit;
+}
+
+std::string describe_failing(GrainType const& type)
+{
+    return fmt::format("cannot activate the grains of {}, but other nodes can", type.name);
+}
+
+} // namespace
+
+bool ActivationTrials::TypeRecord::is_failing() const
+{
+    return has_failed_again && witnesses.size() >= min_witnesses;
+}
+
+// Stored grains have their own allowance, which a caller cannot use up with keys that it invents.
+bool ActivationTrials::TypeRecord::may_begin_trial(Failure const& failure, bool is_target_fit,
+                                                   Duration now)
+{
+    std::string const& key = failure.grain.key();
+    if (is_failing() && is_target_fit) {
+        return true;
+    }
+    Duration& refilled = refilled_at[failure.is_stored];
+    bool const is_witness = std::ranges::count(witnesses, key, &Witness::key) != 0;
+    if (trials.contains(key) || (!is_witness && refilled >= now + trial_allowance)) {
+        return false;
+    }
+    refilled = std::max(refilled, now) + trial_cost;
+    return true;
+}
+
+NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure)
+{
+    GrainContext const& grain = failure.grain;
+    GrainType const& type = grain.type();
+    auto const reach = placement.chooser.reach();
+    std::vector<NodeId> const members = members_for_trial(placement, type, [&](Member const& one) {
+        return one.revision_of(type.name) >= failure.revision &&
+               reach->serves(one.id, type.name, grain.store_shard()) &&
+               std::ranges::count(failure.failed_on, one.id) == 0;
+    });
+    NodeId const next = members.empty() || failure.failed_on.size() + 1 >= max_members_per_trial
+                            ? 0
+                            : members[shard_of(grain.key(), members.size())];
+    Duration const now = elapsed_on(grain.runtime());
+    LockGuard const guard(lock_);
+    TypeRecord& record = records_[type.name];
+    record.type = &type;
+    if (failure.failed_on.empty() &&
+        (next == 0 || !record.may_begin_trial(failure, !reach->is_unfit(next), now))) {
+        return 0;
+    }
+    record.trials[grain.key()] = {now, failure.is_stored};
+    return next;
+}
+
+// A new grain does not show that this node can decode a stored one.
+void ActivationTrials::on_success(GrainContext const& grain, bool is_stored)
+{
+    if (!has_witnesses_.load(std::memory_order_relaxed)) {
+        return;
+    }
+    LockGuard const guard(lock_);
+    if (auto const found = records_.find(grain.type().name); found != records_.end()) {
+        std::erase_if(found->second.witnesses,
+                      [&](Witness const& witness) { return is_stored || !witness.is_stored; });
+    }
+}
+
+void ActivationTrials::on_success_elsewhere(GrainContext const& grain)
+{
+    Duration const now = elapsed_on(grain.runtime());
+    LockGuard const guard(lock_);
+    auto const found = records_.find(grain.type().name);
+    if (found == records_.end() || !found->second.trials.contains(grain.key())) {
+        return;
+    }
+    TypeRecord& record = found->second;
+    Trial const trial = record.trials.extract(grain.key()).mapped();
+    record.refilled_at[trial.is_stored] = record.refilled_at[trial.is_stored] - trial_cost;
+    if (record.witnesses.empty()) {
+        record.first_proof_at = now;
+        record.has_failed_again = false;
+    }
+    record.has_failed_again = record.has_failed_again || trial.failed_at > record.first_proof_at;
+    record.last_proof_at = now;
+    std::erase_if(record.witnesses, [&](Witness const& one) { return one.key == grain.key(); });
+    record.witnesses.push_back({grain.key(), trial.is_stored});
+    if (record.witnesses.size() > max_witnesses) {
+        record.witnesses.pop_front();
+    }
+    has_witnesses_.store(true, std::memory_order_relaxed);
+}
+
+void ActivationTrials::advance(Placement& placement)
+{
+    Runtime& runtime = placement.host.runtime();
+    Duration const now = elapsed_on(runtime);
+    std::vector<std::pair<GrainType const*, std::string>> probes;
+    {
+        LockGuard const guard(lock_);
+        bool has_witnesses = false;
+        for (auto& [name, record] : records_) {
+            std::erase_if(record.trials, [&](auto const& trial) {
+                return now >= trial.second.failed_at + trial_memory;
+            });
+            if (now >= record.last_proof_at + trial_memory) {
+                record.witnesses.clear();
+            }
+            if (record.witnesses.size() >= min_witnesses && now >= record.next_probe_at) {
+                record.next_probe_at = now + witness_probe_interval;
+                std::ranges::rotate(record.witnesses, record.witnesses.begin() + 1);
+                probes.emplace_back(record.type, record.witnesses.back().key);
+            }
+            if (std::exchange(record.is_logged, record.is_failing()) != record.is_failing()) {
+                runtime.log().write(record.is_logged ? LogLevel::error : LogLevel::warning,
+                                    record.is_logged
+                                        ? "cluster: this node " + describe_failing(*record.type)
+                                        : fmt::format("cluster: this node takes {} again", name));
+            }
+            has_witnesses = has_witnesses || !record.witnesses.empty();
+        }
+        has_witnesses_.store(has_witnesses, std::memory_order_relaxed);
+    }
+    if (placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping()) {
+        for (auto const& [type, key] : probes) {
+            placement.host.tell(placement.host.find(*type, key), {.kind = GrainControl::migrate,
+                                                                  .node = placement.lease.holder(),
+                                                                  .activates = true});
+        }
+    }
+}
+
+std::vector<GrainType const*> ActivationTrials::failing_types()
+{
+    std::vector<GrainType const*> types;
+    LockGuard const guard(lock_);
+    for (auto const& [name, record] : records_) {
+        if (record.is_failing()) {
+            types.push_back(record.type);
+        }
+    }
+    return types;
+}
+
+std::string ActivationTrials::problem()
+{
+    std::vector<GrainType const*> const types = failing_types();
+    return types.empty() ? "" : describe_failing(*types.front());
+}
+
+std::string ActivationTrials::readiness_problem(Placement& placement)
+{
+    auto const reach = placement.chooser.reach();
+    auto const is_fit = [&](Member const& member) { return !reach->is_unfit(member.id); };
+    for (GrainType const* const type : failing_types()) {
+        if (!members_for_trial(placement, *type, is_fit).empty()) {
+            return describe_failing(*type);
+        }
+    }
+    return "";
+}
+
+} // namespace janus::detail

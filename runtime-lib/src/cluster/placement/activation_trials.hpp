@@ -1,0 +1,67 @@
+#pragma once
+// ActivationTrials finds out whether a failed activation is the fault of this node or of the grain.
+// The grain migrates to another member, which reports if it could activate it. That is a *trial*,
+// and a grain that has passed one is a *witness* against this node. docs/internals/reach.md gives
+// the rules. A member has one object in its runtime's slots. It is thread-safe.
+
+#include <deque>
+#include <map>
+
+#include "placement/placement.hpp"
+
+namespace janus::detail {
+
+class ActivationTrials {
+public:
+    struct Failure {
+        GrainContext const& grain;
+        bool is_stored;
+        std::uint32_t revision;               ///< Of the grain's row.
+        std::vector<NodeId> const& failed_on; ///< The earlier members of the same trial.
+    };
+
+    /// Returns the member that should try the grain next, or 0 if its callers should get the error.
+    NodeId on_failure(Placement& placement, Failure const& failure);
+    /// Notes that this node has activated the grain.
+    void on_success(GrainContext const& grain, bool is_stored);
+    /// Notes that another member has activated a grain that this node has sent on a trial.
+    void on_success_elsewhere(GrainContext const& grain);
+    /// Forgets what is outdated, and asks for witnesses to come back. Call it with each heartbeat.
+    void advance(Placement& placement);
+
+    /// Returns a sentence without a subject that says what this node cannot do, or an empty string.
+    std::string problem();
+    /// Returns `problem` if another member is fit to do that work, and else an empty string.
+    std::string readiness_problem(Placement& placement);
+
+private:
+    struct Trial {
+        Duration failed_at;
+        bool is_stored;
+    };
+    struct Witness {
+        std::string key;
+        bool is_stored;
+    };
+    struct TypeRecord {
+        GrainType const* type = nullptr;
+        std::map<std::string, Trial> trials; // by key; the recent ones that have not passed
+        std::deque<Witness> witnesses;       // since this node's last success, the oldest first
+        // When the allowances for new and for stored grains will be full again.
+        Duration refilled_at[2] = {};
+        Duration first_proof_at, last_proof_at, next_probe_at;
+        bool has_failed_again = false; // after `first_proof_at`, so the cause had not passed
+        bool is_logged = false;
+
+        bool is_failing() const;
+        bool may_begin_trial(Failure const& failure, bool is_target_fit, Duration now);
+    };
+
+    std::vector<GrainType const*> failing_types();
+
+    Lock lock_;
+    std::map<std::string_view, TypeRecord> records_; // by the name of the type
+    std::atomic<bool> has_witnesses_{false};         // spares the usual activation the lock
+};
+
+} // namespace janus::detail
