@@ -135,4 +135,22 @@ TEST_CASE("a host gives a newer row away before it activates the grain", "[clust
     CHECK((sim.hosted(0) == 0 && sim.hosted(1) == 1));
 }
 
+TEST_CASE("a requested migration does not wait for an activation that is refused", "[cluster]")
+{
+    using janus::detail::GrainControl;
+    Grains sim(6, 2);
+    REQUIRE(sim.move(1, "node-2") == "");
+    janus::deactivate(sim.world.node(1).grain<Tally>(1));
+    sim.pass(janus::seconds(1));
+    REQUIRE(sim.hosted(1) == 1);
+    janus::detail::GrainHost& host = sim.world.member(1).placement().host;
+    auto const grain = sim.world.node(1).grain<Tally>(1).address();
+    host.refuse_activations();
+    host.tell(grain, {GrainControl::activate});
+    host.tell(grain, {.kind = GrainControl::migrate, .node = sim.world.peers(0).self()});
+    sim.pass(janus::seconds(1));
+    CHECK(sim.hosted(1) == 0);
+    CHECK(sim.world.store().rows().begin()->second.owner == sim.world.peers(0).self());
+}
+
 } // namespace world_test

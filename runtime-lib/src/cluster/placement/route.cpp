@@ -133,9 +133,12 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
         hosting->request_migration(PlacementReason::revision);
     }
     Migration const* const migration = hosting->migration();
+    if (migration == nullptr) {
+        return Place::here;
+    }
     // A grain that has just arrived runs `on_activate` before it obeys the program's next request.
-    if (migration == nullptr ||
-        (migration->reason == PlacementReason::requested && !migration->in_flight && has_work)) {
+    if (migration->reason == PlacementReason::requested && !migration->in_flight && has_work) {
+        context_.wake_within(RouteContext::poll_interval); // the work may be refused instead
         return Place::here;
     }
     if (!hosting->try_begin_migration()) {

@@ -170,6 +170,7 @@ GrainActivation::Step GrainActivation::begin_incarnation()
         }
         release_store_permit();
         refuse_messages(AskError{AskError::ActorDead{}});
+        is_activation_requested_ = false;
         listeners.notify(ListenerEvent::activated);
         return Step::wait_for_message;
     }
