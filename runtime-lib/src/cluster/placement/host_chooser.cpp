@@ -30,7 +30,9 @@ std::optional<int> HostChooser::rank(Member const& member, HostQuery const& quer
     if (!can_host_type(member, query.type) || (query.only != 0 && member.id != query.only)) {
         return std::nullopt;
     }
-    bool const is_proven = reach.serves(member.id, query.type.name, query.shard);
+    // The report of a new member may be missing, so a requested target answers for itself.
+    bool const is_proven = (query.reason == PlacementReason::requested && query.only != 0) ||
+                           reach.serves(member.id, query.type.name, query.shard);
     if (!is_proven && member.id != lease_.holder()) {
         return std::nullopt;
     }
