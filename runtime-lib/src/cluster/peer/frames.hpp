@@ -241,6 +241,9 @@ struct ControlFrame {
         archive& boost::serialization::make_nvp("layout", control.layout);
         archive& boost::serialization::make_nvp("proposes_host", control.proposes_host);
         archive& boost::serialization::make_nvp("load", control.load);
+        archive& boost::serialization::make_nvp("failed_on", control.failed_on);
+        archive& boost::serialization::make_nvp("was_activated", control.was_activated);
+        archive& boost::serialization::make_nvp("is_probe", control.is_probe);
     }
 };
 

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t min_witnesses = 3;
 constexpr std::size_t max_witnesses = 8;
-constexpr std::size_t max_members_per_trial = 4;
+constexpr std::int64_t max_members_per_trial = 4;
 // A grain has one failed trial in this time. Witnesses also count for this long after the last
 // proof, because there may be no active one with which to probe.
 constexpr Duration trial_memory = minutes(1);
@@ -80,16 +80,16 @@ NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure
     std::vector<NodeId> const members = members_for_trial(placement, type, [&](Member const& one) {
         return one.revision_of(type.name) >= failure.revision &&
                reach->serves(one.id, type.name, grain.store_shard()) &&
-               std::ranges::count(failure.failed_on, one.id) == 0;
+               !failure.failed_on.contains(one.id);
     });
-    NodeId const next = members.empty() || failure.failed_on.size() + 1 >= max_members_per_trial
+    NodeId const next = members.empty() || failure.failed_on.len() + 1 >= max_members_per_trial
                             ? 0
                             : members[shard_of(grain.key(), members.size())];
     Duration const now = elapsed_on(grain.runtime());
     LockGuard const guard(lock_);
     TypeRecord& record = records_[type.name];
     record.type = &type;
-    if (failure.failed_on.empty() &&
+    if (failure.failed_on.is_empty() &&
         (next == 0 || !record.may_begin_trial(failure, !reach->is_unfit(next), now))) {
         return 0;
     }
@@ -169,7 +169,7 @@ void ActivationTrials::advance(Placement& placement)
         for (auto const& [type, key] : probes) {
             placement.host.tell(placement.host.find(*type, key), {.kind = GrainControl::migrate,
                                                                   .node = placement.lease.holder(),
-                                                                  .activates = true});
+                                                                  .is_probe = true});
         }
     }
 }

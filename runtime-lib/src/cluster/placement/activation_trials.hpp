@@ -16,8 +16,8 @@ public:
     struct Failure {
         GrainContext const& grain;
         bool is_stored;
-        std::uint32_t revision;               ///< Of the grain's row.
-        std::vector<NodeId> const& failed_on; ///< The earlier members of the same trial.
+        std::uint32_t revision;        ///< Of the grain's row.
+        List<NodeId> const& failed_on; ///< The earlier members of the same trial.
     };
 
     /// Returns the member that should try the grain next, or 0 if its callers should get the error.

@@ -275,14 +275,14 @@ void Hosting::report_if_activated()
                                                           std::exchange(is_stored_, true));
     for (NodeId const member : std::exchange(failed_on_, {})) {
         if (context_.placement.membership()->is_live(member)) {
-            context_.send({member}, {.kind = GrainControl::reply, .activates = true});
+            context_.send({member}, {.kind = GrainControl::reply, .was_activated = true});
         }
     }
 }
 
 void Hosting::after_incarnation(ExitReason const& reason)
 {
-    std::vector<NodeId> failed_on = std::exchange(failed_on_, {});
+    List<NodeId> failed_on = std::exchange(failed_on_, {});
     std::unique_ptr<TransferredState> state = std::move(arrived_state_);
     if (!has_activation_failed(context_.grain, reason) || handover_ || !context_.has_lease() ||
         (migration_ && migration_->requester.number != 0) ||
@@ -296,7 +296,7 @@ void Hosting::after_incarnation(ExitReason const& reason)
     }
     migration_.reset();
     request_migration(PlacementReason::drain, next);
-    failed_on.push_back(context_.self);
+    failed_on.push(context_.self);
     migration_->failed_on = std::move(failed_on);
     if (try_begin_migration() && state) {
         context_.state = std::move(state);

@@ -21,7 +21,7 @@ struct Migration {
     bool was_active = false;
     std::optional<WorkCounter::Token> in_flight{}; // set when the migration begins
     // A trial and a probe have the reason `drain`, which allows an unfit target.
-    std::vector<NodeId> failed_on{}; // in a trial, the members that could not activate the grain
+    List<NodeId> failed_on{}; // in a trial, the members that could not activate the grain
     bool is_probe = false;
 };
 
@@ -88,7 +88,7 @@ public:
     // -- Trials; see ActivationTrials
 
     /// Notes that the grain has come from members that could not activate it.
-    void continue_trial(std::vector<NodeId> failed_on) { failed_on_ = std::move(failed_on); }
+    void continue_trial(List<NodeId> failed_on) { failed_on_ = std::move(failed_on); }
     /// Call it whenever the inactive grain may be about to activate.
     void before_activation();
     /// Reports the success of an activation, once the grain runs.
@@ -136,7 +136,7 @@ private:
     std::unique_ptr<RowHandover> handover_;
     std::optional<WorkCounter::Token> unloading_;
     Duration paused_until_; // for automatic migrations
-    std::vector<NodeId> failed_on_;
+    List<NodeId> failed_on_;
     std::unique_ptr<TransferredState> arrived_state_; // a copy, until the activation has succeeded
     std::uint32_t stored_revision_;                   // unaffected by failed activations
     bool is_stored_ = true;

@@ -1,8 +1,5 @@
 #include "placement/migration_source.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <janus/mailbox.hpp>
 
 #include "message/mailbox/inbox_level.hpp"
@@ -22,7 +19,7 @@ constexpr Duration silence_timeout = seconds(1);
 
 std::string_view metric_label(Migration const& migration)
 {
-    if (migration.is_probe || !migration.failed_on.empty()) {
+    if (migration.is_probe || !migration.failed_on.is_empty()) {
         return "activation";
     }
     switch (migration.reason) {
@@ -61,13 +58,12 @@ PolledTask<Location> MigrationSource::run()
 
     // Revoke the subscriptions, and offer the grain to the target.
     hosting_->revoke_subscriptions();
-    context_.send(offer_,
-                  {.kind = GrainControl::offer,
-                   .epoch = epoch,
-                   .activates = migration_->was_active || context_.is_activation_wanted ||
-                                context_.state != nullptr,
-                   .is_requested = migration_->reason == PlacementReason::requested,
-                   .bytes = Bytes(fmt::format("{}", fmt::join(migration_->failed_on, " ")))});
+    context_.send(offer_, {.kind = GrainControl::offer,
+                           .epoch = epoch,
+                           .activates = migration_->was_active || context_.is_activation_wanted ||
+                                        context_.state != nullptr,
+                           .is_requested = migration_->reason == PlacementReason::requested,
+                           .failed_on = migration_->failed_on});
     bool const skips_releases = runtime.should_inject(bugs::leaves_early);
     auto const are_released = [&] { return skips_releases || !hosting_->has_subscribers(); };
     auto const is_prepared = [&] { return has_target_replied() && are_released(); };

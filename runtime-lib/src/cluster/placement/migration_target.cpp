@@ -1,8 +1,5 @@
 #include "placement/migration_target.hpp"
 
-#include <iterator>
-#include <sstream>
-
 #include "activation/admission.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
@@ -16,21 +13,12 @@ constexpr Duration row_check_interval = seconds(1);
 // The barrier has a time limit, because a receiver with a full mailbox may be asking this grain.
 constexpr Duration barrier_timeout = milliseconds(RecentReceivers::max_transit_ms);
 
-std::vector<NodeId> failed_members_in(GrainControl const& offer)
-{
-    if (offer.bytes.view().empty()) {
-        return {};
-    }
-    std::istringstream ids{std::string(offer.bytes.view())};
-    return {std::istream_iterator<NodeId>(ids), std::istream_iterator<NodeId>()};
-}
-
 } // namespace
 
 MigrationTarget::MigrationTarget(RouteContext& context, GrainControl const& offer,
                                  WorkCounter::Token const& in_flight)
     : context_(context), in_flight_(in_flight), offer_(ExchangeId::of(offer)),
-      source_epoch_(offer.epoch), failed_on_(failed_members_in(offer)),
+      source_epoch_(offer.epoch), failed_on_(offer.failed_on),
       task_(run(offer.activates, offer.is_requested))
 {
     JANUS_ASSERT(!context.grain.is_active());

@@ -35,7 +35,7 @@ private:
     WorkCounter::Token const in_flight_;
     ExchangeId const offer_;
     std::uint64_t const source_epoch_;
-    std::vector<NodeId> const failed_on_; // see Migration
+    List<NodeId> const failed_on_; // see Migration
     std::vector<OwnedEnvelope> transferred_;
     std::unique_ptr<TransferredState> state_;
     bool may_proceed_ = false;

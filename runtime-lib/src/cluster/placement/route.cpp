@@ -290,7 +290,7 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         grain().request_deactivation(DeactivationReason::requested);
         return hosting.request_handover(command.node);
     case GrainControl::migrate:
-        if (command.activates) {
+        if (command.is_probe) {
             return hosting.request_probe(command.node);
         }
         context_.retain_until = context_.now() + RouteContext::retention_time;
@@ -414,7 +414,7 @@ void Route::on_control(GrainControl const& control)
 
 void Route::on_reply(GrainControl const& control)
 {
-    if (control.activates) {
+    if (control.was_activated) {
         return context_.runtime().get<ActivationTrials>().on_success_elsewhere(grain());
     }
     if (auto* const lookup = state_as<Lookup>()) {

@@ -10,6 +10,7 @@
 #include <janus/bytes.hpp>
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/protocols.hpp>
+#include <janus/list.hpp>
 #include <janus/option.hpp>
 
 #include "message/owned_envelope.hpp"
@@ -62,7 +63,12 @@ struct GrainControl {
     Bytes layout = {};              // in `state`
     bool proposes_host = false;     // in `subscribe`: take the grain if it has no living owner
     std::uint32_t load = 0;         // in a proposal and in a grant: the sender's number of grains
-    std::uint64_t from = 0;         // the sending node, which the receiver fills in
+    // These serve the trials of grains that fail to activate; see ActivationTrials.
+    List<std::uint64_t> failed_on = {}; // in `offer`: the members that have tried the grain
+    bool was_activated = false;         // in a `reply` to those members
+    bool is_probe = false;              // in `migrate`: `node` tests whether it has recovered
+
+    std::uint64_t from = 0; // the sending node, which the receiver fills in
 };
 
 // Identifies a grain across nodes.
