@@ -55,6 +55,8 @@ struct Member {
     bool is_live() const noexcept { return status <= active; }
     // Returns whether it withdrew because it could not reach all members. It will try again.
     bool has_failed_to_join() const { return reason == "unconfirmed"; }
+    // Returns whether it left to give up rows that it could not reach. Its process joins again.
+    bool has_evacuated() const { return reason == "cut_off"; }
     // Returns the name of the status, or `draining` for an active member that drains.
     std::string_view status_text() const;
     // Returns the member's revision of a grain type, or 0 if it cannot host that type.

@@ -60,7 +60,7 @@ std::shared_ptr<Replica> Sessions::open(GrainContext const& grain, Opened done)
 void Sessions::on_view_changed(ViewChange const& change)
 {
     for (Member const& member : change.changed_members()) {
-        if (member.status == Member::dead || member.id == change.self) {
+        if (member.status == Member::dead || member.has_evacuated() || member.id == change.self) {
             inbox_.last_eviction = milliseconds(placement_.host.runtime().elapsed_milliseconds());
         }
     }
