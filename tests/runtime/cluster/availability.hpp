@@ -21,10 +21,12 @@ public:
     {
         std::vector<std::size_t> const living = world_.living();
         bool const has_crashed = observe_members(living);
+        bool const has_evacuated = observe_evacuations();
         bool const is_replacing = living != living_;
         std::uint64_t const changes =
             world_.network().changes() + world_.store().changes() + world_.frozen().changes();
         bool const has_changed = std::exchange(changes_, changes) != changes || has_crashed ||
+                                 has_evacuated ||
                                  (is_replacing && undisturbed_time() == Duration());
         living_ = living;
         serving_ = nodes_that_must_serve();
@@ -105,8 +107,8 @@ private:
             // An evicted node may find that it has lost a row before it learns of its eviction.
             has_lost |= view->is_active(seen.id) && !world_.store().membership().is_live(seen.id);
             for (Member const& member : view->members) {
-                has_lost |=
-                    member.status == Member::dead && seen.known_dead.insert(member.id).second;
+                has_lost |= (member.status == Member::dead || member.has_evacuated()) &&
+                            seen.known_dead.insert(member.id).second;
             }
             last_loss_ = has_lost ? now() : last_loss_;
         }
@@ -119,6 +121,18 @@ private:
         }
         last_loss_ = has_crashed ? now() : last_loss_;
         return has_crashed;
+    }
+
+    // Returns whether another member has left without its grains. The cluster then recovers as it
+    // does from an eviction.
+    bool observe_evacuations()
+    {
+        bool has_found = false;
+        for (Member const& member : world_.store().membership().members) {
+            has_found |= member.has_evacuated() && evacuated_.insert(member.id).second;
+        }
+        last_loss_ = has_found ? now() : last_loss_;
+        return has_found;
     }
 
     void observe_locks()
@@ -207,6 +221,7 @@ private:
     std::vector<std::size_t> living_ = world_.living();
     std::map<std::size_t, Observed> observed_;
     Nodes serving_;
+    std::set<NodeId> evacuated_;
     std::set<janus::StoreKey> locked_;
     std::uint64_t changes_ = 0;
     bool is_slow_ = false; // the current recovery must wait for the grace period

@@ -8,6 +8,7 @@
 
 #include <janus/grain.hpp>
 
+#include "evacuations.hpp"
 #include "group_members.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
@@ -165,6 +166,8 @@ public:
     {
         std::uint64_t const first_view = world_.store().membership().view;
         while (is_sound() && (now() < end_ || !has_recovered())) {
+            journal_.checks_editors =
+                journal_.checks_editors && !world_test::is_any_outdone(world_);
             start_programs();
             // A slow member can stay busy forever, and a simulated drain has no time limit.
             if (now() > end_ + janus::seconds(200)) {

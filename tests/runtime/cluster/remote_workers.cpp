@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "evacuations.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_table.hpp"
 #include "sim/seeded_random.hpp"
@@ -136,7 +137,7 @@ private:
     {
         return world_.settings().faults.has("failover") ||
                world_.store().membership().count(janus::detail::Member::dead) != 0 ||
-               sim_.log.has("which is lost");
+               sim_.log.has("which is lost") || sim_.log.has(world_test::evacuation_notice);
     }
     // A child on a draining node has only --shutdown for its messages, even while it is suspended.
     bool may_have_exceeded_shutdown() const

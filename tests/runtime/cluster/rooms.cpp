@@ -8,6 +8,7 @@
 #include <janus/grain.hpp>
 
 #include "../sim/sample_cluster.hpp"
+#include "evacuations.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/seeded_random.hpp"
@@ -48,10 +49,11 @@ struct Referee {
         if (std::exchange(view, present) != present) {
             view_changed_at = now();
         }
+        may_evacuate = may_evacuate || world_test::is_any_outdone(sim->world);
     }
     void on_departure(std::int64_t key, std::int64_t count)
     {
-        expect(key != pinned_key || has_fault("migrate") || has_fault("drain"),
+        expect(key != pinned_key || has_fault("migrate") || has_fault("drain") || may_evacuate,
                "a pinned grain has been rebalanced");
         departures[key] = {count, now()};
         migrated_at = now();
@@ -77,6 +79,7 @@ struct Referee {
 
     world_test::Cluster* sim = nullptr;
     bool is_calm = false;
+    bool may_evacuate = false; // an evacuation also migrates pinned grains
     std::string problem;
     std::map<std::int64_t, std::string> hosts;    // by key
     std::map<std::int64_t, Departure> departures; // by key, until the next activation

@@ -6,6 +6,7 @@
 
 #include <janus/grain.hpp>
 
+#include "evacuations.hpp"
 #include "message/program_types.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
@@ -181,8 +182,9 @@ private:
     bool may_lose_members() const
     {
         std::array const kinds{"crash", "partition", "failover", "outage", "lock"};
-        return std::ranges::any_of(kinds,
-                                   [&](auto kind) { return world_.settings().faults.has(kind); });
+        auto const& faults = world_.settings().faults;
+        return std::ranges::any_of(kinds, [&](auto kind) { return faults.has(kind); }) ||
+               (faults.has("shard") && sim_.log.has(evacuation_notice));
     }
 
     void start_callers()
@@ -217,7 +219,7 @@ private:
     {
         if (reply.is_ok()) {
             expect(*reply < Baskets::rolled_back, "a session has kept the change of a crash");
-            expect(may_lose_members() || *reply >= seen_before + (request != Baskets::read ? 1 : 0),
+            expect(*reply >= seen_before + (request != Baskets::read ? 1 : 0) || may_lose_members(),
                    fmt::format("basket {} has counted {} after {}", key, *reply, seen_before));
             seen_[key] = std::max(seen_[key], *reply);
             return;

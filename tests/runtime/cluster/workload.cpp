@@ -3,6 +3,7 @@
 #include <janus/cluster.hpp>
 
 #include "call_judge.hpp"
+#include "evacuations.hpp"
 
 janus::WireMessage const janus::type_info<world_test::LedgerMsg>::wire =
     janus::wire_message<world_test::LedgerMsg>();
@@ -158,9 +159,13 @@ private:
             if (placement.lease.is_held() && started_.insert(node).second) {
                 start_program(node);
             }
+            if (is_outdone(world_, node)) {
+                outdone_.insert(node);
+            }
             if (!placement.lease.is_held() && started_.contains(node) &&
                 !has_any({"net", "freeze", "drain", "crash", "partition", "failover", "outage",
-                          "lock"})) {
+                          "lock"}) &&
+                !(outdone_.contains(node) && sim_.log.has(evacuation_notice))) {
                 report(World::name_of(node) + " has lost its lease without a reason");
             }
             if (world_.frozen().contains(node)) {
@@ -452,6 +457,7 @@ private:
     CallJudge judge_{world_, availability_};
     Duration last_fault_; // when the last scheduled fault begins
     std::set<std::size_t> started_;
+    std::set<std::size_t> outdone_; // the nodes that have had a reason to evacuate
     std::map<std::size_t, int> open_calls_;
     std::map<std::size_t, Duration> draining_since_;
     std::map<std::int64_t, Duration> last_counted_; // by key
