@@ -38,6 +38,9 @@ bool open_tables(Session& session, SessionGroup const& group, std::string_view n
                             PostgresError::Kind::refused,
                             "Move a store with `janusc state dump` and `janusc state restore`.");
     }
+    if (is_citus && !has_buckets) {
+        refuse_distributed_tables(server);
+    }
     return has_buckets;
 }
 
