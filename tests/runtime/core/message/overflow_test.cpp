@@ -32,6 +32,8 @@ struct NewsMsg {
 };
 
 constexpr std::size_t senders = 4;
+constexpr std::int64_t end_of_flood = -1; // the number of the message that follows all others
+std::atomic<bool> has_read_end{false};
 
 struct Seen {
     // The last number that was received from each sender.
@@ -49,6 +51,11 @@ public:
         for (;;) {
             NewsMsg& message = co_await inbox.next();
             auto const item = janus::as<NewsMsg::Item>(message);
+            if (item.number == end_of_flood) {
+                has_read_end = true;
+                has_read_end.notify_one();
+                continue;
+            }
             std::int64_t& last = seen->last[static_cast<std::size_t>(item.sender)];
             seen->out_of_order += item.number > last ? 0 : 1;
             last = item.number;
@@ -146,7 +153,11 @@ template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t it
     for (std::thread& thread : threads) {
         thread.join();
     }
-    system.stop(); // returns when the remaining messages have been handled
+    // On an overloaded machine, `stop` could take a single slow turn for a stuck actor.
+    overflow_test::has_read_end = false;
+    reader.tell(NewsMsg::Item{0, overflow_test::end_of_flood});
+    overflow_test::has_read_end.wait(false);
+    system.stop();
     return seen;
 }
 
