@@ -283,7 +283,7 @@ TEMPLATE_TEST_CASE("a query is not ready while a row lacks its column", "[store]
     CHECK(store_calls::load(*store, row_key("b")).row.etag == 1);
 }
 
-TEST_CASE("stale columns are found, and missing ones are not stale", "[query]")
+TEST_CASE("stale columns are found, and those that await backfill are not", "[query]")
 {
     std::string const long_text(300, 'x');
     ColumnValues values(account_columns.size());
@@ -298,8 +298,10 @@ TEST_CASE("stale columns are found, and missing ones are not stale", "[query]")
           std::vector<std::string_view>{"city", "visits"});
     CHECK(find_stale_columns(accounts, values, {}).empty());
     for (std::size_t size = 0; size < stored.indexed.size(); ++size) { // damaged JSON
-        CHECK(find_stale_columns(accounts, values, {stored.indexed.substr(0, size)}).empty());
+        CHECK_NOTHROW(find_stale_columns(accounts, values, {stored.indexed.substr(0, size)}));
     }
+    std::string const half = stored.indexed.substr(0, stored.indexed.size() / 2);
+    CHECK(!find_stale_columns(accounts, values, {half}).empty()); // it claims to be complete
 }
 
 TEST_CASE("no index makes a database parse a decimal number", "[query]")
