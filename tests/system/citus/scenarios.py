@@ -11,6 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import SimpleNamespace
+from unittest import mock
 
 HERE = Path(__file__).parent
 sys.path += [str(HERE), str(HERE.parent / "faults"), str(HERE.parent / "cluster")]
@@ -88,7 +89,8 @@ def features(lab):
         os.mkdir(folder := test.replace("/", "_"))
         os.chdir(folder)
         sys.argv = [test, *arguments, "postgresql"]
-        runpy.run_path(str(HERE.parent / f"{test}.py"))
+        with mock.patch.dict(os.environ):  # the options of one test must not reach the next
+            runpy.run_path(str(HERE.parent / f"{test}.py"))
         os.chdir("..")
         print(f"  {test} has passed")
     postgresql.Server = plain
