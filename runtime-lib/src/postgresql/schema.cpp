@@ -98,8 +98,13 @@ void require_tables(Pipeline& server, std::string_view name)
 bool has_bucket_column(Pipeline& server)
 {
     server.queue("SELECT FROM pg_attribute WHERE attrelid = 'janus_grains'::regclass"
-                 " AND attname = 'bucket' AND to_regclass('janus_buckets') IS NOT NULL");
-    return server.run().back().count() != 0;
+                 " AND attname = 'bucket' AND attidentity <> ''");
+    if (server.run().back().count() == 0) {
+        return false;
+    }
+    server.queue("SELECT 'janus_buckets'::regclass"); // fails if dropped
+    server.run();
+    return true;
 }
 
 // The number is random, because a counter could hand out a number twice after a failover.
