@@ -54,7 +54,7 @@ def fill(store, item):
 
 
 def rows_of(store, table):
-    return sql(store, f"COPY (SELECT * FROM {table}) TO STDOUT;")
+    return sql(store, f"COPY (SELECT * FROM {table}) TO STDOUT (FORMAT csv);")
 
 
 def try_add(shop, items, item):
@@ -83,7 +83,7 @@ def check(new_store, table, damage, is_running, foreign):
         # The trigger would create the partitions again.
         if table == "janus_types":
             script += "ALTER TABLE janus_types DISABLE TRIGGER janus_create_type_table;"
-        script += f"\nCOPY {table} FROM STDIN;\n{copy}\n\\.\n"
+        script += f"\nCOPY {table} FROM STDIN (FORMAT csv);\n{copy}\n\\.\n"
     sql(store, f"BEGIN; {script} COMMIT;")
     if is_running:
         if table in ("janus_members", "janus_heartbeats"):
