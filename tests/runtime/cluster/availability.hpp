@@ -194,6 +194,15 @@ private:
     // without the store, because such a node would answer their probes.
     bool can_recover_by_votes() const
     {
+        // After a failover, only its silence removes a member that has ended while it was joining.
+        auto const is_behind = [&](std::size_t node) { return world_.store().is_behind(node); };
+        for (Member const& member : world_.store().membership().members) {
+            auto const runs = [&](std::size_t node) { return observed_.at(node).id == member.id; };
+            if (member.status == Member::joining && std::ranges::none_of(living_, runs) &&
+                std::ranges::any_of(serving_, is_behind)) {
+                return false;
+            }
+        }
         return is_majority(serving_) && std::ranges::all_of(living_, [&](std::size_t node) {
                    if (!serving_.contains(node)) {
                        return world_.frozen().contains(node) ||
