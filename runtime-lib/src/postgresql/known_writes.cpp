@@ -73,7 +73,7 @@ bool KnownWrites::is_check_due(Duration now) const
     return now - checked_at_ >= known_writes_check_interval;
 }
 
-// Of the samples that are too old to be written back, only the newest is needed.
+// A check needs only the newest of the samples that are too old to be written back.
 void KnownWrites::finish_check(Duration now)
 {
     checked_at_ = now;

@@ -11,16 +11,16 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::size_t min_witnesses = 3;
-constexpr std::size_t max_witnesses = 8;
+constexpr std::size_t min_recovered = 3;
+constexpr std::size_t max_recovered = 8;
 constexpr std::int64_t max_members_per_trial = 4;
-// A grain has one failed trial in this time. Witnesses also count for this long after the last
-// proof, because there may be no active one with which to probe.
+// A grain has one failed trial in this time. Recovered grains also count for this long after the
+// last proof, because there may be no active one with which to probe.
 constexpr Duration trial_memory = minutes(1);
 // A type may have 64 failed trials at once, and then one each second.
 constexpr Duration trial_cost = seconds(1);
 constexpr Duration trial_allowance = seconds(64);
-constexpr Duration witness_probe_interval = seconds(5);
+constexpr Duration recovered_probe_interval = seconds(5);
 
 Duration elapsed_on(Runtime& runtime)
 {
@@ -52,7 +52,7 @@ std::string describe_failing(GrainType const& type)
 
 bool ActivationTrials::TypeRecord::is_failing() const
 {
-    return has_failed_again && witnesses.size() >= min_witnesses;
+    return has_failed_again && recovered.size() >= min_recovered;
 }
 
 // Stored grains have their own allowance, which a caller cannot use up with keys that it invents.
@@ -64,8 +64,8 @@ bool ActivationTrials::TypeRecord::may_begin_trial(Failure const& failure, bool 
         return true;
     }
     Duration& refilled = refilled_at[failure.is_stored];
-    bool const is_witness = std::ranges::count(witnesses, key, &Witness::key) != 0;
-    if (trials.contains(key) || (!is_witness && refilled >= now + trial_allowance)) {
+    bool const is_recovered = std::ranges::count(recovered, key, &RecoveredGrain::key) != 0;
+    if (trials.contains(key) || (!is_recovered && refilled >= now + trial_allowance)) {
         return false;
     }
     refilled = std::max(refilled, now) + trial_cost;
@@ -100,13 +100,13 @@ NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure
 // A new grain does not show that this node can decode a stored one.
 void ActivationTrials::on_success(GrainContext const& grain, bool is_stored)
 {
-    if (!has_witnesses_.load(std::memory_order_relaxed)) {
+    if (!has_recovered_.load(std::memory_order_relaxed)) {
         return;
     }
     LockGuard const guard(lock_);
     if (auto const found = records_.find(grain.type().name); found != records_.end()) {
-        std::erase_if(found->second.witnesses,
-                      [&](Witness const& witness) { return is_stored || !witness.is_stored; });
+        std::erase_if(found->second.recovered,
+                      [&](RecoveredGrain const& one) { return is_stored || !one.is_stored; });
     }
 }
 
@@ -121,18 +121,19 @@ void ActivationTrials::on_success_elsewhere(GrainContext const& grain)
     TypeRecord& record = found->second;
     Trial const trial = record.trials.extract(grain.key()).mapped();
     record.refilled_at[trial.is_stored] = record.refilled_at[trial.is_stored] - trial_cost;
-    if (record.witnesses.empty()) {
+    if (record.recovered.empty()) {
         record.first_proof_at = now;
         record.has_failed_again = false;
     }
     record.has_failed_again = record.has_failed_again || trial.failed_at > record.first_proof_at;
     record.last_proof_at = now;
-    std::erase_if(record.witnesses, [&](Witness const& one) { return one.key == grain.key(); });
-    record.witnesses.push_back({grain.key(), trial.is_stored});
-    if (record.witnesses.size() > max_witnesses) {
-        record.witnesses.pop_front();
+    std::erase_if(record.recovered,
+                  [&](RecoveredGrain const& one) { return one.key == grain.key(); });
+    record.recovered.push_back({grain.key(), trial.is_stored});
+    if (record.recovered.size() > max_recovered) {
+        record.recovered.pop_front();
     }
-    has_witnesses_.store(true, std::memory_order_relaxed);
+    has_recovered_.store(true, std::memory_order_relaxed);
 }
 
 void ActivationTrials::advance(Placement& placement)
@@ -142,18 +143,18 @@ void ActivationTrials::advance(Placement& placement)
     std::vector<std::pair<GrainType const*, std::string>> probes;
     {
         LockGuard const guard(lock_);
-        bool has_witnesses = false;
+        bool has_recovered = false;
         for (auto& [name, record] : records_) {
             std::erase_if(record.trials, [&](auto const& trial) {
                 return now >= trial.second.failed_at + trial_memory;
             });
             if (now >= record.last_proof_at + trial_memory) {
-                record.witnesses.clear();
+                record.recovered.clear();
             }
-            if (record.witnesses.size() >= min_witnesses && now >= record.next_probe_at) {
-                record.next_probe_at = now + witness_probe_interval;
-                std::ranges::rotate(record.witnesses, record.witnesses.begin() + 1);
-                probes.emplace_back(record.type, record.witnesses.back().key);
+            if (record.recovered.size() >= min_recovered && now >= record.next_probe_at) {
+                record.next_probe_at = now + recovered_probe_interval;
+                std::ranges::rotate(record.recovered, record.recovered.begin() + 1);
+                probes.emplace_back(record.type, record.recovered.back().key);
             }
             if (std::exchange(record.is_logged, record.is_failing()) != record.is_failing()) {
                 runtime.log().write(record.is_logged ? LogLevel::error : LogLevel::warning,
@@ -161,9 +162,9 @@ void ActivationTrials::advance(Placement& placement)
                                         ? "cluster: this node " + describe_failing(*record.type)
                                         : fmt::format("cluster: this node takes {} again", name));
             }
-            has_witnesses = has_witnesses || !record.witnesses.empty();
+            has_recovered = has_recovered || !record.recovered.empty();
         }
-        has_witnesses_.store(has_witnesses, std::memory_order_relaxed);
+        has_recovered_.store(has_recovered, std::memory_order_relaxed);
     }
     if (placement.lease.is_held() && !placement.is_draining && !placement.host.is_stopping()) {
         for (auto const& [type, key] : probes) {

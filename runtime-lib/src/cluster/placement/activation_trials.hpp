@@ -1,8 +1,8 @@
 #pragma once
 // ActivationTrials finds out whether a failed activation is the fault of this node or of the grain.
 // The grain migrates to another member, which reports if it could activate it. That is a *trial*,
-// and a grain that has passed one is a *witness* against this node. docs/internals/reach.md gives
-// the rules. A member has one object in its runtime's slots. It is thread-safe.
+// and a grain that has passed one has *recovered*. docs/internals/reach.md gives the rules.
+// A member has one object in its runtime's slots. It is thread-safe.
 
 #include <deque>
 #include <map>
@@ -26,7 +26,7 @@ public:
     void on_success(GrainContext const& grain, bool is_stored);
     /// Notes that another member has activated a grain that this node has sent on a trial.
     void on_success_elsewhere(GrainContext const& grain);
-    /// Forgets what is outdated, and asks for witnesses to come back. Call it with each heartbeat.
+    /// Forgets what is outdated, and asks for recovered grains. Call it with each heartbeat.
     void advance(Placement& placement);
 
     /// Returns a sentence without a subject that says what this node cannot do, or an empty string.
@@ -39,14 +39,14 @@ private:
         Duration failed_at;
         bool is_stored;
     };
-    struct Witness {
+    struct RecoveredGrain {
         std::string key;
         bool is_stored;
     };
     struct TypeRecord {
         GrainType const* type = nullptr;
-        std::map<std::string, Trial> trials; // by key; the recent ones that have not passed
-        std::deque<Witness> witnesses;       // since this node's last success, the oldest first
+        std::map<std::string, Trial> trials;  // by key; the recent ones that have not passed
+        std::deque<RecoveredGrain> recovered; // since this node's last success, the oldest first
         // When the allowances for new and for stored grains will be full again.
         Duration refilled_at[2] = {};
         Duration first_proof_at, last_proof_at, next_probe_at;
@@ -61,7 +61,7 @@ private:
 
     Lock lock_;
     std::map<std::string_view, TypeRecord> records_; // by the name of the type
-    std::atomic<bool> has_witnesses_{false};         // spares the usual activation the lock
+    std::atomic<bool> has_recovered_{false};         // spares the usual activation the lock
 };
 
 } // namespace janus::detail
