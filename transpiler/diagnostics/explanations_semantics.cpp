@@ -92,7 +92,7 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      ""},
     {Code::S2030,
      "JSON holds only data, so functions, `&dyn` and handles such as an `ActorRef` cannot be\n"
-     "encoded. A type cannot be decoded if its JSON is ambiguous, as for `T ! E` and `??T`. A\n"
+     "encoded. A type cannot be decoded if its JSON is ambiguous, as for `T ! E` or `[??T]`. A\n"
      "field that holds a function is omitted, so decoding requires a default for it.",
      "struct Job { name: String, on_done: fn() }\n"
      "func main() do println(json.decode[Job](\"{}\").is_ok()) end\n"},

@@ -223,6 +223,11 @@ template <class T> void write_json_map(std::string& out, T const& entries)
     }
 }
 
+/// Whether a named field of this type tells a missing member (`none`) from `null` (`some(none)`).
+template <class T> inline constexpr bool is_json_patch_field = false;
+template <class T> inline constexpr bool is_json_patch_field<Option<Option<T>>> = true;
+template <class T> inline constexpr bool is_json_patch_field<Box<T>> = is_json_patch_field<T>;
+
 /// `record` is an `Owner`, or the payload of its case `case_name`.
 template <class Owner, class T>
 void write_json_fields(std::string& out, T const& record, std::string_view case_name)
@@ -237,7 +242,16 @@ void write_json_fields(std::string& out, T const& record, std::string_view case_
     bool const bare = positional && count == 1;
     out += bare ? "" : positional ? "[" : "{";
     bool first = true;
-    for_each_field(record, [&](std::string_view name, auto const& field) {
+    for_each_field(record, [&]<class F>(std::string_view name, F const& field) {
+        if constexpr (is_json_patch_field<F> && BoxShape<F>) {
+            if (!positional && (*field).is_none()) {
+                return;
+            }
+        } else if constexpr (is_json_patch_field<F>) {
+            if (!positional && field.is_none()) {
+                return;
+            }
+        }
         out += first ? "" : ",";
         first = false;
         if (!positional) {

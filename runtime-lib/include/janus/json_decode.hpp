@@ -290,7 +290,9 @@ void read_json_content(Holder<E>& into, JsonPlace const& from)
 {
     using T = Holder<E>;
     if constexpr (OptionShape<T> || BoxShape<T>) {
-        into = OptionShape<T> && from.value.is_null() ? T() : T(read_json_as<E>(from));
+        // `null` belongs to the inner of two options. The outer one is for a missing member.
+        bool const is_none = OptionShape<T> && !OptionShape<E> && from.value.is_null();
+        into = is_none ? T() : T(read_json_as<E>(from));
     } else {
         into.clear();
         for (std::int64_t count = from.length(), i = 0; i < count; ++i) {

@@ -73,6 +73,10 @@ std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
         return because("is a result, which has no form in JSON",
                        "declare `Reply[T]`, and pass an error to `reply.send`");
     }
+    if (type->kind == TypeKind::option && type->arguments[0]->kind == TypeKind::option) {
+        return because("has two values that are both written as `null`",
+                       "use numbers, strings, collections, and structs or enums of these");
+    }
     if (direction == Direction::from_client && is_caller(type)) {
         return because("would come from the client, which could then pose as any caller",
                        "make the `Caller` a field of the case itself, as in `Add { by: Caller }`, "

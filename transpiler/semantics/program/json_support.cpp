@@ -14,12 +14,16 @@ PartVerdict reject_for_json(TypeRef type, std::string_view reason)
     return RejectPart{fmt::format("`{}` {}", to_string(type), reason)};
 }
 
+bool is_named_field(Field const* field)
+{
+    return field && !(field->name[0] >= '0' && field->name[0] <= '9');
+}
+
 /// A named field that is declared as a function or a C++ object is left out of the JSON, as it is
 /// left out of the text of its value.
 bool is_left_out_of_json(Field const* field)
 {
-    return field && !(field->name[0] >= '0' && field->name[0] <= '9') &&
-           is_local_object(field->type);
+    return is_named_field(field) && is_local_object(field->type);
 }
 
 bool may_be_written_as_null(TypeRef type)
@@ -61,7 +65,9 @@ PartVerdict json_decoding_rule(ValuePart part)
     if (type->kind == TypeKind::result) {
         return reject_for_json(type, "is a result, which has no form in JSON");
     }
-    if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0])) {
+    // A named field of the type `??T` is missing from the JSON if its outer option is `null`.
+    if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0]) &&
+        !(is_named_field(part.field) && type->arguments[0]->kind == TypeKind::option)) {
         return reject_for_json(type, "has two values that are both written as `null`");
     }
     if (type->kind == TypeKind::slice) {
