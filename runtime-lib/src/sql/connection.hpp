@@ -11,6 +11,7 @@
 namespace janus::detail {
 
 class Poller;
+class SqliteConnection;
 
 /// What a connection reports about one statement.
 struct SqlOutcome {
@@ -52,5 +53,9 @@ SqlConnector postgresql_connector(std::string url, SqlOptions options, bool is_s
 SqlConnector sqlite_connector(std::string path, SqlOptions options);
 /// In a simulation, the database takes its time and its random numbers from the calling node.
 SqlConnector memory_connector(bool is_simulated);
+/// Makes a database in memory that only `update` can change, which runs before each statement. If
+/// `update` throws SqliteError, its next call gets an empty database.
+SqlConnector copy_connector(std::function<void(SqliteConnection&)> update, SqlOptions options,
+                            bool is_simulated);
 
 } // namespace janus::detail

@@ -6,6 +6,7 @@
 #include "actor/pledge.hpp"
 #include "seams/blocking_pool.hpp"
 #include "sql/errors.hpp"
+#include "sql/memory_views.hpp"
 #include "store/store_address.hpp"
 #include "store/view/view_request.hpp"
 #include "task/completion.hpp"
@@ -79,6 +80,7 @@ void NodeDatabases::stop(NodeStage stage)
         LockGuard const guard(lock_);
         pools_.clear();
         memory_pool_.reset();
+        memory_views_.reset();
     }
     if (stage == NodeStage::objects) {
         stand_ins_.reset();
@@ -95,6 +97,13 @@ std::shared_ptr<SqlSource> NodeDatabases::source_of(SqlTarget const& target)
     }
     LockGuard const guard(lock_);
     auto found = pools_.find(target);
+    if (found == pools_.end() && !target.address && has_store_in_memory()) {
+        if (memory_views_ == nullptr) {
+            memory_views_ = source_of_memory_views(host_of(node_.runtime()), target.options,
+                                                   node_.is_simulated());
+        }
+        return memory_views_;
+    }
     if (found == pools_.end()) {
         Entry made{make_pool(target)};
         if (target.address) {
@@ -106,6 +115,11 @@ std::shared_ptr<SqlSource> NodeDatabases::source_of(SqlTarget const& target)
     check_pledge(found->second.kind, target.options);
     found->second.last_use = ++use_count_;
     return found->second.pool;
+}
+
+bool NodeDatabases::has_store_in_memory()
+{
+    return node_.is_simulated() || address_of_open_store(node_).engine.kind == StoreKind::memory;
 }
 
 std::shared_ptr<SqlPool> NodeDatabases::make_memory_pool() const
@@ -126,8 +140,7 @@ std::shared_ptr<SqlPool> NodeDatabases::make_pool(SqlTarget const& target)
     if (node_.is_simulated()) {
         throw sql_error<SqlError::Unavailable>(
             "a simulation cannot reach the database '{}'; give it a stand-in with `sql.stand_in`",
-            is_store ? "sql.views()"
-                     : store_without_passwords(*target.address).value_or("(not shown)"));
+            store_without_passwords(*target.address).value_or("(not shown)"));
     }
     auto const [engine, location] =
         is_store ? address_of_open_store(node_) : parse_sql_address(*target.address);

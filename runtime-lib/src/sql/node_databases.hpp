@@ -54,6 +54,7 @@ private:
     };
 
     std::shared_ptr<SqlPool> make_pool(SqlTarget const& target);
+    bool has_store_in_memory();
     void evict_idle_pools();
 
     Node& node_;
@@ -62,6 +63,7 @@ private:
     Lock lock_;
     std::map<SqlTarget, Entry> pools_;
     std::shared_ptr<SqlPool> memory_pool_;
+    std::shared_ptr<SqlSource> memory_views_; // null until it is used
     std::uint64_t use_count_ = 0;
 };
 

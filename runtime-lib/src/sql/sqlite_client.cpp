@@ -34,6 +34,7 @@ struct SqliteFile {
     std::string path;
     SqlOptions options;
     bool is_simulated = false;
+    std::function<void(SqliteConnection&)> update = {}; // see `copy_connector`
     Lock opening = {}; // SQLite refuses one of two connections that switch to WAL mode together
 };
 
@@ -120,6 +121,9 @@ public:
 
     void finish() override
     {
+        if (file_->update && !try_update()) {
+            return;
+        }
         SqlOutcome outcome{try_run()};
         outcome.is_in_transaction = connection_->in_transaction();
         statement_ = {};
@@ -182,6 +186,24 @@ private:
             return may_change ? SQLITE_DENY : SQLITE_OK;
         };
         sqlite3_set_authorizer(handle(), authorize, nullptr);
+    }
+
+    // The update does not count towards the timeout of the statement. Returns false if it has
+    // failed, and the statement with it.
+    bool try_update()
+    try {
+        sqlite3_set_authorizer(handle(), nullptr, nullptr);
+        sqlite3_progress_handler(handle(), 0, nullptr, nullptr);
+        connection_->allow_changes();
+        file_->update(*connection_);
+        install_handlers();
+        restrict_to_queries();
+        return true;
+    } catch (std::exception const& error) {
+        prepared_.clear();
+        connection_.reset();
+        std::exchange(done_, nullptr)({lost_sql_reply(false, error.what())});
+        return false;
     }
 
     void prepare_for_writing()
@@ -361,6 +383,13 @@ SqlConnector connector_of(std::shared_ptr<SqliteFile> file)
 SqlConnector sqlite_connector(std::string path, SqlOptions options)
 {
     return connector_of(std::shared_ptr<SqliteFile>(new SqliteFile{std::move(path), options}));
+}
+
+SqlConnector copy_connector(std::function<void(SqliteConnection&)> update, SqlOptions options,
+                            bool is_simulated)
+{
+    return connector_of(std::shared_ptr<SqliteFile>(
+        new SqliteFile{":memory:", options, is_simulated, std::move(update)}));
 }
 
 SqlConnector memory_connector(bool is_simulated)

@@ -157,6 +157,11 @@ private:
         return {StoreStatus::done};
     }
 
+    static ViewResult execute(GrainView const&, CopyColumns const&)
+    {
+        return {.refusal = ViewResult::Refusal::forbidden};
+    }
+
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         std::vector<SchemaObject> existing;

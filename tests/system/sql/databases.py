@@ -1,5 +1,6 @@
 """Runs the tests of databases.jan on SQLite, in the simulator and on PostgreSQL."""
 
+import shutil
 import sys
 from pathlib import Path
 
@@ -16,10 +17,23 @@ def check(group, database, *options):
     expect("hunter2" not in report, report)
 
 
+def check_views_everywhere():
+    test = ["janusc", "test", shutil.copy(Path(__file__).with_name("views.jan"), ".")]
+    Path("old").mkdir()
+    shutil.copy("views.jan", "old")
+    expect_output(" passed, 0 failed", *test, "--store", "views.db")
+    expect_output(" passed, 0 failed", *test)
+    faults = ["--sim", "--nodes", 3, "--faults", "all,no-failover", "--seeds", 10, "--time", "1h"]
+    expect_output(expect_output("10 seeds passed", *test, *faults).strip(), *test, *faults)
+    expect_output("the upgrade and the rollback passed", *test, "--upgrade-from", "old")
+
+
 for group in "any", "real", "sqlite", "stand-in":
     check(group, "shop.db")
 check("views", "store.db", "--store", "store.db")
+check("views", "store.db")
 if "long" in sys.argv:
+    check_views_everywhere()
     check("log", "log.db", "--store", "log.db")
     check("any", "memory", "--sim", "--seeds", 2)
 for group in "stand-in", "simulated":

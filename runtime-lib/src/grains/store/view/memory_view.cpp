@@ -104,6 +104,18 @@ struct MemoryView {
 
     ViewResult operator()(UpdateSchema) const { return {StoreStatus::done}; }
 
+    ViewResult operator()(CopyColumns const& copy) const
+    {
+        ViewResult result{StoreStatus::done};
+        for (GrainView const& one : copy.views) {
+            auto& copied = result.columns_by_view.emplace_back();
+            for (Entry const* const row : MemoryView{rows, one}.rows_with_state()) {
+                copied.emplace_hint(copied.end(), row->first.key, row->second.columns);
+            }
+        }
+        return result;
+    }
+
     std::map<StoreKey, StoreRow>& rows;
     GrainView const& view;
 };

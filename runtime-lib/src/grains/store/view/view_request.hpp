@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -70,9 +71,16 @@ struct UpdateSchema {
     bool only_adds = false;
 };
 
+/// Copies the columns of all rows of these types, in one snapshot. It ignores `ViewRequest::view`.
+/// Only a store in memory carries it out, because a database runs SQL on its own views.
+struct CopyColumns {
+    std::vector<GrainView> views;
+};
+
 struct ViewRequest {
     GrainView view; ///< Its names and columns must outlive the store.
-    std::variant<SelectPage, FindIncomplete, FindBacklogs, FillColumns, UpdateSchema> operation;
+    std::variant<SelectPage, FindIncomplete, FindBacklogs, FillColumns, UpdateSchema, CopyColumns>
+        operation;
 };
 
 struct ViewResult {
@@ -95,6 +103,8 @@ struct ViewResult {
     Refusal refusal = Refusal::none;
     std::vector<Row> rows = {};
     StoreFailure failure = {};
+    /// After `CopyColumns`, has the rows of each view by their keys.
+    std::vector<std::map<std::string, StoreColumns>> columns_by_view = {};
 };
 
 } // namespace janus::detail
