@@ -178,6 +178,9 @@ bool SimExecutor::run_one()
     if (!is_housekeeping(cell)) {
         last_program_turn_ = nanoseconds(clock_.boot_nanoseconds());
     }
+    if (before_turn_) {
+        before_turn_(cell);
+    }
     Address const running = address_of(cell);
     Observer* const own = cell.runtime->observer();
     Observing const observing(own != nullptr ? own : observer_);

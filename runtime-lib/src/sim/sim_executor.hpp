@@ -56,6 +56,7 @@ public:
     void when_quiet(std::function<void()> call) { when_quiet_ = std::move(call); }
     // Sets the observer for nodes that have none of their own. It must outlive the executor.
     void observe_with(Observer& observer) { observer_ = &observer; }
+    void before_each_turn(std::function<void(Cell&)> call) { before_turn_ = std::move(call); }
     void after_each_turn(std::function<void()> call) { after_turn_ = std::move(call); }
     // A cell for which `is_halted` returns true before a turn never runs again.
     void halt_if(std::function<bool(Cell&)> is_halted) { is_halted_ = std::move(is_halted); }
@@ -98,6 +99,7 @@ private:
     std::vector<Runtime*> nodes_;                      // null once crashed
     std::map<std::size_t, std::vector<Cell*>> frozen_; // ready cells of each frozen node
     std::function<void()> when_quiet_;
+    std::function<void(Cell&)> before_turn_;
     std::function<void()> after_turn_;
     std::function<bool(Cell&)> is_halted_;
     Observer* observer_ = nullptr;

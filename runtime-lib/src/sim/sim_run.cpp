@@ -178,14 +178,19 @@ public:
         return failure;
     }
 
-    // Returns the times at which the program has handled messages, counted from its start.
-    std::vector<Duration> busy_times() const
+    // Returns faults for the moments at which the program has been busy in this run.
+    FaultSchedule aimed_faults(std::uint64_t seed) const
     {
         std::vector<Duration> times;
         for (Duration const time : recorder_.busy_times) {
             times.push_back(time - start_);
         }
-        return times;
+        FaultSchedule schedule =
+            settings_.nodes > 1 ? aim_faults(plan_.kinds, seed, times) : FaultSchedule();
+        for (ScheduledFault const& crash : aim_handler_crashes(seed, world_.handler_steps())) {
+            schedule.push_back(crash);
+        }
+        return schedule;
     }
 
     // Returns the lines of a report that list the faults and the last events.
@@ -228,6 +233,7 @@ private:
         }
         made.listener = &recorder_;
         made.drains_like_signal = true;
+        made.crashes_handlers = true;
         return made;
     }
 
@@ -280,7 +286,8 @@ FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds cons
                        std::uint64_t schedule_seed)
 {
     FaultPlan const unscheduled{armed, {}};
-    if (run.settings->nodes == 1 || plan_faults(armed, schedule_seed).empty()) {
+    if (run.settings->nodes == 1 ? !armed.has("crash")
+                                 : plan_faults(armed, schedule_seed).empty()) {
         return unscheduled;
     }
     auto const rehearse = [&] {
@@ -289,7 +296,7 @@ FaultPlan plan_for_job(SimRun const& run, ProgramJob const& job, FaultKinds cons
         if (rehearsal.run_body()) {
             return unscheduled.to_text(); // the job fails even without scheduled faults
         }
-        return FaultPlan{armed, aim_faults(armed, schedule_seed, rehearsal.busy_times())}.to_text();
+        return FaultPlan{armed, rehearsal.aimed_faults(schedule_seed)}.to_text();
     };
     ForkedResult const result = run_forked(rehearse, max_real_time(*run.settings));
     return result.value ? FaultPlan::parse(*result.value).value() : unscheduled;

@@ -6,6 +6,7 @@
 #include "roles/cluster_member.hpp"
 #include "roles/cluster_module.hpp"
 #include "sim/database/model_session.hpp"
+#include "sim/faults/handler_crashes.hpp"
 #include "sim/lockstep_thread.hpp"
 #include "task/task_failures.hpp"
 
@@ -139,8 +140,12 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     // messages, and those need testing too.
     if (settings_.nodes > 1 || settings_.listener != nullptr) {
         executor_.observe_with(check_.observer);
-        executor_.after_each_turn(
-            [this] { check_.checks.backpressure.drop_recovered_mailboxes(); });
+        executor_.after_each_turn([this] {
+            check_.checks.backpressure.drop_recovered_mailboxes();
+            if (handler_crashes_ != nullptr) {
+                handler_crashes_->after_turn();
+            }
+        });
     }
     store_.failing_exchange = settings_.failing_exchange;
     for (std::size_t i = 0; i < settings_.nodes; ++i) {
@@ -151,19 +156,42 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
                                                            : "the nodes have not found each other");
         FaultSchedule const planned = plan_faults(settings_.faults.chosen_by(seed), seed);
         for (ScheduledFault const& fault : settings_.schedule.value_or(planned)) {
-            after(fault.time, [this, fault] { inject(fault); });
+            if (!fault.step) {
+                after(fault.time, [this, fault] { inject(fault); });
+            }
         }
     }
+    if (settings_.crashes_handlers && settings_.faults.chosen_by(seed).has("crash")) {
+        arm_handler_crashes();
+    }
+}
+
+void World::arm_handler_crashes()
+{
+    handler_crashes_ = std::make_unique<HandlerCrashes>(
+        node(0).runtime(), settings_.schedule.value_or(FaultSchedule()),
+        [this](std::string what) { record_fault(find_fault_kind("crash"), std::move(what)); });
+    check_.checks.handler_crashes = handler_crashes_.get();
+    executor_.before_each_turn([this](Cell& cell) { handler_crashes_->before_turn(cell); });
+}
+
+StepCounts World::handler_steps() const
+{
+    return handler_crashes_ != nullptr ? handler_crashes_->step_counts() : StepCounts();
 }
 
 void World::inject(ScheduledFault const& fault)
 {
     SeededRandom random(mixed(fault.seed));
-    std::string description = fault.kind->inject(*this, random);
+    record_fault(fault.kind, fault.kind->inject(*this, random));
+}
+
+void World::record_fault(FaultKind const* kind, std::string description)
+{
     if (!description.empty()) {
         log_.write(LogLevel::info, "fault: " + description);
         injected_.push_back(
-            {milliseconds(timeline_.now() / 1'000'000), fault.kind, std::move(description)});
+            {milliseconds(timeline_.now() / 1'000'000), kind, std::move(description)});
     }
 }
 

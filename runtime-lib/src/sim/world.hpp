@@ -25,6 +25,7 @@
 namespace janus::detail {
 
 class ClusterMember;
+class HandlerCrashes;
 class Peers;
 
 class World {
@@ -44,6 +45,8 @@ public:
         bool always_models_store = false;
         // Allows scheduled faults to end the first node, which must then run no program.
         bool may_end_first_node = false;
+        // Lets the kind `crash` end the HTTP handlers of the first node. It requires a listener.
+        bool crashes_handlers = false;
         // Replaces the schedule that the seed would plan for `faults`.
         std::optional<FaultSchedule> schedule{};
         ProgramListener* listener = nullptr; // must outlive the world
@@ -127,6 +130,8 @@ public:
 
     // Returns what the scheduled faults have done so far.
     std::vector<InjectedFault> const& injected_faults() const noexcept { return injected_; }
+    // Returns the steps that the HTTP handlers have passed, if they may crash.
+    StepCounts handler_steps() const;
 
     // Heals all faults and shuts the nodes down in order, beginning with the first.
     void stop();
@@ -141,6 +146,8 @@ private:
     struct Machine;
 
     void inject(ScheduledFault const& fault);
+    void record_fault(FaultKind const* kind, std::string description);
+    void arm_handler_crashes();
     void continue_shutdown(std::size_t number);
     void leave_when_drained(std::size_t number);
 
@@ -158,6 +165,7 @@ private:
     ModelStore store_;
     ExpiringSet<std::size_t> frozen_{timeline_, [this](std::size_t node) { executor_.thaw(node); }};
     std::vector<InjectedFault> injected_;
+    std::unique_ptr<HandlerCrashes> handler_crashes_; // null unless they are armed
     std::vector<std::unique_ptr<Machine>> nodes_;
 };
 

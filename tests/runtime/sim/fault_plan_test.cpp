@@ -40,6 +40,21 @@ TEST_CASE("the faults of one kind do not depend on the other kinds", "[sim]")
     CHECK(all.to_text() == planned(all.kinds, 7).to_text());
 }
 
+TEST_CASE("a rare site of the HTTP handlers gets as many crashes as a frequent one", "[sim]")
+{
+    CHECK(aim_handler_crashes(1, {}).empty());
+    int rare_crashes = 0;
+    for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+        FaultPlan const plan{FaultKinds::named("crash"),
+                             aim_handler_crashes(seed, {{7, 1}, {8, 10'000}})};
+        std::string const text = plan.to_text();
+        CHECK(FaultPlan::parse(text).value().to_text() == text);
+        rare_crashes += text.find("crash@handler7:1") != std::string::npos ? 1 : 0;
+    }
+    CHECK(rare_crashes >= 50);
+    CHECK(!FaultPlan::parse("drain@handler7:1"));
+}
+
 TEST_CASE("most aimed faults fall where the program is busy", "[sim]")
 {
     FaultSchedule const aimed = aim_faults(FaultKinds::named("all"), 3, {janus::seconds(500)});

@@ -6,6 +6,7 @@
 #include "actor/pledge.hpp"
 #include "actor/turn.hpp"
 #include "actor/turn_memory.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
 
@@ -30,6 +31,9 @@ Spawning::Spawning(Runtime& runtime)
       outer_strand_(this_thread().strand),
       outer_memory_user_(std::exchange(scoped_memory_user, &actor_constructor))
 {
+    if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
+        runtime.sim_observer()->spawns(*outer_, *cell_, true);
+    }
     this_thread().cell = cell_;
 }
 

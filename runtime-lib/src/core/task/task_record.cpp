@@ -18,6 +18,7 @@
 #include "message/call_chain.hpp"
 #include "message/countdown.hpp"
 #include "message/observation/request_trace.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "message/task_effects.hpp"
 #include "task/task_failures.hpp"
@@ -292,6 +293,9 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     if (EffectBuffer* const effects = current().effects;
         effects != nullptr && effects->atomic != nullptr && !record->group_->is_nursery()) {
         end_if_undone(*effects->atomic, record, address, shares);
+    }
+    if (SimulationObserver* const observer = cell.runtime->sim_observer()) [[unlikely]] {
+        observer->spawns(record->group_->parent(), cell, false);
     }
     // Other threads may start the task as soon as it is in the group.
     if (record->group_->enter(*record)) {

@@ -12,6 +12,8 @@
 #include "http/message_writer.hpp"
 #include "http/request_metrics.hpp"
 #include "http/request_spans.hpp"
+#include "http/stand_ins.hpp"
+#include "message/observation/simulation_observer.hpp"
 #include "net/message_memory.hpp"
 #include "net/socket_body.hpp"
 #include "task/served_clients.hpp"
@@ -114,6 +116,7 @@ private:
             path_ = request.path;
             owes_response_ = true;
             request_metrics_.on_request(method_.view());
+            report_request_to_simulator();
             span.begin_serving(request, server_.acceptor->is_secure());
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
@@ -153,10 +156,23 @@ private:
             auto sending = send_body(std::move(response));
             co_await sending;
         }
+        if (SimulationObserver* const observer = runtime_.sim_observer()) [[unlikely]] {
+            observer->responds(current_cell());
+        }
         end_tasks_and_calls(*current_cell().cold_state);
         if (connection_ != nullptr && connection_->stream().unsent() != 0) {
             auto sending = connection_->sent(server_.limits.timeout.millis());
             co_await sending;
+        }
+    }
+
+    // A stand-in plays another party's server, which does not crash together with the program.
+    void report_request_to_simulator() const
+    {
+        SimulationObserver* const observer = runtime_.sim_observer();
+        if (observer != nullptr && !is_stand_in_port(runtime_, server_.acceptor->port())) {
+            std::shared_ptr<Stream> const stream(connection_, &connection_->stream());
+            observer->serves(current_cell(), {method_.view(), path_.view(), stream});
         }
     }
 

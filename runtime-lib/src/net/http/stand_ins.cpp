@@ -1,5 +1,7 @@
 #include "http/stand_ins.hpp"
 
+#include <algorithm>
+
 #include <janus/http_handlers.hpp>
 #include <janus/nursery.hpp>
 
@@ -60,6 +62,15 @@ Option<std::int64_t> stand_in_port(Runtime& runtime, Url const& url)
         }
     }
     return none;
+}
+
+bool is_stand_in_port(Runtime const& runtime, std::int64_t port)
+{
+    HttpStandIns& table = http_stand_ins();
+    LockGuard const guard(table.lock);
+    return std::ranges::any_of(table.newest_first, [&](HttpStandIn const& one) {
+        return one.owner == &runtime && one.port == port;
+    });
 }
 
 void forget_stand_ins(Runtime const& runtime)

@@ -6,6 +6,7 @@
 
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
+#include "sim/faults/handler_crashes.hpp"
 
 namespace janus::detail {
 
@@ -56,6 +57,27 @@ void Checks::drops(Envelope const& envelope)
     order.drops(envelope);
     if (GrainActivation const* const grain = grain_in(current().cell)) {
         progress.ends_wait_of_message(*grain);
+    }
+}
+
+void Checks::spawns(Cell const& parent, Cell const& child, bool is_actor)
+{
+    if (handler_crashes != nullptr) {
+        handler_crashes->spawns(parent, child, is_actor);
+    }
+}
+
+void Checks::serves(Cell const& task, ServedRequest const& request)
+{
+    if (handler_crashes != nullptr) {
+        handler_crashes->serves(task, request);
+    }
+}
+
+void Checks::responds(Cell const& task)
+{
+    if (handler_crashes != nullptr) {
+        handler_crashes->responds(task);
     }
 }
 

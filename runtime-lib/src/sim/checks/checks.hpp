@@ -21,6 +21,8 @@
 
 namespace janus::detail {
 
+class HandlerCrashes;
+
 class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
@@ -38,6 +40,9 @@ public:
     {
         executions_.denies(cell, request);
     }
+    void spawns(Cell const& parent, Cell const& child, bool is_actor) override;
+    void serves(Cell const& task, ServedRequest const& request) override;
+    void responds(Cell const& task) override;
     void wakes(GrainActivation& grain) override;
     void writes(GrainActivation& grain, std::uint64_t write_id) override;
     void reminds(GrainActivation& grain, std::int64_t due) override
@@ -85,6 +90,7 @@ public:
     SessionCheck sessions;
     StateCheck states{[this](std::string what) { verdict_.record_violation(std::move(what)); }};
     ProgramListener* listener = nullptr;
+    HandlerCrashes* handler_crashes = nullptr;
 
 private:
     Verdict& verdict_;

@@ -26,9 +26,25 @@ std::optional<std::uint64_t> take_plan_number(std::string_view& text, std::strin
     return number;
 }
 
+constexpr std::string_view handler_step_prefix = "handler";
+
+// Parses what follows that prefix in a text such as `handler4711:2`.
+std::optional<ScheduledFault> parse_handler_crash(FaultKind const& kind, std::string_view text)
+{
+    std::optional<std::uint64_t> const site = take_plan_number(text, ":");
+    std::optional<std::uint64_t> const visit = take_plan_number(text, "");
+    if (!site || !visit || !text.empty() || kind.name != "crash") {
+        return std::nullopt;
+    }
+    return ScheduledFault{{}, &kind, 0, HandlerStep{*site, *visit}};
+}
+
 // Parses a text such as `120ms:4711`.
 std::optional<ScheduledFault> parse_scheduled_fault(FaultKind const& kind, std::string_view text)
 {
+    if (text.starts_with(handler_step_prefix)) {
+        return parse_handler_crash(kind, text.substr(handler_step_prefix.size()));
+    }
     constexpr auto max_time = static_cast<std::uint64_t>(max_timer_delay.millis());
     std::optional<std::uint64_t> const time = take_plan_number(text, "ms:");
     std::optional<std::uint64_t> const seed = take_plan_number(text, "");
@@ -133,8 +149,11 @@ std::string FaultPlan::to_text() const
         words.emplace_back(kind->name);
     }
     for (ScheduledFault const& fault : schedule) {
-        words.push_back(
-            fmt::format("{}@{}ms:{}", fault.kind->name, fault.time.millis(), fault.seed));
+        std::string const moment =
+            fault.step
+                ? fmt::format("{}{}:{}", handler_step_prefix, fault.step->site, fault.step->visit)
+                : fmt::format("{}ms:{}", fault.time.millis(), fault.seed);
+        words.push_back(fmt::format("{}@{}", fault.kind->name, moment));
     }
     return words.empty() ? "none" : fmt::format("{}", fmt::join(words, ","));
 }

@@ -18,7 +18,7 @@ struct FaultPlan {
     /// Parses a text that `to_text` has written. Returns nothing if the text is invalid.
     static std::optional<FaultPlan> parse(std::string_view text);
     /// Returns a list such as `store,crash@120ms:4711`, or `none`. A scheduled fault is written as
-    /// its kind, its time and its seed.
+    /// its kind, its time and its seed, or like `crash@handler4711:2` with its site and its visit.
     std::string to_text() const;
     /// Returns the armed kinds that have no scheduled fault.
     std::vector<FaultKind const*> unscheduled_kinds() const;

@@ -55,4 +55,21 @@ FaultSchedule aim_faults(FaultKinds const& armed, std::uint64_t seed,
     return schedule;
 }
 
+FaultSchedule aim_handler_crashes(std::uint64_t seed, StepCounts const& counts)
+{
+    // Each crash costs the test a retry, and the test must end within its time limit.
+    constexpr std::uint64_t max_crashes = 16;
+    FaultSchedule schedule;
+    std::vector<std::pair<std::uint64_t, std::uint64_t>> sites(counts.begin(), counts.end());
+    SeededRandom random(mixed(seed + 0x477));
+    std::uint64_t const limit = std::min<std::uint64_t>(max_crashes, 1 + sites.size() / 2);
+    for (std::uint64_t left = 1 + random.below(limit); left > 0 && !sites.empty(); --left) {
+        auto const chosen = sites.begin() + static_cast<std::ptrdiff_t>(random.below(sites.size()));
+        HandlerStep const step{chosen->first, 1 + random.below(chosen->second)};
+        schedule.push_back({{}, find_fault_kind("crash"), 0, step});
+        sites.erase(chosen);
+    }
+    return schedule;
+}
+
 } // namespace janus::detail

@@ -11,8 +11,8 @@
 #include "delivery/stored_message.hpp"
 #include "parts/keys/keyed_call.hpp"
 #include "sim/message_text.hpp"
+#include "sim/observe_sends.hpp"
 #include "sim/rehearsal/action.hpp"
-#include "spans/span_recorder.hpp"
 #include "store/forwarding_store.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/no_references.hpp"
@@ -108,12 +108,7 @@ TracedNode::TracedNode(std::uint64_t seed, Options const& options, SimLimits lim
     settings.listener = this;
     settings.stores = this;
     world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
-    Runtime& runtime = world().node(0).runtime();
-    if (runtime.spans == nullptr) { // See SendObserver.
-        runtime.spans = std::make_shared<SpanRecorder>(SpanSettings{.sampled_ratio = 0}, clock_,
-                                                       runtime.random(), runtime.metrics);
-    }
-    runtime.slots.set<SendObserver>(this);
+    observe_sends(world().node(0).runtime(), *this);
     host().state_observer = this;
     host().store();
 }

@@ -1,7 +1,8 @@
 #pragma once
 // A SendObserver in a slot of the runtime learns who sends what, so that a rehearsal can compare
-// what two versions of a workflow do. A real run has none. Messages reach the observer only while
-// the node is tracing, because the fast path of a send thus needs no further check.
+// what two versions of a workflow do, and the simulator can crash a handler between two sends. A
+// real run has none. Messages reach the observer only while the node is tracing, because the fast
+// path of a send thus needs no further check.
 
 #include <string>
 #include <string_view>

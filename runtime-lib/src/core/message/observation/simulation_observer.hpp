@@ -4,6 +4,7 @@
 // which avoids a second check per message. It is called in the turn of the actor concerned.
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -20,6 +21,7 @@ namespace janus::detail {
 
 class GrainActivation;
 class Runtime;
+class Stream;
 struct ChildRules;
 struct ReplySlot;
 struct SupervisorRules;
@@ -32,6 +34,13 @@ struct Crossing {
     Envelope const& envelope;
     std::string_view bytes;
     bool is_transferred; // see MessageHead
+};
+
+// An HTTP request that a handler of the program is about to get.
+struct ServedRequest {
+    std::string_view method;
+    std::string_view path;
+    std::shared_ptr<Stream> connection;
 };
 
 class SimulationObserver {
@@ -49,6 +58,15 @@ public:
     virtual void drops(Envelope const& envelope) = 0;
     // Called when a request gets an error that says "not executed", in any turn of `cell`.
     virtual void denies_execution(Cell& cell, ReplySlot const& request) = 0;
+
+    // -- actors and tasks
+    // Called before a new cell runs any code. The parent of a task is the owner of its group.
+    virtual void spawns(Cell const& parent, Cell const& child, bool is_actor) = 0;
+
+    // -- HTTP servers
+    virtual void serves(Cell const& task, ServedRequest const& request) = 0;
+    // Called when the task has written the whole response.
+    virtual void responds(Cell const& task) = 0;
 
     // -- grains
     virtual void wakes(GrainActivation& grain) = 0;

@@ -1,0 +1,79 @@
+#pragma once
+// The node that runs a test cannot crash, but it also runs the test's HTTP handlers. HandlerCrashes
+// therefore treats those handlers, and the tasks and actors that they start, as a node of their own
+// that hosts no grains. See docs/internals/simulator.md. It is not thread-safe.
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <janus/detail/seams/net.hpp>
+
+#include "message/observation/send_observer.hpp"
+#include "message/observation/simulation_observer.hpp"
+#include "sim/faults/fault_schedule.hpp"
+
+namespace janus::detail {
+
+class HandlerCrashes final : public SendObserver {
+public:
+    /// Receives a sentence that describes a crash.
+    using Report = std::function<void(std::string)>;
+
+    /// Crashes the handlers of `node` at the steps that `schedule` names.
+    HandlerCrashes(Runtime& node, FaultSchedule const& schedule, Report report);
+
+    /// Returns how often the handlers have passed each site.
+    StepCounts const& step_counts() const noexcept { return counts_; }
+
+    /// These three receive the events of the same names from the `SimulationObserver`.
+    void spawns(Cell const& parent, Cell const& child, bool is_actor);
+    void serves(Cell const& task, ServedRequest const& request);
+    void responds(Cell const& task);
+
+    /// Call these two around each turn of any cell.
+    void before_turn(Cell const& cell);
+    void after_turn();
+
+    bool try_intercept(Cell& sender, Address to, Envelope& message) noexcept override;
+    void on_request(Cell& sender, std::string const& title, std::string_view content) override;
+
+private:
+    enum class Moment : std::uint8_t { resumes, sends, waits, responds };
+
+    // A cell that ends in a crash: the task of a connection, or a cell that it has started.
+    struct Victim {
+        Address address;
+        std::uint32_t connection = 0; // the number of the connection's task
+        std::string request = {};     // such as `PUT /users/7`
+        std::string last_effect = {};
+        std::uint64_t effect_count = 0;
+        bool is_actor = false; // or a task of an actor
+        bool is_busy = true;   // false for a connection between two requests
+        bool is_killed = false;
+    };
+    // A message of a killed cell. Dropping it fails its reply, which the sender must not see.
+    struct LostMessage {
+        Address sender;
+        Envelope* envelope;
+    };
+
+    Victim* find_victim(Cell const& cell);
+    void pass(Victim const& victim, Moment moment);
+    void crash(std::string const& request);
+    void spare_actors_of(std::uint32_t connection);
+
+    Runtime& node_;
+    Report const report_;
+    std::vector<HandlerStep> fatal_steps_;
+    StepCounts counts_;
+    std::map<std::uint32_t, Victim> victims_; // by the number of the cell
+    std::vector<std::weak_ptr<Stream>> connections_;
+    std::vector<LostMessage> lost_messages_;
+    Address running_;                       // the victim whose turn it is, if any
+    std::uint64_t effects_before_turn_ = 0; // of that victim
+};
+
+} // namespace janus::detail
