@@ -188,6 +188,16 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                 SELECT i.etag FROM janus_grains i
                 WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/)))",
                        whole_key_sql(), stored_key_sql(whole_key_sql())));
+    report("its row is missing", fmt::format(R"(
+        SELECT type, {} FROM janus_keys g WHERE /*+bucket = ? AND*/ (
+            SELECT bool_or(etag <> 0) FROM janus_grains i
+            WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/) IS NOT TRUE)",
+                                             whole_key_sql()));
+    report("janus_keys lacks its key", fmt::format(R"(
+        SELECT type, {} FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/ AND (
+            SELECT true FROM janus_keys k
+            WHERE k.type = g.type AND k.key = g.key /*+AND k.bucket = ?*/) IS NULL)",
+                                                   whole_key_sql()));
     report("the index of reminders is damaged at the time of its reminder",
            fmt::format(R"(
         SELECT type, {} FROM (

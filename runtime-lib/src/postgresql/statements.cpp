@@ -60,25 +60,30 @@ void prepare_claims(Preparer const& prepare)
         FROM unnest($1::text[], $2::bytea[]) c(type, key)
         WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
             AND g.owner = ANY ($4::int8[]) /*+AND length(c.key) * 0 = 0*/)");
-    prepare(
-        "end_proof",
-        "DELETE FROM janus_grains WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ RETURNING etag");
+    prepare("end_proof", R"(
+        WITH dropped AS (DELETE FROM janus_keys WHERE type = $1 AND key = $2 /*+AND bucket = ?*/)
+        DELETE FROM janus_grains WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ RETURNING etag)");
     prepare("release", R"(
         DELETE FROM janus_grains
         WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");
 }
 
+// A grain whose row is lost gets a wrong checksum, so that it is refused and repaired like any
+// other damaged grain.
 void prepare_reads(Preparer const& prepare)
 {
     prepare("read", R"(
-        SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
+        SELECT owner, etag, epoch, write_id, revision, stored_at,
+            CASE WHEN etag <> 0 THEN checksum ELSE coalesce((
+                SELECT 1 FROM janus_keys k
+                WHERE k.type = r.type AND k.key = r.key /*+AND k.bucket = ?*/), checksum) END,
             CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
                 WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END,
             next_reminder, place, indexed_fields::text, plain_fields::text
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
-        JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+WHERE g.bucket = ? AND length(r.key) * 0 = 0*/)");
+        LEFT JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
+        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/)");
     prepare("owners", R"(
         SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
@@ -133,6 +138,13 @@ void prepare_commits(Preparer const& prepare)
     prepare("append", guarded("", R"(
         INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
         SELECT $1, $2, etag, $10/*+, ?*/ FROM written RETURNING etag)"));
+    // If the commit has met a conflict, the lock keeps a purge from leaving the key without a row.
+    prepare("add_keys", R"(
+        INSERT INTO janus_keys (type, key/*+, bucket*/)
+        SELECT type, key/*+, ?*/ FROM unnest($1::text[], $2::bytea[]) c(type, key)
+        WHERE (SELECT etag <> 0 FROM janus_grains g
+               WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/ FOR KEY SHARE)
+        ON CONFLICT DO NOTHING)");
     if (prepare.tables.has_buckets()) {
         return; // such a store never loses a commit, so nothing is written back
     }

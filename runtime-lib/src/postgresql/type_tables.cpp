@@ -73,7 +73,7 @@ PostgresError missing_table(std::string_view type)
                         table_of_type(type), type),
             PostgresError::Kind::refused,
             "Restore the store from a backup. To give these grains up instead, delete the rows of "
-            "their type from janus_types and janus_writes."};
+            "their type from janus_types, janus_keys and janus_writes."};
 }
 
 } // namespace

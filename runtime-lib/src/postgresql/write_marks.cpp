@@ -97,7 +97,8 @@ PostgresError stale_table(Tables const& tables, std::string_view type)
                         table, tables.sql("janus_writes")),
             PostgresError::Kind::refused,
             fmt::format("Restore all tables from one backup. To give the missing writes up "
-                        "instead, stop all nodes and run: DELETE FROM {} WHERE type = {};",
+                        "instead, stop all nodes and run: DELETE FROM {} WHERE type = {}; "
+                        "`janusc state verify` then names the grains that are lost.",
                         tables.sql("janus_writes"), quote_sql(type, '\''))};
 }
 

@@ -126,7 +126,7 @@ def bad_input(lab):
 
         calls = ["undistribute_table('{}')"]
         calls += ["alter_distributed_table('{}', shard_count => 4, cascade_to_colocated => true)"]
-        for table in "janus_grains", "janus_changes", "janus_writes":
+        for table in "janus_grains", "janus_changes", "janus_keys", "janus_writes":
             for call in calls:
                 command = [*service.schema.psql(), "-c", "SELECT " + call.format(table)]
                 expect("identity column" in attempt(*command).stderr, f"{call} was not refused")

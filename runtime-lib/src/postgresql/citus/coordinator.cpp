@@ -19,14 +19,14 @@ constexpr char const* shard_map_query = R"(
     LEFT JOIN pg_dist_node n ON n.groupid = p.groupid AND n.noderole = 'primary'
     ORDER BY b.shard)";
 
-// Exactly three tables of the store must be distributed: by `bucket`, with their shards together.
+// Exactly four tables of the store must be distributed: by `bucket`, with their shards together.
 // The partitions of `janus_grains` always follow that table.
 constexpr char const* layout_query = R"(
-    SELECT count(*) = 3 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
-        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_writes')
+    SELECT count(*) = 4 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
+        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_keys', 'janus_writes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|writes|types|members|heartbeats|buckets|catalog.*)$')";
+        ~ '^janus_(grains|changes|keys|writes|types|members|heartbeats|buckets|catalog.*)$')";
 
 // A missing row would change the shard of most keys, whose grains would then seem to be new. The
 // colocation group keeps the original number of shards when one of them is split.
@@ -43,8 +43,8 @@ ShardMap read_shard_map(Pipeline& server)
     if (server.run().back().number(0) == 0) {
         throw PostgresError("the distribution of its tables was changed by hand",
                             PostgresError::Kind::refused,
-                            "Only janus_grains, janus_changes and janus_writes may be distributed: "
-                            "all by the column bucket, and colocated with each other.");
+                            "Only janus_grains, janus_changes, janus_keys and janus_writes may be "
+                            "distributed: all by the column bucket, and colocated with each other.");
     }
     server.queue(buckets_query);
     server.queue(coordinator_address_sql);

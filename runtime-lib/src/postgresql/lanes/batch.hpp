@@ -61,6 +61,7 @@ private:
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
+    void queue_new_keys(Group const& commits);
     void queue_alone(Request& request);
     void queue_proof(Request& request);
     void refuse_if_elsewhere(Request& request) const;

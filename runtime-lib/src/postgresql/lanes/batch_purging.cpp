@@ -10,7 +10,7 @@ namespace janus::detail {
 namespace {
 
 // The kinds are the values of RowEdit::Kind. Returns the positions of the edits that have
-// succeeded.
+// succeeded. A row that is only claimed may have replaced a lost one, whose key must stay.
 constexpr char const* edit_rows_sql = R"(
     WITH found AS MATERIALIZED (
         SELECT e.* FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[],
@@ -32,7 +32,9 @@ constexpr char const* edit_rows_sql = R"(
     removed AS (DELETE FROM janus_grains g USING found f
                 WHERE kind = 2 AND g.type = ANY (ARRAY[f.type]) AND g.key = f.key),
     dropped AS (DELETE FROM janus_changes c USING found f
-                WHERE kind > 0 AND c.type = ANY (ARRAY[f.type]) AND c.key = f.key)
+                WHERE kind > 0 AND c.type = ANY (ARRAY[f.type]) AND c.key = f.key),
+    forgotten AS (DELETE FROM janus_keys k USING found f
+                  WHERE kind = 2 AND etag <> 0 AND k.type = ANY (ARRAY[f.type]) AND k.key = f.key)
     SELECT place FROM found)";
 
 // With buckets, each kind of edit has a statement of its own, and waits for a locked row. The
@@ -50,10 +52,13 @@ std::string bucket_edit_sql(RowEdit::Kind kind)
                 AND g.owner = e.owner AND g.epoch = e.epoch AND g.etag = e.etag
                 AND coalesce(g.write_id, 0) = e.write_id AND e.spares = 0
                 /*+AND length(e.key) * 0 = 0*/
-            RETURNING g.type, g.key, e.kind, e.place),
+            RETURNING g.type, g.key, e.kind, e.etag, e.place),
         dropped AS (DELETE FROM janus_changes c USING edited e
                     WHERE e.kind > 0 AND c.type = ANY (ARRAY[e.type]) AND c.key = e.key
-                        /*+AND c.bucket = ?*/)
+                        /*+AND c.bucket = ?*/),
+        forgotten AS (DELETE FROM janus_keys k USING edited e
+                      WHERE e.kind = 2 AND e.etag <> 0 AND k.type = ANY (ARRAY[e.type])
+                          AND k.key = e.key /*+AND k.bucket = ?*/)
         SELECT place FROM edited)";
     switch (kind) {
     case RowEdit::Kind::postpone:

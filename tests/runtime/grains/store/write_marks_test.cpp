@@ -73,6 +73,39 @@ TEST_CASE("a table from another store is refused, however often it was written",
     }
 }
 
+TEMPLATE_TEST_CASE("a grain whose row was deleted by hand is damaged, and not new", "[store]",
+                   PostgresqlServer, PostgresqlBuckets)
+{
+    TestType const server;
+    Person admin(server.url());
+    auto const store = server.open();
+    auto const read = [&](StoreKey const& key) {
+        return result_of<janus::LoadResult>(*store, &janus::Store::read, key).row;
+    };
+    auto const purge = [&](StoreKey const& key) {
+        std::promise<janus::CommitResult> removed;
+        store->features().purging->edit({janus::detail::RowEdit::Kind::remove, key, read(key)},
+                                        [&](auto result) { removed.set_value(result); });
+        REQUIRE(wait_for(removed.get_future()).status == StoreStatus::done);
+    };
+    StoreKey const key{"t", "k"};
+    load(*store, key);
+    REQUIRE(commit(*store, write_of(key, 0, 2, "a")).status == StoreStatus::conflict);
+    CHECK(read(key).checksum == 0);
+    REQUIRE(commit(*store, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+
+    admin.sql("DELETE FROM janus_grains WHERE type = 't'");
+    CHECK(read(key).checksum != 0);
+    CHECK(load(*store, key).row.checksum != 0);
+    purge(key); // removes only the claim
+    CHECK(load(*store, key).row.checksum != 0);
+
+    REQUIRE(commit(*store, write_of(key, 0, 1, "repaired")).status == StoreStatus::done);
+    CHECK(read(key).bytes == "repaired");
+    purge(key);
+    CHECK(admin.sql("SELECT count(*) FROM janus_keys") == 0);
+}
+
 TEST_CASE("a batch of commits marks each of its shards", "[store]")
 {
     janus::detail::TypeTables types;
