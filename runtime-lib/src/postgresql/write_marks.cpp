@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "postgresql/server_clock.hpp"
-#include "store/boot_time.hpp"
 #include "store/view/view_sql.hpp"
 #include "store/writer_history.hpp"
 
@@ -16,10 +15,6 @@ namespace {
 // The key of a mark is its slot and its count without this many bits. An old snapshot keeps every
 // version of a row, and a lookup would read them all if the key never changed.
 constexpr int bits_per_key = 7;
-// A table that has this session's last mark may still be a later copy that lacks the writes of
-// other sessions. Only a busy session, for which comparing all slots would be costly, relies on its
-// mark.
-constexpr Duration max_age_of_proof = milliseconds(250);
 
 // A mark in `janus_grains` is hidden like an erased row, but the purge never lists it. Its type
 // is that of its grains and the byte 1, so that no request for a grain can find it.
@@ -259,13 +254,13 @@ bool SessionMarks::continues(WriteMark const& mark) const
     return mark.slot == slot_ && counts_.contains(mark.table);
 }
 
+// A copy of the table may have this session's last mark, and still lack the writes of others. Its
+// rows have been inserted by another transaction, however, which `xmin` shows.
 void SessionMarks::queue(Batch& batch, MarkedTable const& table, Writer const& writer)
 {
     auto const known = counts_.find(table);
-    if (known == counts_.end() || time_since_boot() - known->second.at > max_age_of_proof) {
-        queue_comparison(batch, table);
-    }
     if (known == counts_.end()) {
+        queue_comparison(batch, table);
         queue_first(batch, table, writer.id);
     } else {
         Tables const own = batch.types().narrow(table.tables, table.type);
@@ -275,26 +270,27 @@ void SessionMarks::queue(Batch& batch, MarkedTable const& table, Writer const& w
                 WITH marked AS (
                     UPDATE {0} SET key = $3, {1} = {2}($4::int8 + 1)
                     WHERE type = $1::text || chr(1) AND key = $2 AND {1} = {2}($4::int8)
-                        /*+AND bucket = ?*/ RETURNING 1),
+                        AND xmin::text::int8 = $6 /*+AND bucket = ?*/
+                    RETURNING xmin::text::int8 AS id),
                 recorded AS (
                     UPDATE janus_writes SET key = $3, count = $4 + 1
                     WHERE type = $1 AND key = $2 AND count = $4 /*+AND bucket = ?*/ RETURNING 1)
-                SELECT ($4 + 1) / count(*) FROM marked, recorded WHERE $5::int8 IN )",
+                SELECT ($4 + 1) / count(*), max(id) FROM marked, recorded WHERE $5::int8 IN )",
                                        column.table, column.name, column.from_number)) +
                    fmt::format("(0, {})", table_id_sql(table.tables));
         };
         std::uint64_t const count = known->second.count;
         batch.server().queue_cached(key_for(own, table, "mark"), make_sql,
                                     {table.type, mark_key(slot_, count), mark_key(slot_, count + 1),
-                                     count, writer.table_id});
+                                     count, writer.table_id, known->second.transaction});
     }
     batch.take_result([this, table, report = writer.on_committed](Pipeline::Rows const& rows) {
-        counts_[table] = {rows.number(0), time_since_boot()};
+        counts_[table] = {rows.number(0), rows.number(1)};
         report({table, slot_, rows.number(0)});
     });
 }
 
-// Takes the slot over. The last statement returns the new count.
+// Takes the slot over. The last statement returns the new count and the transaction.
 void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint64_t writer)
 {
     Tables const own = batch.types().narrow(table.tables, table.type);
@@ -321,7 +317,7 @@ void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint
     for (int skipped = 0; skipped < 2; ++skipped) {
         batch.skip_result();
     }
-    queue_one(fmt::format("{} WHERE type = $1 AND {} RETURNING {}",
+    queue_one(fmt::format("{} WHERE type = $1 AND {} RETURNING {}, xmin::text::int8",
                           table.type.empty() ? insert_changes_mark_sql : insert_grains_mark_sql,
                           in_slot_sql, column.name),
               {table.type, slot});

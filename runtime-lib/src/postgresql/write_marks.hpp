@@ -89,7 +89,7 @@ public:
 private:
     struct LastMark {
         std::uint64_t count = 0;
-        Duration at;
+        std::uint64_t transaction = 0; // the `xmin` of its row
     };
 
     void queue_first(Batch& batch, MarkedTable const& table, std::uint64_t writer);

@@ -146,9 +146,6 @@ run("shop", input="add bob figs\n")
 dump = run(find_programs() / "pg_dump", "--data-only", "-t", "janus_grains*", server.url("other"))
 run("shop", input="add bob plums\n")
 run(*server.psql("other"), "-1", "-f", "-", input=f"DELETE FROM janus_grains;\n{dump}\n")
-idle = "SELECT now() - max(to_timestamp(stored_at / 1e3)) > '0.3 s' FROM janus_grains"
-idle += " WHERE etag > 0"
-wait_until(lambda: run(*server.psql("other"), "-c", idle) == "t", "the process has been idle")
 shop.send("add bob lost")
 shop.await_log("lacks writes that janus_writes records")
 shop.expect_exit(1)

@@ -73,6 +73,22 @@ TEST_CASE("a table from another store is refused, however often it was written",
     }
 }
 
+TEST_CASE("a session notices at once a copy that lacks only the writes of another", "[store]")
+{
+    PostgresqlServer const server;
+    Person admin(server.url());
+    auto const busy = server.open();
+    auto const other = server.open();
+    StoreKey const key{"t", "k"};
+    load(*other, key);
+    load(*busy, {"t", "own"});
+    admin.sql("CREATE TABLE rows AS TABLE janus_grains");
+    REQUIRE(commit(*other, write_of(key, 0, 1, "a")).status == StoreStatus::done);
+    admin.sql("TRUNCATE janus_grains");
+    admin.sql("INSERT INTO janus_grains TABLE rows");
+    CHECK_THAT(load(*busy, {"t", "next"}).failure.text, ContainsSubstring("lacks writes"));
+}
+
 TEMPLATE_TEST_CASE("a grain whose row was deleted by hand is damaged, and not new", "[store]",
                    PostgresqlServer, PostgresqlBuckets)
 {
