@@ -43,13 +43,14 @@ void DatabaseWatch::queue_guards(Batch& batch, TableUses const& uses, SessionMar
     }
 }
 
-// A commit on a former primary can end after another session has checked the new one.
+// A commit on a former primary can end after another session has checked the new one. A tool
+// makes no checks, but the coordinator of Citus must learn of its writes too.
 SessionMarks::Writer DatabaseWatch::writer_for(Session const& session)
 {
     LockGuard const guard(lock_);
     return {writer_, table_, [this, &session](WriteMark const& mark) {
                 LockGuard const noting(lock_);
-                if (session.timeline() == timeline_) {
+                if (timeline_ == 0 || session.timeline() == timeline_) {
                     writes_.note(mark);
                 }
             }};

@@ -153,7 +153,7 @@ ShardMap Coordinator::read_map()
 void Coordinator::record(ShardMap::Writes const& writes)
 {
     with_session([&](Pipeline& server) {
-        server.queue("SELECT set_config('synchronous_commit', 'off', true)");
+        server.queue("SELECT set_config('synchronous_commit', 'local', true)");
         for (auto const& [shard_id, mark] : writes) {
             server.queue("UPDATE janus_buckets SET type = $2, slot = $3, count = $4"
                          " WHERE get_shard_id_for_distribution_column('janus_grains', bucket) = $1",

@@ -178,12 +178,15 @@ TEST_CASE("a worker that was set back while no process ran is refused", "[store]
     PostgresqlServer const server;
     pretend_to_be_citus(server);
     postgresql_clients::AwaitedLog log;
+    bool const is_tool = GENERATE(false, true);
     for (char const* const next :
          {"CREATE TABLE rows AS TABLE janus_grains; CREATE TABLE writes AS TABLE janus_writes",
           "TRUNCATE janus_grains, janus_writes; INSERT INTO janus_grains TABLE rows;"
           " INSERT INTO janus_writes TABLE writes"}) {
         auto store = server.open();
-        store->features().diagnosis->exit_when_replaced(log);
+        if (!is_tool) {
+            store->features().diagnosis->exit_when_replaced(log);
+        }
         load(*store, {"t", "k"});
         store.reset();
         server.tell("sql", next);
