@@ -66,9 +66,10 @@ std::set<std::string> kept_out(detail::MembershipView const& membership)
     return names;
 }
 
-std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store)
+// Returns `found` and the problems of the nodes.
+std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
+                                     std::vector<std::string> found)
 {
-    std::vector<std::string> found = store.find_problems();
     if (std::string const warning = store.clock().warning(); !warning.empty()) {
         found.push_back("where this command runs, " + warning);
     }
@@ -135,7 +136,8 @@ int show_status(Command const& command)
     for (detail::Member const& member : view.living) {
         grains += view.report(member.id).load();
     }
-    std::vector<std::string> const problems = problems_of(view, command.store);
+    std::vector<std::string> const problems =
+        problems_of(view, command.store, command.store.find_problems().problems);
     print_rows(command,
                {json::object{{"cluster", view.membership.settings.name.to_std()},
                              {"nodes", view.membership.count(detail::Member::active)},
@@ -222,12 +224,14 @@ int show_events(Command const& command)
 
 int diagnose(Command const& command)
 {
-    std::vector<std::string> problems;
+    auto [problems, risks] = command.store.find_problems();
+    for (std::string const& risk : risks) {
+        std::cerr << "janusc: warning: " << risk << '\n';
+    }
     try {
-        problems = problems_of(ClusterView(command.store), command.store);
+        problems = problems_of(ClusterView(command.store), command.store, problems);
     } catch (Problem const& unknown_members) {
         // A program without a cluster, or one that cannot write, has the server's problems too.
-        problems = command.store.find_problems();
         if (problems.empty()) {
             throw;
         }

@@ -161,10 +161,10 @@ void OpenStore::read_from_snapshot()
     diagnosis->read_from_snapshot();
 }
 
-std::vector<std::string> OpenStore::find_problems()
+StoreDiagnosis::Findings OpenStore::find_problems()
 {
     StoreDiagnosis* const diagnosis = store_->features().diagnosis;
-    return diagnosis != nullptr ? diagnosis->find_problems() : std::vector<std::string>();
+    return diagnosis != nullptr ? diagnosis->find_problems() : StoreDiagnosis::Findings();
 }
 
 detail::TableResult OpenStore::exchange(detail::TableRequest request)

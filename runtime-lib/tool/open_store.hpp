@@ -65,7 +65,7 @@ public:
 
     detail::TableResult exchange(detail::TableRequest request);
     // See `StoreDiagnosis::find_problems`.
-    std::vector<std::string> find_problems();
+    StoreDiagnosis::Findings find_problems();
 
     // Returns the newest schema of the type.
     // Given a row, it skips the schemas and fields that would misread that row, and prefers the

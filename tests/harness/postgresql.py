@@ -41,9 +41,10 @@ class Server:
         self.host = address or str(self._folder)
         self.process = None
 
-    def create(self):
+    def create(self, *further_options):
         """Creates an empty database, and returns the server, which does not run yet."""
         options = ["--no-sync", "--no-locale", "-E", "UTF8", "--wal-segsize=4", "-A", "trust"]
+        options += further_options
         run(*UNPRIVILEGED, self._programs / "initdb", *options, "-U", "janus", self.data)
         with open(self.data / "pg_hba.conf", "a") as rules:
             rules.write("host all,replication all samenet trust\n")

@@ -216,6 +216,12 @@ protected:
 /// Inspects a store as a whole, for warnings and for tools.
 class StoreDiagnosis {
 public:
+    /// Holds sentences for an operator, each with its advice.
+    struct Findings {
+        std::vector<std::string> problems = {};
+        std::vector<std::string> risks = {}; ///< Settings that do no harm until something fails.
+    };
+
     /// Returns the types that have stored state. It blocks for a few index lookups per type,
     /// regardless of the number of rows.
     virtual std::vector<StoredType> types(StoreUser const& user) = 0;
@@ -230,7 +236,7 @@ public:
     virtual void read_from_snapshot() = 0;
     /// Describes what harms the store or could not be checked, such as a server that is out of
     /// reach, a lasting lock or an old snapshot. It may block for a few seconds for each server.
-    virtual std::vector<std::string> find_problems() { return {}; }
+    virtual Findings find_problems() { return {}; }
 
 protected:
     ~StoreDiagnosis() = default;

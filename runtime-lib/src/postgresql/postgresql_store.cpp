@@ -28,16 +28,19 @@ constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 constexpr std::chrono::seconds max_wait_for_types{3};
 
 // A server that cannot be examined is a problem too.
-std::vector<std::string> problems_of(std::shared_ptr<SessionGroup> group, std::string const& server)
+void examine(std::shared_ptr<SessionGroup> group, std::string const& server,
+             StoreDiagnosis::Findings& all)
 try {
-    std::vector<std::string> problems = find_server_problems(std::move(group));
-    for (std::string& problem : problems) {
-        problem.insert(0, server.empty() ? "" : fmt::format("on {}, ", server));
-    }
-    return problems;
+    StoreDiagnosis::Findings const found = find_server_problems(std::move(group));
+    auto const with_server = [&](std::string const& text) {
+        return server.empty() ? text : fmt::format("on {}, {}", server, text);
+    };
+    std::ranges::transform(found.problems, std::back_inserter(all.problems), with_server);
+    std::ranges::transform(found.risks, std::back_inserter(all.risks), with_server);
 } catch (PostgresError const& error) {
-    return {fmt::format("{} is out of reach: {}. {}", server.empty() ? "the store" : server,
-                        error.cause(), error.hint())};
+    all.problems.push_back(fmt::format("{} is out of reach: {}. {}",
+                                       server.empty() ? "the store" : server, error.cause(),
+                                       error.hint()));
 }
 
 class PostgresqlStore final : public BatchingStore,
@@ -143,20 +146,19 @@ public:
         }
     }
 
-    std::vector<std::string> find_problems() override
+    Findings find_problems() override
     {
-        std::vector<std::string> problems = problems_of(group_, "");
+        Findings found;
+        examine(group_, "", found);
         if (shards_ != nullptr) {
             std::shared_ptr<ShardMap const> const map = shards_->map();
             for (auto const& [group, worker] : map->workers) {
-                std::ranges::move(
-                    problems_of(shards_->coordinator().make_worker_group(worker),
-                                fmt::format("the worker {}:{}", worker.host, worker.port)),
-                    std::back_inserter(problems));
+                examine(shards_->coordinator().make_worker_group(worker),
+                        fmt::format("the worker {}:{}", worker.host, worker.port), found);
             }
-            std::ranges::copy(shards_->refusals(), std::back_inserter(problems));
+            std::ranges::copy(shards_->refusals(), std::back_inserter(found.problems));
         }
-        return problems;
+        return found;
     }
 
     StoreFeatures features() override

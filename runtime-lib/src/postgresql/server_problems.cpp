@@ -129,7 +129,7 @@ void check_wraparound(Pipeline& server, std::vector<OldSnapshot> const& snapshot
 
 } // namespace
 
-std::vector<std::string> find_server_problems(std::shared_ptr<SessionGroup> group)
+StoreDiagnosis::Findings find_server_problems(std::shared_ptr<SessionGroup> group)
 {
     Session session(std::move(group), diagnosis_timeout);
     session.open();
@@ -148,7 +148,13 @@ std::vector<std::string> find_server_problems(std::shared_ptr<SessionGroup> grou
                 snapshot.age, snapshot.holder));
         }
     }
-    return problems;
+    StoreDiagnosis::Findings found{std::move(problems)};
+    server.queue("SELECT current_setting('data_checksums') = 'on'");
+    if (server.run().back().number(0) == 0) {
+        found.risks.emplace_back("data_checksums is off, so a damaged index can hide a reminder or "
+                                 "the result of a query. Turn it on with pg_checksums");
+    }
+    return found;
 }
 
 } // namespace janus::detail

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include <janus/store.hpp>
+
 #include "postgresql/connection/session.hpp"
 
 namespace janus::detail {
@@ -12,6 +14,6 @@ namespace janus::detail {
 /// Returns a sentence for each lasting lock and old snapshot, for approaching wraparound, and for
 /// each of these that the role may not check. It opens its own session, and blocks for up to two
 /// seconds to see what lasts. Throws PostgresError.
-std::vector<std::string> find_server_problems(std::shared_ptr<SessionGroup> group);
+StoreDiagnosis::Findings find_server_problems(std::shared_ptr<SessionGroup> group);
 
 } // namespace janus::detail

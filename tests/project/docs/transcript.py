@@ -60,7 +60,7 @@ page = Path(os.environ["OLDPWD"], sys.argv[1]).read_text()
 needs_server = "$DATABASE" in page
 stores = {"DATABASE": "other.db", "NEW_DATABASE": "new.db"}
 if needs_server and find_programs():
-    server = Server().create().start()
+    server = Server().create("--data-checksums").start()
     server.sql("CREATE DATABASE restored")
     stores = {"DATABASE": server.url(), "NEW_DATABASE": server.url("restored")}
 shell = Shell(stores)

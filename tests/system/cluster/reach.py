@@ -5,7 +5,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure, join, request
 from postgresql import UNPRIVILEGED, Server, find_programs
-from processes import Process, await_output, expect, expect_output, run, wait_until
+from processes import Process, attempt, await_output, expect, expect_output, run, wait_until
 
 PROGRAM = ["janusc", "run", Path(__file__).with_name("round_trips.jan"), "--"]
 DOCTOR = ["janusc", "cluster", "doctor"]
@@ -41,6 +41,8 @@ def check_missing_privilege():
     server.sql(f"GRANT UPDATE ON {table} TO weak")
     wait_until(lambda: is_ready(weak), "the repaired node is ready")
     await_output("no problems found", *DOCTOR)
+    is_warned = "data_checksums is off" in attempt(*DOCTOR).stderr
+    expect(is_warned == (server.sql("SHOW data_checksums") == "off"), "the warning is wrong")
     weak.drain()
 
 

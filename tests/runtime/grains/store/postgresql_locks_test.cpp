@@ -52,7 +52,7 @@ void locked_row_delays_only_its_own_requests(Setting& s)
 {
     StoreKey const locked = s.owned("locked"), free = s.owned("free");
     std::string const backend = std::to_string(s.person.sql("SELECT pg_backend_pid()"));
-    CHECK(s.store->features().diagnosis->find_problems().empty());
+    CHECK(s.store->features().diagnosis->find_problems().problems.empty());
     s.person.begin("SELECT 1 FROM janus_grains WHERE key = 'locked' FOR UPDATE");
     std::promise<void> gate; // makes the next three requests form one batch
     s.store->read({}, [opened = gate.get_future().share()](auto const&) { opened.wait(); });
@@ -63,7 +63,7 @@ void locked_row_delays_only_its_own_requests(Setting& s)
     CHECK(wait_for(std::move(unrelated)).status == StoreStatus::done);
     auto third = start_commit(*s.store, write_of(locked, 2, 1, "third"));
 
-    CHECK_THAT(s.store->features().diagnosis->find_problems().at(0),
+    CHECK_THAT(s.store->features().diagnosis->find_problems().problems.at(0),
                ContainsSubstring("session " + backend));
     CHECK(s.log.await("session " + backend + " (user app, application janus) holds a lock"));
     CHECK(commit(*s.store, write_of(free, 1, 1, "b")).status == StoreStatus::done);
