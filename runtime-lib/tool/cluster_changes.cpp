@@ -134,7 +134,7 @@ int evict_node(Command const& command)
                 "node '{}' still sends heartbeats; `drain` it, or end its process first",
                 command.words[0]));
         }
-        view.membership.remove(id, detail::Member::dead, "operator",
+        view.membership.remove(id, detail::Member::dead, detail::Member::by_operator,
                                command.store.clock().wall_time().millis());
     });
 }

@@ -211,7 +211,7 @@ int show_events(Command const& command)
         if (!member.is_live()) {
             events.insert({member.ended_at,
                            {member.name,
-                            fmt::format("{} ({})", member.status_text(), member.reason.view())}});
+                            fmt::format("{} ({})", member.status_text(), member.reason_text())}});
         }
     }
     std::vector<json::object> rows;

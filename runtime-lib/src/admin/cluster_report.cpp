@@ -21,7 +21,7 @@ json::object member_json(Member const& member, AccessLevel level)
         described["address"] = member.address.view();
     }
     if (!member.is_live()) {
-        described["reason"] = member.reason.view();
+        described["reason"] = member.reason_text();
         described["ended_at_ms"] = member.ended_at;
     }
     return described;

@@ -18,7 +18,7 @@ TEST_CASE("a report has its warnings and its requested changes", "[cluster]")
     report.grains.push({janus::String("warning: main.Cart"), 3});
     report.warnings.push(janus::String("a certificate expires"));
     report.requested = {janus::detail::Ballot{7, UINT64_MAX, {0, 3, 255}}, true,
-                        janus::String("shutdown")};
+                        Member::shutdown};
     NodeReport const read = NodeReport::read(report.bytes());
     CHECK((read.grains == report.grains));
     CHECK((read.warnings == report.warnings));
@@ -27,9 +27,9 @@ TEST_CASE("a report has its warnings and its requested changes", "[cluster]")
 
 TEST_CASE("a view of another format is refused", "[cluster]")
 {
-    for (std::uint32_t const format : {2U, 3U, 4U, 5U}) {
+    for (std::uint32_t const format : {3U, 4U, 5U, 6U}) {
         CHECK(MembershipView::read(*janus::encode(std::tuple{format})).has_value() ==
-              (format == 4));
+              (format == 5));
     }
 }
 
@@ -50,7 +50,7 @@ TEST_CASE("a view lists each program once, and forgets former members", "[cluste
 
     for (std::uint32_t id = 66; id < 2'000; ++id) {
         add(id);
-        view.remove(id, id % 3 == 0 ? Member::dead : Member::left, "test", id);
+        view.remove(id, id % 3 == 0 ? Member::dead : Member::left, Member::shutdown, id);
     }
     CHECK(view.members.size() <= 3 * 65);
 }

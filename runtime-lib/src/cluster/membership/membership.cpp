@@ -83,7 +83,7 @@ PolledTask<> Membership::run()
             co_await serve();
         }
         if (goal_ == Goal::leave) {
-            co_await leave("shutdown");
+            co_await leave(Member::shutdown);
         }
         if (goal_ == Goal::leave && is_view_valid_) {
             co_return;
@@ -159,7 +159,7 @@ PolledTask<> Membership::withdraw()
         fmt::format("cannot join yet: no two-way contact between {} and{}. Check --advertise, "
                     "--tls and firewalls; if a node is gone, run `janusc cluster evict`",
                     self_.description.address.view(), names_and_addresses(unreachable, view_)));
-    co_await leave("unconfirmed");
+    co_await leave(Member::unconfirmed);
     auto const spread = static_cast<std::uint64_t>(2 * min_join_backoff.millis());
     auto const jitter = context_.peers.runtime().random().next() % spread;
     Duration const backoff = min_join_backoff + milliseconds(static_cast<std::int64_t>(jitter));
@@ -178,7 +178,7 @@ PolledTask<> Membership::serve()
         return has_ended() || (std::get<Serving>(phase_).gives_up_rows && failover_.is_recovered());
     });
     if (!has_ended()) {
-        co_await leave("cut_off");
+        co_await leave(Member::cut_off);
     }
 }
 
@@ -216,7 +216,7 @@ PolledTask<> Membership::step_down()
     }
 }
 
-PolledTask<> Membership::leave(char const* reason)
+PolledTask<> Membership::leave(Member::Reason reason)
 {
     lease_.revoke();
     phase_ = Leaving{reason};

@@ -68,7 +68,7 @@ private:
     struct WritingBack {};
     // The node removes itself from the view.
     struct Leaving {
-        char const* reason;
+        Member::Reason reason;
     };
     using Phase = std::variant<Applying, Joining, Serving, Voting, WritingBack, Leaving>;
     // What the node has been asked to do.
@@ -79,7 +79,7 @@ private:
     PolledTask<> withdraw();
     PolledTask<> serve();
     PolledTask<> step_down();
-    PolledTask<> leave(char const* reason);
+    PolledTask<> leave(Member::Reason reason);
     void begin_as_new_member();
     bool is_over() const;
 

@@ -8,7 +8,7 @@ namespace janus::detail {
 
 namespace {
 
-constexpr std::uint32_t view_format = 4;
+constexpr std::uint32_t view_format = 5;
 // Even a small cluster remembers so many members that have left, and as many that have died.
 constexpr std::size_t min_former_members = 64;
 
@@ -61,6 +61,13 @@ std::string_view Member::status_text() const
     constexpr std::array texts{"joining", "active", "left", "dead"};
     return status == active && is_draining ? "draining"
                                            : texts[std::min<std::size_t>(status, dead)];
+}
+
+std::string_view Member::reason_text() const
+{
+    constexpr std::array texts{"",      "shutdown", "unconfirmed", "cut_off", "rejoining",
+                               "proof", "silence",  "votes",       "operator"};
+    return reason < texts.size() ? texts[reason] : "unknown";
 }
 
 std::uint32_t Member::revision_of(std::string_view type) const
@@ -184,7 +191,7 @@ void MembershipView::add(Member member)
     members.push_back(std::move(member));
 }
 
-void MembershipView::remove(NodeId id, Member::Status status, String reason, std::int64_t now)
+void MembershipView::remove(NodeId id, Member::Status status, std::uint8_t reason, std::int64_t now)
 {
     ++view;
     for (Member& member : members) {
@@ -195,7 +202,7 @@ void MembershipView::remove(NodeId id, Member::Status status, String reason, std
     forget_oldest_above(max_members - 1, status, *this);
     Member& gone = *find(id);
     gone.status = status;
-    gone.reason = std::move(reason);
+    gone.reason = reason;
     gone.ended_at = now;
     gone.socket = {};
     gone.program = {};
@@ -206,7 +213,7 @@ void MembershipView::evict_all(std::int64_t now)
 {
     for (Member const& member : std::vector(members)) {
         if (member.is_live()) {
-            remove(member.id, Member::dead, "operator", now);
+            remove(member.id, Member::dead, Member::by_operator, now);
         }
     }
 }

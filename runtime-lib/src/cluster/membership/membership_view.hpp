@@ -35,6 +35,20 @@ struct MemberProgram {
 
 struct Member {
     enum Status : std::uint8_t { joining, active, left, dead };
+    // Says why a membership has ended.
+    enum Reason : std::uint8_t {
+        no_reason,
+        // The member has left.
+        shutdown,
+        unconfirmed, // it could not reach all members, and will try again
+        cut_off,     // it gives up rows that it could not reach, and its process joins again
+        // The member was declared dead.
+        rejoining, // by its own process, which has taken a new id
+        proof,     // its process is known to have ended
+        silence,
+        majority,
+        by_operator
+    };
 
     NodeId id = 0;
     String name;
@@ -46,17 +60,17 @@ struct Member {
     bool is_draining = false;
     // How long it may serve after a heartbeat.
     Duration grace_period = minutes(2);
-    List<NodeId> votes;         // the members that vote to evict it
-    String reason;              // one word that explains why it ended
+    List<NodeId> votes; // the members that vote to evict it
+    std::uint8_t reason = no_reason;
     std::int64_t joined_at = 0; // milliseconds since 1970, for display
     std::int64_t ended_at = 0;
     NewerFields newer = {};
 
     bool is_live() const noexcept { return status <= active; }
-    // Returns whether it withdrew because it could not reach all members. It will try again.
-    bool has_failed_to_join() const { return reason == "unconfirmed"; }
-    // Returns whether it left to give up rows that it could not reach. Its process joins again.
-    bool has_evacuated() const { return reason == "cut_off"; }
+    bool has_failed_to_join() const { return reason == unconfirmed; }
+    bool has_evacuated() const { return reason == cut_off; }
+    // Returns the word for `reason` that logs, metrics and events use.
+    std::string_view reason_text() const;
     // Returns the name of the status, or `draining` for an active member that drains.
     std::string_view status_text() const;
     // Returns the member's revision of a grain type, or 0 if it cannot host that type.
@@ -138,7 +152,7 @@ struct MembershipView {
     // pointers to members.
     void add(Member member);
     // Ends a membership and removes the member's votes. Invalidates all pointers to members.
-    void remove(NodeId id, Member::Status status, String reason, std::int64_t now);
+    void remove(NodeId id, Member::Status status, std::uint8_t reason, std::int64_t now);
     // Declares all live members dead on the authority of an operator who has restored the store.
     void evict_all(std::int64_t now);
 
@@ -165,7 +179,8 @@ struct Ballot {
 struct RequestedChanges {
     Option<Ballot> ballot;
     bool is_draining = false;
-    String reason_to_leave; // empty unless the member has given up its lease for good
+    // The member has a reason only if it has given up its lease for good.
+    std::uint8_t reason_to_leave = Member::no_reason;
 
     friend bool operator==(RequestedChanges const&, RequestedChanges const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)

@@ -104,12 +104,12 @@ bool Proposal::remove_the_dead()
             continue;
         }
         if (self_.has_been(member.id)) {
-            next_.remove(member.id, Member::dead, "rejoining", context_.wall_time());
+            next_.remove(member.id, Member::dead, Member::rejoining, context_.wall_time());
         } else if (self_.has_replaced(member) || heartbeats.has_ended(member.id)) {
-            next_.remove(member.id, Member::dead, "proof", context_.wall_time());
+            next_.remove(member.id, Member::dead, Member::proof, context_.wall_time());
         } else if (is_silent(member)) {
             silent_.push_back({member.id, heartbeats.counter_of(member.id)});
-            next_.remove(member.id, Member::dead, "silence", context_.wall_time());
+            next_.remove(member.id, Member::dead, Member::silence, context_.wall_time());
         }
     }
     return next_.view != table_.view().view;
@@ -232,16 +232,16 @@ void Proposal::update_own_entry(Duration grace_period, bool is_draining)
 }
 
 // A member that has not reported the present timeline must write back before it leaves.
-void Proposal::leave(String reason)
+void Proposal::leave(Member::Reason reason)
 {
     if (!next_.is_live(self_.id())) {
         return;
     }
     requested_.reason_to_leave = reason;
-    next_.remove(self_.id(), Member::left, std::move(reason), context_.wall_time());
+    next_.remove(self_.id(), Member::left, reason, context_.wall_time());
     for (Member const& member : table_.view().members) {
-        String const& its_reason = table_.heartbeats().requested_by(member.id).reason_to_leave;
-        if (!its_reason.is_empty() && next_.is_live(member.id) &&
+        std::uint8_t const its_reason = table_.heartbeats().requested_by(member.id).reason_to_leave;
+        if (its_reason != Member::no_reason && next_.is_live(member.id) &&
             failover_.has_reported(member.id)) {
             next_.remove(member.id, Member::left, its_reason, context_.wall_time());
         }
@@ -297,7 +297,7 @@ void Proposal::vote(FailureDetector const& detector)
     for (Member const& member : table_.view().members) {
         if (member.is_live() && detector.votes_against(member.id) &&
             static_cast<std::size_t>(next_.find(member.id)->votes.len()) * 2 >= electorate) {
-            next_.remove(member.id, Member::dead, "votes", context_.wall_time());
+            next_.remove(member.id, Member::dead, Member::majority, context_.wall_time());
         }
     }
 }

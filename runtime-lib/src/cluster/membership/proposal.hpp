@@ -29,7 +29,7 @@ public:
     // These three do nothing unless this node is joining, active or live, respectively.
     void activate();
     void update_own_entry(Duration grace_period, bool is_draining);
-    void leave(String reason);
+    void leave(Member::Reason reason);
     // Casts and retracts this node's votes, and removes the members that have enough votes. A new
     // vote that removes no member causes no write, and is only reported as a ballot.
     void vote(FailureDetector const& detector);

@@ -41,7 +41,7 @@ void ClusterWatchers::on_view_changed(ViewChange const& change)
         if (member.status == Member::active && member.is_draining) {
             tell_all(ClusterEvent::Draining{member.name});
         } else if (was_active && !member.is_live()) {
-            tell_all(ClusterEvent::Down{member.name, member.reason});
+            tell_all(ClusterEvent::Down{member.name, String(member.reason_text())});
         }
     }
 }

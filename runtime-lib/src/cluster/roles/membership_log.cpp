@@ -55,8 +55,8 @@ void MembershipLog::announce(Member const& member, ViewChange const& change)
                                                 member.name.view(), what));
     };
     if (member.status == Member::dead) {
-        runtime_.get<ClusterMetrics>().evictions.increment(member.reason.view());
-        log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason.view()));
+        runtime_.get<ClusterMetrics>().evictions.increment(member.reason_text());
+        log(LogLevel::warning, fmt::format("is declared dead by {}", member.reason_text()));
     } else if (member.status == Member::left) {
         log(routine_level_, member.has_failed_to_join() ? "could not join" : "has left");
     } else if (member.status == Member::active && member.is_draining) {

@@ -159,19 +159,18 @@ bool SessionCopies::ask_for_copy(CopyLocation const& location)
     return awaits_another || may_rejoin(location.primary) || may_rejoin(location.backup);
 }
 
-// The reason `proof` means that the node's process is known to have ended.
 bool SessionCopies::may_rejoin(NodeId node) const
 {
     Member const* const member = context_.membership().find(node);
     bool const may_be_running =
         member == nullptr ? node != 0
                           : member->has_evacuated() ||
-                                (member->status == Member::dead && member->reason != "proof");
+                                (member->status == Member::dead && member->reason != Member::proof);
     auto const is_successor = [member](Member const& other) {
         return other.status == Member::active && other.address == member->address;
     };
     bool const is_expected = member != nullptr &&
-                             (member->reason == "rejoining" || member->has_evacuated()) &&
+                             (member->reason == Member::rejoining || member->has_evacuated()) &&
                              std::ranges::none_of(context_.membership().members, is_successor);
     Duration const wait = is_expected ? announced_rejoin_time : rejoin_time;
     return may_be_running && context_.now() < context_.inbox.last_eviction.load() + wait;
