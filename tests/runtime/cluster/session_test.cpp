@@ -104,6 +104,37 @@ TEST_CASE("sessions survive a failover after which all nodes rejoin", "[cluster]
     }
 }
 
+TEST_CASE("a session survives the evacuation of both of its holders", "[cluster]")
+{
+    World::Settings sharded = Cluster::settings(3, "none");
+    sharded.replication = janus::detail::Replication::synchronous;
+    sharded.is_sharded = true;
+    Baskets sim(1, sharded);
+    REQUIRE(sim.ask(1, sim.add) == "1");
+    Nodes const holders = sim.holders(1);
+    REQUIRE(holders.size() == 2);
+    std::size_t const third = 3 - holders[0] - holders[1];
+    for (std::size_t const node : holders) {
+        for (std::size_t worker = 0; worker < janus::detail::ModelShards::workers; ++worker) {
+            sim.world.store().shards().cut(node, worker, janus::minutes(1),
+                                           janus::detail::StoreReach::refused);
+        }
+    }
+    // Each holder is held up as soon as it has left, so that the takeover finds neither of them.
+    std::set<std::string> frozen;
+    for (int step = 0; frozen.size() < 2; ++step) {
+        REQUIRE(step < 300'000);
+        sim.world.run_for(janus::microseconds(100));
+        for (janus::detail::Member const& member : sim.world.store().membership().members) {
+            if (member.has_evacuated() && frozen.insert(member.name.to_std()).second) {
+                bool const is_first = member.name.view() == World::name_of(holders[0]);
+                sim.world.freeze(holders[is_first ? 0 : 1], janus::seconds(3));
+            }
+        }
+    }
+    CHECK(sim.ask(1, sim.add, third) == "2");
+}
+
 TEST_CASE("a session that is not used regains its second copy after each loss", "[cluster]")
 {
     OneBasket sim(2, 5);

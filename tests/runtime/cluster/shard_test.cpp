@@ -124,6 +124,7 @@ TEST_CASE("a node that loses a worker gives its grains up, and only once", "[clu
     CHECK(!sim.is_ready(1));
     sim.world.run_for(janus::seconds(45));
     CHECK((sim.count(Member::left) == 1 && sim.count(Member::active) == 3));
+    CHECK(sim.world.member(0).status_for_clients().dead.len() == 1);
     CHECK(sim.finish() == "");
 }
 

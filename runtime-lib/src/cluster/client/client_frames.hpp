@@ -35,7 +35,7 @@ struct StatusFrame {
     bool is_draining = false;  // the node is about to leave, and waits for a ReleaseFrame
     bool accepts_find = false; // the node knows FindFrame, and does not drop a client for it
     List<ListedNode> nodes = {};
-    List<NodeId> dead = {}; // the members that have recently been declared dead
+    List<NodeId> dead = {}; // the members that have recently been declared dead, or evacuated
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

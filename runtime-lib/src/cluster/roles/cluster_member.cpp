@@ -224,7 +224,7 @@ StatusFrame ClusterMember::status_for_clients()
     for (Member const& member : membership->members) {
         if (member.status == Member::active) {
             status.nodes.push({member.id, member.name, member.address, member.is_draining});
-        } else if (member.status == Member::dead) {
+        } else if (member.status == Member::dead || member.has_evacuated()) {
             status.dead.push(member.id);
         }
     }

@@ -50,6 +50,8 @@ public:
     bool has_grains_without_lease() { return !lease_.is_held() && has_grains(); }
     // Returns why the node is not ready, or an empty string if it is ready.
     std::string readiness_problem();
+    // Returns what the gateway tells its clients about the members.
+    StatusFrame status_for_clients();
     String name() { return log_.own_name(); }
     void add_watcher(ActorRef<ClusterEvent> const& actor);
     void remove_watcher(ActorRef<ClusterEvent> const& actor);
@@ -80,7 +82,6 @@ private:
     void on_grains_lost() override { placement_.host.wake_all(); }
     void update_peers(ViewChange const& change);
     NodeReport report();
-    StatusFrame status_for_clients();
 
     Options const& options_;
     Runtime& runtime_;
