@@ -128,6 +128,24 @@ TEST_CASE("a node that loses a worker gives its grains up, and only once", "[clu
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a claim without a proof causes an evacuation only for its own shard", "[cluster]")
+{
+    ShardedCluster sim;
+    sim.shards().cut(3, sim.worker_of(1), janus::minutes(5), StoreReach::refused);
+    auto& member = sim.world.member(sim.world.start_another());
+    REQUIRE(sim.world.run_until_stable());
+    std::int64_t other = 2;
+    while (sim.worker_of(other) == sim.worker_of(1)) {
+        ++other;
+    }
+    for (std::int64_t const key : {other, std::int64_t{1}}) {
+        member.placement().note_unproven_claim("world_test.Tally", sim.shard_of(key),
+                                               member.member_id());
+        sim.world.run_for(janus::seconds(15));
+        CHECK(sim.count(Member::left) == (key == 1 ? 1U : 0U));
+    }
+}
+
 TEST_CASE("nodes that each lack another worker stay ready, and serve all grains", "[cluster]")
 {
     ShardedCluster sim;

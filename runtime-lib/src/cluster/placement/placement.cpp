@@ -91,6 +91,8 @@ void Placement::set_membership(MembershipView membership)
     if (std::exchange(outsiders_found_by_, peers.self()) == peers.self()) {
         former.if_dead = former_owners_->if_dead;
     }
+    std::erase_if(unproven_claims_,
+                  [this](auto const& claim) { return std::get<2>(claim) != peers.self(); });
     former_owners_ = std::make_shared<FormerOwners>(std::move(former));
 }
 
@@ -106,6 +108,18 @@ void Placement::set_reach(std::shared_ptr<ReachTable const> reach)
 bool Placement::can_activate(GrainContext const& grain) const
 {
     return chooser.reach()->serves(lease.holder(), grain.type().name, grain.store_shard());
+}
+
+void Placement::note_unproven_claim(std::string_view type, std::size_t shard, NodeId self)
+{
+    LockGuard const guard(lock_);
+    unproven_claims_.emplace(type, shard, self);
+}
+
+bool Placement::has_unproven_claim(std::string_view type, std::size_t shard, NodeId self)
+{
+    LockGuard const guard(lock_);
+    return unproven_claims_.contains({std::string(type), shard, self});
 }
 
 std::shared_ptr<FormerOwners const> Placement::former_owners()

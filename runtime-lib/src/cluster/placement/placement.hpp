@@ -37,6 +37,9 @@ public:
     void set_reach(std::shared_ptr<ReachTable const> reach);
     /// Returns whether this node has proved that it can activate the grain.
     bool can_activate(GrainContext const& grain) const;
+    /// Notes that this node may have claimed a row as `self`, although it had no proof for it.
+    void note_unproven_claim(std::string_view type, std::size_t shard, NodeId self);
+    bool has_unproven_claim(std::string_view type, std::size_t shard, NodeId self);
     /// Returns the owners that are not members and never will be. Former members are listed only
     /// while this node is active. Use the result only if this node has just held its lease.
     std::shared_ptr<FormerOwners const> former_owners();
@@ -58,8 +61,6 @@ public:
     WorkCounter migrations;
     /// Limits the location cache to about 50 MB. Only simulations may change it.
     std::int64_t max_cached_locations = 262'144;
-    /// The last member id under which this node may have claimed a row for which it had no proof.
-    std::atomic<NodeId> last_unproven_claimant{0};
     std::atomic<bool> is_draining{false};
     /// Set at the end of a drain. From then on no other node may send to a grain on this one.
     std::atomic<bool> is_leaving{false};
@@ -70,6 +71,7 @@ private:
     std::shared_ptr<FormerOwners const> former_owners_ = std::make_shared<FormerOwners>();
     NodeId outsiders_found_by_ = 0; // the member id for which `former_owners_->if_dead` is valid
     std::map<GrainType const*, std::vector<NodeId>> scanners_; // as chosen for `membership_`
+    std::set<std::tuple<std::string, std::size_t, NodeId>> unproven_claims_;
     std::set<NodeId> active_ids_; // one for each time that this node has joined
 };
 

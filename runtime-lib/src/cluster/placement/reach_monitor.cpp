@@ -169,7 +169,8 @@ void ReachMonitor::compare(Part& part, MembershipView const& view)
                                             !placement_.overdue.contains(id));
         }
     }
-    part.may_own_rows = part.may_own_rows || placement_.last_unproven_claimant == self_;
+    part.may_own_rows = 
+        part.may_own_rows || placement_.has_unproven_claim(part.key.type, part.shard, self_);
     part.outdone_since =
         is_confirmed ? std::optional(part.outdone_since.value_or(now())) : std::nullopt;
 }

@@ -130,7 +130,7 @@ PolledTask<LoadResult> RouteContext::claim_row(StoreClaim claim)
     placement.host.store().claim(std::move(claim), load.counted(claiming.callback()));
     LoadResult result = co_await claiming;
     if (is_unproven && result.status != StoreStatus::unavailable) {
-        placement.last_unproven_claimant = self;
+        placement.note_unproven_claim(grain.type().name, grain.store_shard(), self);
     }
     if (result.status == StoreStatus::conflict || result.status == StoreStatus::unknown) {
         auto reading = read_row();
