@@ -22,8 +22,8 @@ bool can_host_type(Member const& member, GrainType const& type)
 
 // A grain without a host takes any member that can activate it, because it could not run otherwise.
 // This node comes last if it has no proof, because its own claim will show whether it can.
-// A draining node may also fall back to an older revision or an unfit member. Nothing else
-// justifies a compromise.
+// A draining node may also fall back to an older revision or an unfit member, and ActivationTrials
+// has its reasons for naming such a member. Nothing else justifies a compromise.
 std::optional<int> HostChooser::rank(Member const& member, HostQuery const& query,
                                      ReachTable const& reach) const
 {
@@ -39,9 +39,12 @@ std::optional<int> HostChooser::rank(Member const& member, HostQuery const& quer
     bool const is_unfit = reach.is_unfit(member.id);
     bool const is_overdue = overdue_.contains(member.id);
     bool const is_older = member.revision_of(query.type.name) < query.revision;
+    bool const may_compromise = query.reason == PlacementReason::drain ||
+                                query.reason == PlacementReason::trial ||
+                                query.reason == PlacementReason::probe;
     if (query.reason != PlacementReason::activation &&
         (member.id == lease_.holder() || member.is_draining || is_overdue ||
-         ((is_older || is_unfit) && query.reason != PlacementReason::drain))) {
+         ((is_older || is_unfit) && !may_compromise))) {
         return std::nullopt;
     }
     return (is_proven ? 16 : 0) + (member.is_draining ? 0 : 8) + (is_overdue ? 0 : 4) +

@@ -21,7 +21,9 @@ enum class PlacementReason : std::uint8_t {
     drain,
     rebalance,
     requested, // by `cluster.migrate` or by an operator
-    revision   // the row is of a newer revision than the program of its host
+    revision,  // the row is of a newer revision than the program of its host
+    trial,     // its host could not activate it; see ActivationTrials
+    probe      // the target tests whether it can activate grains again
 };
 
 struct HostQuery {

@@ -188,12 +188,12 @@ bool Hosting::may_migrate(PlacementReason reason)
     if (has_silent_subscriber) {
         return false;
     }
-    bool const is_optional = reason == PlacementReason::rebalance || migration_->is_probe;
+    bool const is_optional = reason == PlacementReason::rebalance || reason == PlacementReason::probe;
     if (is_optional && (!may_rebalance() ||
                         context_.now() - migration_->requested_at > Migration::rebalance_timeout)) {
         return false;
     }
-    if ((reason != PlacementReason::drain || is_optional) && !can_encode_state(context_.grain)) {
+    if (reason != PlacementReason::drain && reason != PlacementReason::trial && !can_encode_state(context_.grain)) {
         postpone_rebalancing();
         return false;
     }
@@ -295,7 +295,7 @@ void Hosting::after_incarnation(ExitReason const& reason)
         return;
     }
     migration_.reset();
-    request_migration(PlacementReason::drain, next);
+    request_migration(PlacementReason::trial, next);
     failed_on.push(context_.self);
     migration_->failed_on = std::move(failed_on);
     if (try_begin_migration() && state) {
@@ -308,8 +308,7 @@ void Hosting::request_probe(NodeId target)
 {
     if (!migration_ && target != context_.self && context_.grain.is_in_use() &&
         context_.grain.phase() == Phase::running) {
-        request_migration(PlacementReason::drain, target);
-        migration_->is_probe = true;
+        request_migration(PlacementReason::probe, target);
     }
 }
 

@@ -20,9 +20,7 @@ struct Migration {
     Duration requested_at{};
     bool was_active = false;
     std::optional<WorkCounter::Token> in_flight{}; // set when the migration begins
-    // A trial and a probe have the reason `drain`, which allows an unfit target.
     List<NodeId> failed_on{}; // in a trial, the members that could not activate the grain
-    bool is_probe = false;
 };
 
 class Hosting {

@@ -19,10 +19,10 @@ constexpr Duration silence_timeout = seconds(1);
 
 std::string_view metric_label(Migration const& migration)
 {
-    if (migration.is_probe || !migration.failed_on.is_empty()) {
-        return "activation";
-    }
     switch (migration.reason) {
+    case PlacementReason::trial:
+    case PlacementReason::probe:
+        return "activation";
     case PlacementReason::drain:
         return "drain";
     case PlacementReason::rebalance:
