@@ -2,8 +2,8 @@
 # in tests/runtime, and killed processes in tests/system/crash.
 
 foreach(name certificates managed_postgresql
-    upgrade joint_stop failover reach failing_node refusals pooler deployment examples
-    rehearsed_store remote_actors posts queries repair inspection
+    upgrade joint_stop failover reach failing_node hanging_node refusals pooler deployment
+    examples rehearsed_store remote_actors posts queries repair inspection
     replaced_store restore_drill former_primary frozen_store
     clients keyed_upgrade wrong_clock round_trips)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")

@@ -21,6 +21,8 @@ constexpr Duration trial_memory = minutes(1);
 constexpr Duration trial_cost = seconds(1);
 constexpr Duration trial_allowance = seconds(64);
 constexpr Duration recovered_probe_interval = seconds(5);
+// By this time, the callers of a grain have usually timed out twice.
+constexpr Duration activation_timeout = seconds(10);
 
 Duration elapsed_on(Runtime& runtime)
 {
@@ -53,6 +55,15 @@ std::string describe_failing(GrainType const& type)
 bool ActivationTrials::TypeRecord::is_failing() const
 {
     return has_failed_again && recovered.size() >= min_recovered;
+}
+
+// A grain that has timed out on another member may be slow everywhere.
+Duration ActivationTrials::TypeRecord::timeout_for(Failure const& failure) const
+{
+    Duration const usual = !recovered.empty()             ? min_timeout
+                           : failure.failed_on.is_empty() ? activation_timeout
+                                                          : trial_memory;
+    return std::max(usual, time_elsewhere * 3);
 }
 
 // Stored grains have their own allowance, which a caller cannot use up with keys that it invents.
@@ -89,11 +100,14 @@ NodeId ActivationTrials::on_failure(Placement& placement, Failure const& failure
     LockGuard const guard(lock_);
     TypeRecord& record = records_[type.name];
     record.type = &type;
+    if (failure.waited && (next == 0 || *failure.waited < record.timeout_for(failure))) {
+        return 0;
+    }
     if (failure.failed_on.is_empty() &&
         (next == 0 || !record.may_begin_trial(failure, !reach->is_unfit(next), now))) {
         return 0;
     }
-    record.trials[grain.key()] = {now, failure.is_stored};
+    record.trials[grain.key()] = {now, failure.is_stored, failure.waited};
     return next;
 }
 
@@ -121,6 +135,12 @@ void ActivationTrials::on_success_elsewhere(GrainContext const& grain)
     TypeRecord& record = found->second;
     Trial const trial = record.trials.extract(grain.key()).mapped();
     record.refilled_at[trial.is_stored] = record.refilled_at[trial.is_stored] - trial_cost;
+    if (trial.waited) {
+        record.time_elsewhere = now - trial.failed_at;
+        if (record.time_elsewhere * 2 > *trial.waited) {
+            return; // the grain is slow on that member too
+        }
+    }
     if (record.recovered.empty()) {
         record.first_proof_at = now;
         record.has_failed_again = false;

@@ -13,14 +13,21 @@ namespace janus::detail {
 
 class ActivationTrials {
 public:
+    /// The shortest time after which an activation that waits counts as failed. It is less than the
+    /// default timeout of an ask, so that a probe which hangs fails no call.
+    static constexpr Duration min_timeout = seconds(2);
+
     struct Failure {
         GrainContext const& grain;
         bool is_stored;
         std::uint32_t revision;        ///< Of the grain's row.
         List<NodeId> const& failed_on; ///< The earlier members of the same trial.
+        /// For how long the activation has been waiting, or nothing if it has ended.
+        std::optional<Duration> waited;
     };
 
-    /// Returns the member that should try the grain next, or 0 if its callers should get the error.
+    /// Returns the member that should try the grain next, or 0 if its callers should get the error
+    /// or the activation should keep waiting.
     NodeId on_failure(Placement& placement, Failure const& failure);
     /// Notes that this node has activated the grain.
     void on_success(GrainContext const& grain, bool is_stored);
@@ -38,6 +45,7 @@ private:
     struct Trial {
         Duration failed_at;
         bool is_stored;
+        std::optional<Duration> waited;
     };
     struct RecoveredGrain {
         std::string key;
@@ -50,10 +58,12 @@ private:
         // When the allowances for new and for stored grains will be full again.
         Duration refilled_at[2] = {};
         Duration first_proof_at, last_proof_at, next_probe_at;
+        Duration time_elsewhere;       // of the last activation that had timed out on this node
         bool has_failed_again = false; // after `first_proof_at`, so the cause had not passed
         bool is_logged = false;
 
         bool is_failing() const;
+        Duration timeout_for(Failure const& failure) const;
         bool may_begin_trial(Failure const& failure, bool is_target_fit, Duration now);
     };
 

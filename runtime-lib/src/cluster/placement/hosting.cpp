@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "activation/incarnation.hpp"
 #include "actor/cold_state.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -280,17 +282,42 @@ void Hosting::report_if_activated()
     }
 }
 
+NodeId Hosting::choose_trial_target(std::optional<Duration> waited)
+{
+    if (handover_ || !context_.has_lease() || (migration_ && migration_->requester.number != 0) ||
+        context_.placement.host.is_stopping()) {
+        return 0;
+    }
+    return context_.runtime().get<ActivationTrials>().on_failure(
+        context_.placement, {context_.grain, is_stored_, stored_revision_, failed_on_, waited});
+}
+
+bool Hosting::try_abandon_activation()
+{
+    waiting_since_ = waiting_since_.value_or(context_.now());
+    Duration const waited = context_.now() - *waiting_since_;
+    if (waited >= ActivationTrials::min_timeout) {
+        abandoned_for_ = choose_trial_target(waited);
+    }
+    if (abandoned_for_ == 0) {
+        context_.wake_within(ActivationTrials::min_timeout);
+        return false;
+    }
+    context_.runtime().warn(
+        fmt::format("the `on_activate` of {} has not ended within {} s, so another node tries it",
+                    context_.grain.text(), waited.seconds()));
+    return true;
+}
+
 void Hosting::after_incarnation(ExitReason const& reason)
 {
+    NodeId next = std::exchange(abandoned_for_, 0);
+    if (next == 0 && has_activation_failed(context_.grain, reason)) {
+        next = choose_trial_target(std::nullopt);
+    }
+    waiting_since_.reset();
     List<NodeId> failed_on = std::exchange(failed_on_, {});
     std::unique_ptr<TransferredState> state = std::move(arrived_state_);
-    if (!has_activation_failed(context_.grain, reason) || handover_ || !context_.has_lease() ||
-        (migration_ && migration_->requester.number != 0) ||
-        context_.placement.host.is_stopping()) {
-        return;
-    }
-    NodeId const next = context_.runtime().get<ActivationTrials>().on_failure(
-        context_.placement, {context_.grain, is_stored_, stored_revision_, failed_on});
     if (next == 0) {
         return;
     }

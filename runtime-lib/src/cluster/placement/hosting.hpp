@@ -96,6 +96,8 @@ public:
             report_if_activated();
         }
     }
+    /// See GrainRoute::try_abandon_activation.
+    bool try_abandon_activation();
     /// Call it when an incarnation ends. A failed activation may begin a migration.
     void after_incarnation(ExitReason const& reason);
     /// Requests a migration to a member that has failed to activate the grain, if it is harmless.
@@ -124,6 +126,8 @@ private:
     bool may_rebalance() const;
     bool may_migrate(PlacementReason reason);
     void report_if_activated();
+    // Returns the member that should try the grain next, or 0. See `ActivationTrials::Failure`.
+    NodeId choose_trial_target(std::optional<Duration> waited);
 
     RouteContext& context_;
     GrainType const& type_;
@@ -135,6 +139,8 @@ private:
     std::optional<WorkCounter::Token> unloading_;
     Duration paused_until_; // for automatic migrations
     List<NodeId> failed_on_;
+    std::optional<Duration> waiting_since_; // the first wait of the present activation
+    NodeId abandoned_for_ = 0;              // the target of the trial that ends this activation
     std::unique_ptr<TransferredState> arrived_state_; // a copy, until the activation has succeeded
     std::uint32_t stored_revision_;                   // unaffected by failed activations
     bool is_stored_ = true;

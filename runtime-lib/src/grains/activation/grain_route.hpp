@@ -63,6 +63,9 @@ public:
     /// Begins a migration that has been requested, and returns true if the grain must now
     /// deactivate for it. Call it between two messages, before the mailbox is checked.
     virtual bool try_begin_migration() = 0;
+    /// Returns true if `on_activate` has waited for so long that another node should try, for which
+    /// the activation must now fail. Call it at each such wait. The cell is woken to call again.
+    virtual bool try_abandon_activation() { return false; }
     // Returns the name of the node that the grain is migrating to.
     virtual Option<String> destination() const = 0;
     /// Returns whether a migration has begun, for which the grain is deactivating.

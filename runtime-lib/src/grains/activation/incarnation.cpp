@@ -280,6 +280,10 @@ try {
         }
     }
     committer_.settle_wait();
+    if (grain_.phase() == Phase::starting && !committer_.queue() && grain_.route() != nullptr &&
+        grain_.route()->try_abandon_activation()) {
+        throw PropagatedExit{ExitReason{ExitReason::error{"ActivationTimeout"}}};
+    }
     return Step::proceed;
 } catch (...) {
     record_failure();
