@@ -22,6 +22,10 @@ constexpr Duration heartbeat_timeout = seconds(3);
 
 constexpr char const* is_synchronous_sql = "current_setting('synchronous_standby_names') <> ''";
 
+// A new table gets this row, which distinguishes it from one that was emptied.
+constexpr char const* insert_empty_document_sql =
+    "INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING";
+
 constexpr char const* heartbeat_sql = R"(
     INSERT INTO janus_heartbeats AS h (node, counter, at, report)
     SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
@@ -56,8 +60,8 @@ void queue_replacement(Pipeline& server, TableRequest const& request)
         silent_nodes.add(node);
         silent_counters.add(counter);
     }
-    if (request.version == 0) { // the table is empty, or was emptied
-        server.queue("INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING");
+    if (request.version == 0) { // the table may have been emptied
+        server.queue(insert_empty_document_sql);
     }
     // The row locks order this update with a late heartbeat. Either the heartbeat comes first and
     // prevents the update, or its node reads that it has been declared dead.
@@ -228,6 +232,7 @@ private:
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_members (
                     version bigint, document bytea, id bigint PRIMARY KEY DEFAULT 1))");
+            server.queue(insert_empty_document_sql);
             server.run();
         }
         session_.queue_takeover(number_);
@@ -299,7 +304,8 @@ private:
                            .document = cache_.update_document(table),
                            .heartbeats = cache_.update_heartbeats(table),
                            .timeline = session_.timeline(),
-                           .is_restored = is_restored_};
+                           .is_restored = is_restored_,
+                           .is_emptied = table.is_null(TableColumn::version)};
         bool const waits = session_.waits_for_standby() && group_->rows_wait_for_standby;
         if (waits && was_synchronous_ && all.back().number(0) != 0) {
             result.replication = Replication::synchronous;

@@ -109,6 +109,23 @@ TEST_CASE("no second cluster is founded beside members that a failover forgot", 
     });
 }
 
+TEST_CASE("no node serves beside members that an emptied table has forgotten", "[cluster]")
+{
+    StoreCluster sim(3, Replication::none);
+    bool const is_founder_new = GENERATE(false, true);
+    separate(sim.world, 0, 1);
+    separate(sim.world, 0, 2);
+    for (std::size_t node = is_founder_new ? 0 : 1; node < 3; ++node) {
+        sim.world.store().cut(node);
+    }
+    sim.world.store().empty_membership_table();
+    std::size_t const founder = is_founder_new ? sim.world.start_another() : 0;
+    sim.world.run_for(janus::seconds(4));
+    CHECK((sim.has_lease(1) && !sim.has_lease(founder)));
+    sim.world.run_for(janus::seconds(10));
+    CHECK((!sim.has_lease(1) && sim.has_lease(founder)));
+}
+
 TEST_CASE("a vote whose retraction a failover has lost does not count", "[cluster]")
 {
     check_needs_rule(janus::detail::bugs::counts_old_votes, [](auto bug) {

@@ -305,8 +305,10 @@ void Membership::send_heartbeat()
         return;
     }
     bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
+    bool const is_paused =
+        context_.now() < paused_until_ && table_.state().version == paused_version_;
     bool const can_propose =
-        table_.has_read() && is_view_valid_ && !is_behind && failover_.is_recovered();
+        table_.has_read() && is_view_valid_ && !is_behind && !is_paused && failover_.is_recovered();
     TableRequest request;
     RequestedChanges requested;
     if (can_propose) {
@@ -386,10 +388,14 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
     grace_period_.update(table_.state().replication,
                          entry != nullptr ? std::optional(entry->grace_period) : std::nullopt,
                          context_.now());
-    if (table_.state().timeline != outcome.previous.timeline) {
+    bool const is_new_timeline = table_.state().timeline != outcome.previous.timeline;
+    bool const is_set_back = !is_new_timeline && stored.view < std::min(known_version, view_.view);
+    if (is_set_back || (table_.state().is_emptied && !outcome.previous.is_emptied)) {
+        pause_for_forgotten_members();
+    }
+    if (is_new_timeline) {
         on_new_timeline(outcome.previous);
-    } else if (outcome.kind == TableClient::Outcome::rolled_back ||
-               stored.view < std::min(known_version, view_.view)) {
+    } else if (outcome.kind == TableClient::Outcome::rolled_back || is_set_back) {
         invalidate_view(LogLevel::error, lost_writes); // such as after restoring a backup
     } else if (table_.state().version != outcome.previous.version) {
         detector_->on_new_table_version(stored);
@@ -404,6 +410,26 @@ void Membership::on_heartbeat(TableClient::Outcome const& outcome, std::uint64_t
     auto const overdue = table_.heartbeats().overdue();
     notify_listeners([&](auto& listener) { listener.on_heartbeats(loads, overdue); });
     notify_listeners([&](auto& listener) { listener.on_reports(table_.heartbeats()); });
+}
+
+// A member that the table has forgotten may be cut off, and then serves until its lease ends. A
+// store without timelines is on one machine, whose locks protect the rows of such a member.
+void Membership::pause_for_forgotten_members()
+{
+    bool const is_only_member = view_.count_live() == 1 && lease_.is_held();
+    if (is_only_member || table_.state().timeline == 0) {
+        return;
+    }
+    Duration const wait = Heartbeats::time_to_outlast(
+        view_.members.empty() ? grace_period_.to_record() : max_grace_period(view_, grace_period_));
+    paused_until_ = context_.now() + wait;
+    paused_version_ = table_.state().version;
+    context_.log_once(
+        LogLevel::warning,
+        fmt::format("the table janus_members was emptied or set back, and may lack a member that "
+                    "is still serving; no node can join for up to {} s. If you are sure that no "
+                    "node is serving, run: janusc cluster reset",
+                    wait.seconds() + 1));
 }
 
 // Decides whether this member keeps its vote after a failover, and when it may adopt the timeline.

@@ -18,6 +18,7 @@ struct TableState {
     Replication replication = Replication::none;
     BootTime contact;         // when the request was sent
     bool is_restored = false; // see `TableResult::is_restored`
+    bool is_emptied = false;  // see `TableResult::is_emptied`
 };
 
 class TableClient {

@@ -66,6 +66,8 @@ struct TableResult {
     Replication replication = Replication::none;
     // The timeline has begun with an operator's recovery to a point in time, not with a failover.
     bool is_restored = false;
+    // Another client has deleted the document, whose members may still be serving.
+    bool is_emptied = false;
 };
 
 class MemberTable {

@@ -31,7 +31,8 @@ TableResult ModelServer::exchange(TableRequest const& request, Duration now)
     TableResult result{.was_replaced = replaces,
                        .version = table.version,
                        .document = table.document,
-                       .timeline = timeline};
+                       .timeline = timeline,
+                       .is_emptied = table.was_emptied && table.version == 0};
     for (auto const& [node, row] : table.heartbeats) {
         result.heartbeats.emplace_back(row.heartbeat).age = (now - row.written).millis();
     }

@@ -23,6 +23,7 @@ public:
         std::string document;
         std::uint64_t version = 0;
         std::map<NodeId, Row> heartbeats;
+        bool was_emptied = false;
     };
     /// Holds what a standby has received.
     struct Snapshot {

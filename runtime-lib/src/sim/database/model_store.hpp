@@ -83,6 +83,12 @@ public:
     /// Does what `janusc cluster pause-rebalancing` and `resume-rebalancing` do.
     void set_rebalancing_paused(bool is_paused);
     void delete_heartbeats() { primary_.table.heartbeats.clear(); }
+    /// Deletes the view and the heartbeats, as an operator might.
+    void empty_membership_table()
+    {
+        primary_.table = {};
+        primary_.table.was_emptied = true;
+    }
     /// Ends all faults that last for some time.
     void heal();
 
