@@ -2,10 +2,13 @@
 
 #include <catch2.hpp>
 
+#include <deque>
 #include <set>
 
 #include "parts/purge/purge_scan.hpp"
+#include "parts/workflows/effect_gate.hpp"
 #include "sample_grains.hpp"
+#include "store/grain_thresholds.hpp"
 
 namespace idle_node_test {
 
@@ -34,6 +37,28 @@ TEST_CASE("the timers of an idle member share one wake-up a second", "[cluster]"
     }
     CHECK(wake_ups.size() == 64);
     CHECK(purges.size() == 4);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("effects that wait now and then leave no cells behind", "[cluster]")
+{
+    world_test::Grains sim(1, 1);
+    world_test::Tally::counted = [](std::int64_t, std::int64_t) {
+        std::deque<EffectGate::Permit> permits;
+        while (permits.size() <= GrainThresholds::max_running_effects()) {
+            permits.emplace_back(own_activation());
+        }
+    };
+    auto const count_cells_after_wait = [&] {
+        sim.ask(1, ++sim.serial);
+        sim.world.run_for(janus::seconds(6)); // the watch has found the queue empty
+        std::size_t count = 0;
+        sim.world.node(0).runtime().for_each_cell([&](Cell&) { ++count; });
+        return count;
+    };
+    count_cells_after_wait();
+    std::size_t const before = count_cells_after_wait();
+    CHECK(count_cells_after_wait() == before);
     CHECK(sim.finish() == "");
 }
 
