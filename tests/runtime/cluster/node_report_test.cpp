@@ -17,8 +17,7 @@ TEST_CASE("a report has its warnings and its requested changes", "[cluster]")
     NodeReport report;
     report.grains.push({janus::String("warning: main.Cart"), 3});
     report.warnings.push(janus::String("a certificate expires"));
-    report.requested = {janus::detail::Ballot{7, UINT64_MAX, {0, 3, 255}}, true,
-                        Member::shutdown};
+    report.requested = {janus::detail::Ballot{7, UINT64_MAX, {0, 3, 255}}, true, Member::shutdown};
     NodeReport const read = NodeReport::read(report.bytes());
     CHECK((read.grains == report.grains));
     CHECK((read.warnings == report.warnings));

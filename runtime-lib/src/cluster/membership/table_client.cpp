@@ -122,7 +122,8 @@ TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId sel
     bool const lacks_writes =
         result.version < state_.version ||
         (view_.is_active(self) && heartbeats_.counter_of(self) <= own_counter);
-    state_ = {result.version, result.timeline, result.replication, sent_at, result.is_restored, result.is_emptied};
+    state_ = {result.version, result.timeline,    result.replication,
+              sent_at,        result.is_restored, result.is_emptied};
     if (is_same_timeline && lacks_writes) {
         heartbeats_.restart();
         return Outcome::rolled_back;

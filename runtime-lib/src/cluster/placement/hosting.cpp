@@ -190,12 +190,14 @@ bool Hosting::may_migrate(PlacementReason reason)
     if (has_silent_subscriber) {
         return false;
     }
-    bool const is_optional = reason == PlacementReason::rebalance || reason == PlacementReason::probe;
+    bool const is_optional =
+        reason == PlacementReason::rebalance || reason == PlacementReason::probe;
     if (is_optional && (!may_rebalance() ||
                         context_.now() - migration_->requested_at > Migration::rebalance_timeout)) {
         return false;
     }
-    if (reason != PlacementReason::drain && reason != PlacementReason::trial && !can_encode_state(context_.grain)) {
+    if (reason != PlacementReason::drain && reason != PlacementReason::trial &&
+        !can_encode_state(context_.grain)) {
         postpone_rebalancing();
         return false;
     }

@@ -169,7 +169,7 @@ void ReachMonitor::compare(Part& part, MembershipView const& view)
                                             !placement_.overdue.contains(id));
         }
     }
-    part.may_own_rows = 
+    part.may_own_rows =
         part.may_own_rows || placement_.has_unproven_claim(part.key.type, part.shard, self_);
     part.outdone_since =
         is_confirmed ? std::optional(part.outdone_since.value_or(now())) : std::nullopt;

@@ -41,10 +41,10 @@ ShardMap read_shard_map(Pipeline& server)
 {
     server.queue(layout_query);
     if (server.run().back().number(0) == 0) {
-        throw PostgresError("the distribution of its tables was changed by hand",
-                            PostgresError::Kind::refused,
-                            "Only janus_grains, janus_changes, janus_keys and janus_writes may be "
-                            "distributed: all by the column bucket, and colocated with each other.");
+        throw PostgresError(
+            "the distribution of its tables was changed by hand", PostgresError::Kind::refused,
+            "Only janus_grains, janus_changes, janus_keys and janus_writes may be "
+            "distributed: all by the column bucket, and colocated with each other.");
     }
     server.queue(buckets_query);
     server.queue(coordinator_address_sql);
