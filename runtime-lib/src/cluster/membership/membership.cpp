@@ -305,10 +305,8 @@ void Membership::send_heartbeat()
         return;
     }
     bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
-    bool const is_paused =
-        context_.now() < paused_until_ && table_.state().version == paused_version_;
     bool const can_propose =
-        table_.has_read() && is_view_valid_ && !is_behind && !is_paused && failover_.is_recovered();
+        table_.has_read() && is_view_valid_ && !is_behind && failover_.is_recovered();
     TableRequest request;
     RequestedChanges requested;
     if (can_propose) {
@@ -422,8 +420,7 @@ void Membership::pause_for_forgotten_members()
     }
     Duration const wait = Heartbeats::time_to_outlast(
         view_.members.empty() ? grace_period_.to_record() : max_grace_period(view_, grace_period_));
-    paused_until_ = context_.now() + wait;
-    paused_version_ = table_.state().version;
+    table_.pause_swaps(wait);
     context_.log_once(
         LogLevel::warning,
         fmt::format("the table janus_members was emptied or set back, and may lack a member that "

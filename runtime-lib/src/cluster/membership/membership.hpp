@@ -118,9 +118,6 @@ private:
     bool is_view_valid_ = true; // false once the store may have lost a part of that view's history
     Phase phase_ = Applying{};
     Goal goal_ = Goal::serve;
-    // The node proposes nothing before this time, unless the table gets another version.
-    BootTime paused_until_;
-    std::uint64_t paused_version_ = 0;
     Option<Ballot> reported_ballot_; // as of the last request
     std::atomic<bool> is_cut_off_from_store_{false};
     PolledTask<> life_ = run();

@@ -122,6 +122,9 @@ TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId sel
     bool const lacks_writes =
         result.version < state_.version ||
         (view_.is_active(self) && heartbeats_.counter_of(self) <= own_counter);
+    if (result.version != state_.version) {
+        paused_until_ = BootTime::never();
+    }
     state_ = {result.version, result.timeline,    result.replication,
               sent_at,        result.is_restored, result.is_emptied};
     if (is_same_timeline && lacks_writes) {

@@ -48,8 +48,14 @@ public:
     void make_heartbeat_due() { next_heartbeat_ = context_.now(); }
     // Makes a heartbeat due as soon as the size of the cluster allows, and calls `on_due` then.
     void read_early();
-    // Returns false while this node backs off, because other nodes keep replacing the document.
-    bool may_swap() const noexcept { return swapping_ == Swapping::allowed; }
+    // Forbids swaps for this time, or until another process has replaced the document.
+    void pause_swaps(Duration time) { paused_until_ = context_.now() + time; }
+    // Returns false in such a pause, and while this node backs off because other nodes keep
+    // replacing the document.
+    bool may_swap() const
+    {
+        return swapping_ == Swapping::allowed && context_.now() >= paused_until_;
+    }
     // Sends a request that was computed for `view()`. The next heartbeat is due after `interval`.
     void send(TableRequest request, Duration interval, Done done);
 
@@ -75,6 +81,7 @@ private:
     Heartbeats heartbeats_;
     BootTime next_heartbeat_;
     BootTime read_early_at_;
+    BootTime paused_until_;
     bool is_early_read_planned_ = false;
     Swapping swapping_ = Swapping::allowed;
     std::optional<RetryBackoff> swap_backoff_; // exists after a swap was lost

@@ -12,6 +12,27 @@
 
 namespace janus::detail {
 
+namespace {
+
+void admit_waiters(RouteContext& context, Hosting& hosting)
+{
+    // The messages before the tokens are in the host's mailbox, which no later message overtakes.
+    context.pending().tokens.clear();
+    for (auto const& host : std::exchange(context.pending().client_queries, {})) {
+        *host = context.self;
+    }
+    if (context.placement.is_leaving ||
+        context.runtime().should_inject(bugs::ignores_pending_subscriber)) {
+        return;
+    }
+    for (PendingSubscriber const subscriber : std::exchange(context.pending().subscribers, {})) {
+        hosting.grant(subscriber);
+    }
+    context.reply_to_host_queries(context.self);
+}
+
+} // namespace
+
 template <class T> T* Route::state_as() const
 {
     auto const* const state = std::get_if<std::unique_ptr<T>>(&state_);
@@ -59,7 +80,7 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Protocol>& proto
     if (!protocol->task().poll()) {
         if constexpr (std::is_same_v<Protocol, MigrationTarget>) {
             if (Hosting* const here = protocol->hosting()) {
-                admit_waiters(*here);
+                admit_waiters(context_, *here);
             }
         }
         return Place::unknown;
@@ -238,29 +259,12 @@ void Route::serve(Hosting& hosting)
     if (context_.pending_if_any() == nullptr) {
         return;
     }
-    admit_waiters(hosting);
+    admit_waiters(context_, hosting);
     for (GrainControl const& command : std::exchange(context_.pending().commands, {})) {
         run_command(hosting, command);
     }
     send_migration_calls(context_.self);
     context_.release_pending_if_empty();
-}
-
-void Route::admit_waiters(Hosting& hosting)
-{
-    // The messages before the tokens are in the host's mailbox, which no later message overtakes.
-    context_.pending().tokens.clear();
-    for (auto const& host : std::exchange(context_.pending().client_queries, {})) {
-        *host = context_.self;
-    }
-    if (context_.placement.is_leaving ||
-        context_.runtime().should_inject(bugs::ignores_pending_subscriber)) {
-        return;
-    }
-    for (PendingSubscriber const subscriber : std::exchange(context_.pending().subscribers, {})) {
-        hosting.grant(subscriber);
-    }
-    context_.reply_to_host_queries(context_.self);
 }
 
 void Route::run_command(Hosting& hosting, GrainControl const& command)

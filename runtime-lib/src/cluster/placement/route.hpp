@@ -77,7 +77,6 @@ private:
 
     // Does the work that waits for the host, on the host.
     void serve(Hosting& hosting);
-    void admit_waiters(Hosting& hosting);
     void run_command(Hosting& hosting, GrainControl const& command);
     void send_migration_calls(NodeId host);
 
