@@ -23,7 +23,7 @@ expect_found() {
 for title in retrying task actor; do
     expect_found $title 'a name that nobody has is blocked' --faults crash --seeds 20
 done
-for title in 'two sends' defer WebSocket; do
+for title in 'two sends' defer WebSocket 'an actor of the test'; do
     expect_found "$title" 'half of a transfer is lost' --faults crash --seeds 20
 done
 expect_found 'a lost response' 'the request has counted twice' --faults crash --seeds 20

@@ -41,6 +41,9 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
     if (listener != nullptr && cell.owner != Owner::peer) {
         listener->on_message(cell, envelope);
     }
+    if (handler_crashes != nullptr) {
+        handler_crashes->takes(cell, envelope);
+    }
     executions_.takes(cell, envelope);
     if (cell.runtime->nodes != nullptr) {
         order.takes(cell, envelope);
@@ -54,6 +57,9 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
 
 void Checks::drops(Envelope const& envelope)
 {
+    if (handler_crashes != nullptr) {
+        handler_crashes->drops(envelope);
+    }
     order.drops(envelope);
     if (GrainActivation const* const grain = grain_in(current().cell)) {
         progress.ends_wait_of_message(*grain);

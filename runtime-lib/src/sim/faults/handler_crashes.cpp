@@ -4,8 +4,11 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <janus/detail/actor/actor_body.hpp>
 
 #include "activation/grain_host.hpp"
+#include "actor/cold_state.hpp"
+#include "actor/lifecycle.hpp"
 #include "message/dead_letter.hpp"
 #include "message/node_directory.hpp"
 #include "sim/observe_sends.hpp"
@@ -58,14 +61,16 @@ HandlerCrashes::Victim* HandlerCrashes::find_victim(Cell const& cell)
 void HandlerCrashes::spawns(Cell const& parent, Cell const& child, bool is_actor)
 {
     Victim const* const spawner = find_victim(parent);
-    if (spawner == nullptr || (is_actor && current().strand != nullptr && !spawner->is_killed)) {
+    if (spawner == nullptr || spawner->is_kept) {
         return;
     }
+    bool const is_kept = is_actor && current().strand != nullptr && !spawner->is_killed;
     Address const address = address_of(child);
     victims_[address.number] = {.address = address,
                                 .connection = spawner->connection,
                                 .request = spawner->request,
-                                .is_actor = is_actor || spawner->is_actor,
+                                .is_spawned_actor = is_actor || spawner->is_spawned_actor,
+                                .is_kept = is_kept,
                                 .is_killed = spawner->is_killed};
     if (spawner->is_killed) {
         request_kill(address);
@@ -101,6 +106,23 @@ void HandlerCrashes::responds(Cell const& task)
     }
 }
 
+void HandlerCrashes::takes(Cell const& cell, Envelope const& message)
+{
+    auto delegated = delegated_.extract(&message);
+    if (delegated && find_victim(cell) == nullptr && cell.owner != Owner::function) {
+        running_ = address_of(cell);
+        victims_[running_.number] = {.address = running_, .is_kept = true};
+    }
+    if (Victim* const victim = find_victim(cell); victim != nullptr && victim->is_kept) {
+        victim->is_busy = delegated || victim->is_spawned_actor;
+        victim->effect_count = effects_before_turn_ = 0;
+        victim->last_effect.clear();
+        if (delegated) {
+            victim->request = std::move(delegated.mapped());
+        }
+    }
+}
+
 void HandlerCrashes::before_turn(Cell const& cell)
 {
     if (Victim const* const victim = find_victim(cell)) {
@@ -123,7 +145,8 @@ void HandlerCrashes::after_turn()
         pass(*victim, Moment::waits);
     }
     for (LostMessage const& lost : std::exchange(lost_messages_, {})) {
-        if (still_occupies_cell(lost.sender)) {
+        Victim const* const sender = find_victim(*lost.sender.cell);
+        if (sender != nullptr && sender->address == lost.sender && sender->is_killed) {
             lost_messages_.push_back(lost);
         } else {
             drop_silently(lost.envelope, AskError{AskError::Cancelled{}});
@@ -140,8 +163,11 @@ bool HandlerCrashes::try_intercept(Cell& sender, Address to, Envelope& message) 
         return false;
     }
     if (!to.is_grain() && !is_elsewhere(to)) {
-        if (!victim->is_killed && is_alive(to) && find_victim(*to.cell) == nullptr) {
-            spare_actors_of(victim->connection);
+        Victim const* const receiver = find_victim(*to.cell);
+        if (victim->is_busy && !victim->is_killed && is_alive(to) &&
+            (receiver == nullptr || receiver->is_kept)) {
+            delegated_[&message] = victim->request;
+            keep_actors_of(victim->connection);
         }
         return false;
     }
@@ -167,12 +193,30 @@ void HandlerCrashes::on_request(Cell& sender, std::string const& title, std::str
 }
 
 // An actor that outlasts the crash may now know these actors, and need not expect them to vanish.
-void HandlerCrashes::spare_actors_of(std::uint32_t connection)
+void HandlerCrashes::keep_actors_of(std::uint32_t connection)
 {
-    std::erase_if(victims_, [connection](auto const& entry) {
-        Victim const& victim = entry.second;
-        return victim.connection == connection && victim.is_actor && !victim.is_killed;
-    });
+    for (auto& [number, victim] : victims_) {
+        if (victim.connection == connection && victim.is_spawned_actor && !victim.is_killed) {
+            victim.is_kept = true;
+            victim.is_busy = victim.address.cell->owner != Owner::function;
+        }
+    }
+}
+
+// The actor keeps its variables and its loose tasks, and continues with its next message.
+void HandlerCrashes::end_message(Cell& actor)
+{
+    ColdState& cold_state = cold_state_of(actor);
+    if (actor.phase == Phase::running && cold_state.interrupted.empty() &&
+        (actor.waiter == nullptr || !actor.waiter->receives)) {
+        std::shared_ptr<Scope> loose_tasks = std::exchange(cold_state.loose_tasks, nullptr);
+        destroy_frames(actor);
+        cold_state.loose_tasks = std::move(loose_tasks);
+        actor.next = actor.root = actor.body->run().release();
+    }
+    if (Victim* const victim = find_victim(actor)) {
+        victim->is_killed = victim->is_busy = false;
+    }
 }
 
 // The path is not part of a site, because it usually contains ids.
@@ -199,7 +243,14 @@ void HandlerCrashes::crash(std::string const& request)
         }
     }
     for (auto& [number, victim] : victims_) {
-        if (!std::exchange(victim.is_killed, true)) {
+        // A message that has had no effect yet might as well have arrived after the crash.
+        bool const is_spared = victim.is_kept && (!victim.is_busy || victim.effect_count == 0);
+        if (is_spared || std::exchange(victim.is_killed, true)) {
+            continue;
+        }
+        if (victim.is_kept) {
+            post_call(victim.address, make_call([this](Cell& actor) { end_message(actor); }));
+        } else {
             request_kill(victim.address);
         }
     }

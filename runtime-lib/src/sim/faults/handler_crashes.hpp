@@ -28,10 +28,12 @@ public:
     /// Returns how often the handlers have passed each site.
     StepCounts const& step_counts() const noexcept { return counts_; }
 
-    /// These three receive the events of the same names from the `SimulationObserver`.
+    /// These receive the events of the same names from the `SimulationObserver`.
     void spawns(Cell const& parent, Cell const& child, bool is_actor);
     void serves(Cell const& task, ServedRequest const& request);
     void responds(Cell const& task);
+    void takes(Cell const& cell, Envelope const& message);
+    void drops(Envelope const& message) { delegated_.erase(&message); }
 
     /// Call these two around each turn of any cell.
     void before_turn(Cell const& cell);
@@ -43,15 +45,18 @@ public:
 private:
     enum class Moment : std::uint8_t { resumes, sends, waits, responds };
 
-    // A cell that ends in a crash: the task of a connection, or a cell that it has started.
+    // A cell that works for a request: the task of a connection, a cell that such a task has
+    // started, or an actor of the test that has got a message from one of those cells.
     struct Victim {
         Address address;
         std::uint32_t connection = 0; // the number of the connection's task
         std::string request = {};     // such as `PUT /users/7`
         std::string last_effect = {};
         std::uint64_t effect_count = 0;
-        bool is_actor = false; // or a task of an actor
-        bool is_busy = true;   // false for a connection between two requests
+        bool is_spawned_actor = false; // true for the tasks of such an actor too
+        // The test may still need this actor, so a crash ends only its present message.
+        bool is_kept = false;
+        bool is_busy = true; // false while the cell works for no request
         bool is_killed = false;
     };
     // A message of a killed cell. Dropping it fails its reply, which the sender must not see.
@@ -63,13 +68,15 @@ private:
     Victim* find_victim(Cell const& cell);
     void pass(Victim const& victim, Moment moment);
     void crash(std::string const& request);
-    void spare_actors_of(std::uint32_t connection);
+    void keep_actors_of(std::uint32_t connection);
+    void end_message(Cell& actor);
 
     Runtime& node_;
     Report const report_;
     std::vector<HandlerStep> fatal_steps_;
     StepCounts counts_;
-    std::map<std::uint32_t, Victim> victims_; // by the number of the cell
+    std::map<std::uint32_t, Victim> victims_;          // by the number of the cell
+    std::map<Envelope const*, std::string> delegated_; // the request of each message to an actor
     std::vector<std::weak_ptr<Stream>> connections_;
     std::vector<LostMessage> lost_messages_;
     Address running_;                       // the victim whose turn it is, if any
