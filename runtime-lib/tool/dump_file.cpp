@@ -30,8 +30,8 @@ bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
     row.has_state = true;
     row.bytes = from_hexadecimal(string_of(line.at("state")));
     row.revision = line.at("revision").to_number<std::uint32_t>();
-    row.stored_at = line.at("stored_at").as_int64();
-    row.next_reminder = line.at("next_reminder").as_int64();
+    row.stored_at = RowTime(line.at("stored_at").as_int64());
+    row.next_reminder = RowTime(line.at("next_reminder").as_int64());
     return line.at("checksum") == checksum_in_dump(key, row) &&
            line.at("times_checksum") == times_checksum_in_dump(row);
 }
@@ -101,7 +101,8 @@ std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
 
 std::uint64_t times_checksum_in_dump(StoreRow const& row)
 {
-    return detail::checksum_of(fmt::format("{} {}", row.stored_at, row.next_reminder));
+    return detail::checksum_of(
+        fmt::format("{} {}", row.stored_at.millis(), row.next_reminder.millis()));
 }
 
 DumpFile::DumpFile(std::string path) : path_(std::move(path)), file_(open_rewindable(path_))
@@ -170,7 +171,7 @@ DumpFile::Summary DumpFile::read_rows(
             break;
         }
         identity = detail::checksum_of(
-            fmt::format("{} {} {}", identity, checksum_in_dump(key, row), row.stored_at));
+            fmt::format("{} {} {}", identity, checksum_in_dump(key, row), row.stored_at.millis()));
         visit(key, std::move(row));
     }
     throw Problem(fmt::format("{}:{}: the dump is damaged or cut off", path_, count + 1));

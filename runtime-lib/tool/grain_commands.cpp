@@ -166,7 +166,7 @@ int get(Command const& command)
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
                               {"etag", row.etag},
-                              {"stored_at", row.stored_at},
+                              {"stored_at", row.stored_at.millis()},
                               {"size", row.bytes.size()},
                               {"state", state}})
                   << '\n';
@@ -229,7 +229,7 @@ int set(Command const& command)
             row.layout = detail::merge_layouts(types.fields, *stored).encoded(types.enum_cases);
         }
     }
-    row.stored_at = command.store.clock().wall_time().millis();
+    row.stored_at = RowTime(command.store.clock().wall_time());
     command.store.write({&key, 1}, {&row, 1});
     return 0;
 }

@@ -316,11 +316,11 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
                         .write_id = random.next(),
                         .stored_at = row.stored_at,
                         .revision = row.revision,
-                        .next_reminder = row.has_state ? row.next_reminder : 0,
+                        .next_reminder = row.has_state ? row.next_reminder : RowTime(),
                         .erase = !row.has_state,
                         .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
                         .bytes = bytes,
-                        .purge_at = needs_purge(row) ? detail::purge_at_once : 0},
+                        .purge_at = needs_purge(row) ? detail::purge_at_once : RowTime()},
                        done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);

@@ -38,7 +38,7 @@ void replace_posts(StoreRow& row, StoredPosts const& posts)
     if (!detail::try_replace_posts(row.bytes, posts)) {
         throw Problem("the posts cannot be stored, because the state of their grain is damaged");
     }
-    row.next_reminder = posts.next_activation(row.next_reminder);
+    row.next_reminder = RowTime(posts.next_activation(row.next_reminder.millis()));
 }
 
 void print_post(Command const& command, StoreKey const& sender, PostNumber number,
@@ -203,7 +203,7 @@ bool keep_only_posts(StoreRow& row, Timestamp now)
     dismiss_joiners(row, posts, now);
     if (posts.is_some()) {
         row.bytes = detail::encode_posts(*posts);
-        row.next_reminder = posts->recover_at;
+        row.next_reminder = RowTime(posts->recover_at);
         row.revision = no_fields_revision;
     }
     return posts.is_some();

@@ -68,8 +68,8 @@ int dump(Command const& command)
             std::cout << json::value{{"type", key.type},
                                      {"key", hexadecimal(key.key)},
                                      {"revision", row.revision},
-                                     {"stored_at", row.stored_at},
-                                     {"next_reminder", row.next_reminder},
+                                     {"stored_at", row.stored_at.millis()},
+                                     {"next_reminder", row.next_reminder.millis()},
                                      {"checksum", checksum_in_dump(key, row)},
                                      {"times_checksum", times_checksum_in_dump(row)},
                                      {"state", hexadecimal(row.bytes)}}

@@ -58,10 +58,7 @@ void carry_over_joiners(StoreRow const& replaced, StoreRow& restored)
         throw Problem("another workflow waits for this one, which has no state in this dump; use "
                       "another dump, or `rm` to reset it");
     }
-    if (std::int64_t const due = workflow.due_time();
-        due != 0 && (restored.next_reminder == 0 || due < restored.next_reminder)) {
-        restored.next_reminder = due;
-    }
+    restored.next_reminder = restored.next_reminder.or_earlier(RowTime(workflow.due_time()));
 }
 
 void dismiss_joiners(StoreRow const& removed, Option<detail::StoredPosts>& posts, Timestamp now)

@@ -50,24 +50,61 @@ struct StoreColumns {
     friend bool operator==(StoreColumns const&, StoreColumns const&) = default;
 };
 
+/// A wall time as a column of a row holds it, in whole milliseconds since 1970. The default value
+/// means that the column is not set, and precedes all real times. A `Timestamp` could not hold
+/// every value of a damaged column.
+class RowTime {
+public:
+    constexpr RowTime() = default;
+    /// Takes the value of a column.
+    constexpr explicit RowTime(std::int64_t millis) : millis_(millis) {}
+    /// Rounds the time down.
+    constexpr explicit RowTime(Timestamp time) : millis_(time.millis()) {}
+
+    /// Returns the value of the column.
+    constexpr std::int64_t millis() const { return millis_; }
+    /// Returns false for the default value.
+    constexpr bool is_set() const { return millis_ != 0; }
+    /// Returns the same time. Call it only for a row whose checksum is right.
+    constexpr Timestamp timestamp() const { return Timestamp::from_milliseconds(millis_); }
+    /// Returns the earlier of two times, and ignores a time that is not set.
+    constexpr RowTime or_earlier(RowTime other) const
+    {
+        return !is_set() || (other.is_set() && other.millis_ < millis_) ? other : *this;
+    }
+
+    friend constexpr auto operator<=>(RowTime, RowTime) = default;
+    friend constexpr RowTime operator+(RowTime time, Duration later)
+    {
+        return RowTime(time.millis_ + later.millis());
+    }
+    friend constexpr RowTime operator-(RowTime time, Duration earlier)
+    {
+        return RowTime(time.millis_ - earlier.millis());
+    }
+
+private:
+    std::int64_t millis_ = 0;
+};
+
 /// Holds the stored state of one grain and its metadata.
 struct StoreRow {
     /// False if the grain was never stored, or was erased. An erased row keeps its `etag` until it
     /// is purged. Its `etag` and `epoch` then start again.
     bool has_state = false;
-    std::string bytes;              ///< The snapshot and all changes that were appended to it.
-    std::uint64_t etag = 0;         ///< Counts the writes to the row; 0 if there were none.
-    std::uint64_t epoch = 0;        ///< Rises whenever the row gets a new owner.
-    std::uint64_t write_id = 0;     ///< The `write_id` of the last write.
-    std::int64_t stored_at = 0;     ///< The time of the last write, in milliseconds since 1970.
-    std::uint32_t revision = 0;     ///< The `@revision` of the stored state.
-    std::uint64_t checksum = 0;     ///< The `checksum` of the last write.
-    std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
-    std::uint64_t owner = 0;        ///< The `Store::owner` of the owning process, or 0 for none.
-    StoreColumns columns = {};      ///< The exposed fields. They are unspecified without a state.
+    std::string bytes;          ///< The snapshot and all changes that were appended to it.
+    std::uint64_t etag = 0;     ///< Counts the writes to the row; 0 if there were none.
+    std::uint64_t epoch = 0;    ///< Rises whenever the row gets a new owner.
+    std::uint64_t write_id = 0; ///< The `write_id` of the last write.
+    RowTime stored_at = {};     ///< The time of the last write.
+    std::uint32_t revision = 0; ///< The `@revision` of the stored state.
+    std::uint64_t checksum = 0; ///< The `checksum` of the last write.
+    RowTime next_reminder = {}; ///< The `next_reminder` of the last write.
+    std::uint64_t owner = 0;    ///< The `Store::owner` of the owning process, or 0 for none.
+    StoreColumns columns = {};  ///< The exposed fields. They are unspecified without a state.
     /// The types of the fields. A store leaves it empty, and the runtime takes it out of `bytes`.
     std::string layout = {};
-    std::int64_t purge_at = 0; ///< See `StoreWrite::purge_at`. A read need not return it.
+    RowTime purge_at = {}; ///< See `StoreWrite::purge_at`. A read need not return it.
 
     /// Returns true if the row has state, and that state is more than a record of posts and keys.
     bool has_fields() const { return has_state && revision != no_fields_revision; }
@@ -104,10 +141,10 @@ struct StoreWrite {
     std::uint64_t expect_etag = 0; ///< The write conflicts unless the row has this etag.
     std::uint64_t epoch = 0;       ///< The write conflicts unless the row has this epoch.
     std::uint64_t write_id = 0;    ///< A random number by which the writer recognises this write.
-    std::int64_t stored_at = 0;    ///< The current time, in milliseconds since 1970.
+    RowTime stored_at = {};        ///< The current time.
     std::uint32_t revision = 1;    ///< The `@revision` of the state.
-    /// The earliest reminder or else the expiry time, in milliseconds since 1970, or 0 for none.
-    std::int64_t next_reminder = 0;
+    /// The earliest reminder or else the expiry time, if there is any.
+    RowTime next_reminder = {};
     bool erase = false; ///< Erases the state instead of writing `bytes`.
     /// Appends `bytes` to a row that has state, instead of replacing its bytes.
     bool appends = false;
@@ -120,9 +157,9 @@ struct StoreWrite {
     bool restores = false;
     /// Replaces the exposed fields of the row, also if the write appends. `erase` ignores it.
     StoreColumns columns = {};
-    /// Makes the purge examine the row at this time at the latest, in milliseconds since 1970,
-    /// because a part of the row is obsolete by then. 0 leaves the time as it is.
-    std::int64_t purge_at = 0;
+    /// Makes the purge examine the row at this time at the latest, because a part of the row is
+    /// obsolete by then. If it is not set, the row keeps its time.
+    RowTime purge_at = {};
 };
 
 /// Holds the result of `commit`.
@@ -156,8 +193,8 @@ struct StoreClaim {
 
 /// Holds the times of a row that a listing or a query has found; see `StoreRow`.
 struct RowTimes {
-    std::int64_t stored_at = 0;     ///< The time of the last write.
-    std::int64_t next_reminder = 0; ///< The `next_reminder` of the last write.
+    RowTime stored_at = {};     ///< The time of the last write.
+    RowTime next_reminder = {}; ///< The `next_reminder` of the last write.
 };
 
 /// Holds the result of `list` or `due`.

@@ -96,7 +96,7 @@ void add_row(json::object& described, GrainHost const& host, FoundRow const& fou
         return;
     }
     described["source"] = "store";
-    described["stored_at_ms"] = found.row.stored_at;
+    described["stored_at_ms"] = found.row.stored_at.millis();
     add_state(described, host, *find_grain_type(host, found.key.type), found.row.bytes,
               found.row.layout);
 }

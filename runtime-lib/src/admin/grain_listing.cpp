@@ -14,7 +14,7 @@ schema::json::object listed_grain_json(GrainHost const& host, StoreKey const& gr
     return {{"grain", grain_json(host, grain)},
             {"is_damaged", found.is_damaged},
             {"bytes", found.row.bytes.size()},
-            {"stored_at_ms", found.row.stored_at},
+            {"stored_at_ms", found.row.stored_at.millis()},
             {"outbox", found.posts().outbox.len()}};
 }
 

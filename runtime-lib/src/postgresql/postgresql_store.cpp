@@ -89,7 +89,7 @@ public:
                       Listed done) override
     {
         enqueue({.call = Call::due,
-                 .write = {.key = {}, .next_reminder = until},
+                 .write = {.key = {}, .next_reminder = RowTime(until)},
                  .from = static_cast<std::uint64_t>(from),
                  .limit = limit,
                  .listed = std::move(done),

@@ -188,8 +188,8 @@ private:
         for (int i = 0; i < rows.count() && result.rows.size() < limit; ++i) {
             result.rows.push_back({std::string(rows.bytes(0, i)),
                                    {std::string(rows.bytes(1, i)), std::string(rows.bytes(2, i))},
-                                   {static_cast<std::int64_t>(rows.number(3, i)),
-                                    static_cast<std::int64_t>(rows.number(4, i))}});
+                                   {RowTime(static_cast<std::int64_t>(rows.number(3, i))),
+                                    RowTime(static_cast<std::int64_t>(rows.number(4, i)))}});
         }
     }
 

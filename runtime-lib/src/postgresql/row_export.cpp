@@ -64,10 +64,10 @@ void visit_rows(Pipeline& server, Tables tables, std::string_view condition,
         StoreRow row{.has_state = !page.is_null(2, at),
                      .bytes = std::string(page.bytes(2, at)),
                      .etag = page.number(3, at),
-                     .stored_at = static_cast<std::int64_t>(page.number(4, at)),
+                     .stored_at = RowTime(static_cast<std::int64_t>(page.number(4, at))),
                      .revision = static_cast<std::uint32_t>(page.number(5, at)),
                      .checksum = page.number(6, at),
-                     .next_reminder = static_cast<std::int64_t>(page.number(7, at))};
+                     .next_reminder = RowTime(static_cast<std::int64_t>(page.number(7, at)))};
         row.checksum = written_checksum(key, row);
         visit(key, std::move(row));
     });

@@ -61,8 +61,8 @@ Duration IdleSkipper::next_work() const
     }
     std::int64_t const start_ms = clock_.wall_nanoseconds() / 1'000'000 - now().millis();
     for (auto const& [key, row] : world_.store().rows()) {
-        if (row.next_reminder != 0) {
-            next_ms = std::min(next_ms, std::max(row.next_reminder, start_ms) - start_ms);
+        if (row.next_reminder.is_set()) {
+            next_ms = std::min(next_ms, std::max(row.next_reminder.millis(), start_ms) - start_ms);
         }
     }
     return milliseconds(next_ms);

@@ -91,10 +91,10 @@ private:
             StoreKey const key{rows.bytes(0), rows.bytes(1)};
             StoreRow const row{.bytes = {},
                                .etag = static_cast<std::uint64_t>(rows.number(3)),
-                               .stored_at = rows.number(4),
+                               .stored_at = RowTime(rows.number(4)),
                                .revision = static_cast<std::uint32_t>(rows.number(5)),
                                .checksum = static_cast<std::uint64_t>(rows.number(6)),
-                               .next_reminder = rows.number(7)};
+                               .next_reminder = RowTime(rows.number(7))};
             if (rows.number(2) != 0 && written_checksum(key, row) != 0) {
                 found_.push_back({false_erasure_text, key});
             } else if (!is_key_stored(key)) {

@@ -77,7 +77,7 @@ ListResult keys_of(SqliteStatement& statement)
         found.keys.push_back({statement.bytes(0), statement.bytes(1)});
         found.last_due = statement.number(2);
         found.revisions.push_back(static_cast<std::uint32_t>(statement.number(3)));
-        found.times.push_back({statement.number(4), statement.number(2)});
+        found.times.push_back({RowTime(statement.number(4)), RowTime(statement.number(2))});
     }
     statement.reset();
     return found;
@@ -172,8 +172,8 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     statement.bind(1, std::string_view(write.key.type)).bind_blob(2, write.key.key);
     statement.bind(3, write.epoch).bind(4, own_number());
     statement.bind(5, write.write_id).bind(6, std::uint64_t{write.revision});
-    statement.bind(7, write.stored_at).bind(9, stored_checksum(write));
-    statement.bind(10, write.next_reminder);
+    statement.bind(7, write.stored_at.millis()).bind(9, stored_checksum(write));
+    statement.bind(10, write.next_reminder.millis());
     write.erase ? statement.bind_null(8)
                 : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
     bind_json(statement, 13, columns_after(write).indexed);
@@ -295,10 +295,10 @@ StoreRow GrainRows::read_without_pieces(StoreKey const& key)
     row.etag = static_cast<std::uint64_t>(select.number(0));
     row.epoch = static_cast<std::uint64_t>(select.number(1));
     row.owner = static_cast<std::uint64_t>(select.number(2));
-    row.next_reminder = select.number(8);
+    row.next_reminder = RowTime(select.number(8));
     row.write_id = static_cast<std::uint64_t>(select.number(3));
     row.revision = static_cast<std::uint32_t>(select.number(4));
-    row.stored_at = select.number(5);
+    row.stored_at = RowTime(select.number(5));
     row.has_state = !select.is_null(6);
     row.bytes = select.bytes(6);
     row.checksum = static_cast<std::uint64_t>(select.number(7));

@@ -56,10 +56,10 @@ private:
             StoreRow row{.has_state = !rows.is_null(2),
                          .bytes = rows.bytes(2),
                          .etag = static_cast<std::uint64_t>(rows.number(3)),
-                         .stored_at = rows.number(4),
+                         .stored_at = RowTime(rows.number(4)),
                          .revision = static_cast<std::uint32_t>(rows.number(5)),
                          .checksum = static_cast<std::uint64_t>(rows.number(6)),
-                         .next_reminder = rows.number(7)};
+                         .next_reminder = RowTime(rows.number(7))};
             row.checksum = written_checksum(key, row);
             if (row.has_state && row.bytes.empty()) {
                 pieces_.bind(1, std::string_view(key.type)).bind_blob(2, key.key);

@@ -42,7 +42,9 @@ std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
             SELECT 0, type, key, 0, owner FROM claims
             WHERE ?3 = 0 AND (type, key) > (?1, ?2) ORDER BY 2, 3 LIMIT ?5)
         ORDER BY 1, 2, 3 LIMIT ?5)");
-    for_row(list, query.after.stored_key).bind(3, query.after.purge_at).bind(4, query.until);
+    for_row(list, query.after.stored_key)
+        .bind(3, query.after.purge_at.millis())
+        .bind(4, query.until.millis());
     list.bind(5, std::uint64_t{query.limit});
     std::vector<PurgeCandidate> found;
     std::map<std::int64_t, bool> is_alive{{0, false}}; // saves a system call for each row
@@ -53,8 +55,8 @@ std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
             is_alive[owner] = file_.is_alive(owner);
         }
         found.push_back({key,
-                         {list.number(0), key},
-                         list.number(3),
+                         {RowTime(list.number(0)), key},
+                         RowTime(list.number(3)),
                          static_cast<std::uint64_t>(owner),
                          is_alive[owner]});
     }
@@ -79,14 +81,14 @@ SqliteStatement& RowPurging::statement_for(RowEdit const& change)
         return row.etag == 0 ? remove_claim_ : prepared(remove);
     }
     if (change.kind == RowEdit::Kind::postpone) {
-        return prepared(postpone).bind(7, row.purge_at);
+        return prepared(postpone).bind(7, row.purge_at.millis());
     }
     return prepared(rewrite)
-        .bind(7, row.purge_at)
+        .bind(7, row.purge_at.millis())
         .bind_blob(8, row.bytes)
         .bind(9, stored_checksum_of_rewrite(change.key, row))
         .bind(10, std::uint64_t{row.revision})
-        .bind(11, row.stored_at);
+        .bind(11, row.stored_at.millis());
 }
 
 CommitResult RowPurging::edit(RowEdit const& change)
@@ -113,7 +115,9 @@ void RowPurging::schedule(StoreWrite const& write)
 {
     constexpr char const* sql = "UPDATE grains SET purge_at = ?3 WHERE type = ?1 AND key = ?2"
                                 " AND purge_at NOT BETWEEN 1 AND ?3";
-    for_row(tables_.statement(write.key.type, sql), write.key).bind(3, write.purge_at).run();
+    for_row(tables_.statement(write.key.type, sql), write.key)
+        .bind(3, write.purge_at.millis())
+        .run();
 }
 
 } // namespace janus::detail

@@ -255,7 +255,7 @@ void SqliteStore::run_one(Request& request)
         break;
     case Call::commit:
         request.commit_result = rows_.write(write);
-        if (write.purge_at != 0 && request.commit_result.status == StoreStatus::done) {
+        if (write.purge_at.is_set() && request.commit_result.status == StoreStatus::done) {
             ensure_purging().schedule(write);
         }
         break;
@@ -277,8 +277,8 @@ void SqliteStore::run_one(Request& request)
         request.list_result = rows_.list(write.key, request.limit);
         break;
     case Call::due:
-        request.list_result =
-            rows_.due(static_cast<std::int64_t>(request.from), write.next_reminder, request.limit);
+        request.list_result = rows_.due(static_cast<std::int64_t>(request.from),
+                                        write.next_reminder.millis(), request.limit);
         break;
     }
 }

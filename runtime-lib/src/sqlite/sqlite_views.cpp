@@ -99,7 +99,7 @@ private:
         while (result.rows.size() < limit && statement.step()) {
             result.rows.push_back({statement.bytes(0),
                                    {statement.bytes(1), statement.bytes(2)},
-                                   {statement.number(3), statement.number(4)}});
+                                   {RowTime(statement.number(3)), RowTime(statement.number(4))}});
         }
         statement.reset();
     }

@@ -97,7 +97,7 @@ Snapshot read_real_store(std::string const& address)
     }
     Snapshot snapshot;
     engine.export_rows(location, [&](StoreKey const& key, StoreRow row) {
-        snapshot.time_ms = std::max(snapshot.time_ms, row.stored_at);
+        snapshot.time_ms = std::max(snapshot.time_ms, row.stored_at.millis());
         snapshot.rows.emplace(key, std::move(row));
     });
     return snapshot;

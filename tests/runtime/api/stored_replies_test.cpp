@@ -74,7 +74,7 @@ struct PublicSite : Site {
         row() = {.has_state = true,
                  .bytes = writer.take(),
                  .etag = 1,
-                 .stored_at = now().millis(),
+                 .stored_at = janus::RowTime(now()),
                  .revision = 1};
     }
     // Fills the budget with callers that are smaller than any other, so that each new reply is

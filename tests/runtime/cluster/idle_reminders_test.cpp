@@ -114,12 +114,14 @@ TEST_CASE("a dead worker of the store delays no reminder of another worker", "[c
     Sleepers sim(3, grains, janus::seconds(10), true);
     janus::detail::ModelShards& shards = sim.world.store().shards();
     auto const unaffected = std::ranges::count_if(sim.world.store().rows(), [&](auto const& row) {
-        return row.second.next_reminder != 0 && shards.worker_of(shards.part_of(row.first)) != 0;
+        return row.second.next_reminder.is_set() &&
+               shards.worker_of(shards.part_of(row.first)) != 0;
     });
     REQUIRE((unaffected > 0 && unaffected < grains));
     auto const pending = [&] {
-        return std::ranges::count_if(sim.world.store().rows(),
-                                     [](auto const& row) { return row.second.next_reminder != 0; });
+        return std::ranges::count_if(sim.world.store().rows(), [](auto const& row) {
+            return row.second.next_reminder.is_set();
+        });
     };
     shards.cut(shards.all_nodes, 0, janus::seconds(30),
                GENERATE(StoreReach::refused, StoreReach::ignored));

@@ -132,7 +132,8 @@ StoredWorkflow sample_workflow()
 janus::StoreRow sample_row(std::size_t padding, std::int64_t now)
 {
     FieldAdder const newer;
-    janus::StoreRow row{.has_state = true, .bytes = {}, .etag = 1, .stored_at = now, .revision = 1};
+    janus::StoreRow row{
+        .has_state = true, .bytes = {}, .etag = 1, .stored_at = janus::RowTime(now), .revision = 1};
     row.bytes = counted_field(field_tag("padding"), std::string(padding, 'x'));
     row.bytes += newer.field(StoredPosts::tag, sample_posts());
     row.bytes += newer.field(StoredReplies::tag, sample_replies(now));

@@ -125,7 +125,7 @@ TEST_CASE("a receiver forgets senders that posted once, also across hibernation"
     for (std::int64_t payer = 1; payer <= 12; ++payer) {
         wallets.pay(WalletMsg::credited, payer, 0);
         wallets.pass(janus::milliseconds(500));
-        CHECK(wallets.row_of(payer).next_reminder == 0);
+        CHECK(!wallets.row_of(payer).next_reminder.is_set());
         wallets.pass(janus::seconds(3));
         CHECK(wallets.row_of(payer).etag == 2);
         CHECK(wallets.marks_of(0) == 1);
@@ -148,8 +148,8 @@ TEST_CASE("the senders of a node clean their outboxes together", "[cluster]")
     for (std::int64_t payer = 1; payer < 2 * payers; payer += 2) {
         janus::StoreRow const row = wallets.row_of(payer);
         CHECK(row.etag == 2);
-        CHECK(row.next_reminder == 0);
-        times.insert(row.stored_at);
+        CHECK(!row.next_reminder.is_set());
+        times.insert(row.stored_at.millis());
     }
     CHECK(times.size() == 1);
     CHECK(wallets.finish() == "");
@@ -188,7 +188,7 @@ TEST_CASE("a write that follows a post soon also cleans the outbox", "[cluster]"
     });
     wallets.pass(janus::seconds(3));
     CHECK(wallets.row_of(1).etag == 2);
-    CHECK(wallets.row_of(1).next_reminder == 0);
+    CHECK(!wallets.row_of(1).next_reminder.is_set());
     CHECK(wallets.finish() == "");
 }
 

@@ -10,6 +10,7 @@
 #include "delivery_ask.hpp"
 #include "message/program_types.hpp"
 #include "store/copy_location.hpp"
+#include "store/purging.hpp"
 
 namespace purge_test {
 
@@ -194,8 +195,8 @@ TEST_CASE("a failover that undoes a deletion loses no later write", "[cluster][p
     REQUIRE((depots.ask(sink, count_one) && depots.ask(sink, erase_state)));
     depots.world.run_for(seconds(10));
     REQUIRE(depots.has_row(sink)); // the standby makes the period longer
-    depots.row(sink).stored_at -= janus::minutes(10).millis();
-    depots.row(sink).purge_at = 0;
+    depots.row(sink).stored_at = depots.row(sink).stored_at - janus::minutes(10);
+    depots.row(sink).purge_at = {};
     auto const fail_over = depots.world.store().copy_to_standby();
     depots.world.run_for(seconds(5));
     REQUIRE(!depots.has_row(sink));
@@ -221,7 +222,7 @@ TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]"
                              .etag = 1,
                              .revision = 1,
                              .owner = dead_node,
-                             .purge_at = 1};
+                             .purge_at = janus::detail::purge_at_once};
     depots.world.run_for(seconds(5));
     CHECK(!depots.has_row(sink));
     janus::StoreRow& row = store.rows().at(session);
@@ -230,7 +231,7 @@ TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]"
     REQUIRE(location.orphaned_at != 0);
     location.orphaned_at -= janus::minutes(30).millis();
     row.bytes = janus::encode(location).unwrap();
-    row.purge_at = 1;
+    row.purge_at = janus::detail::purge_at_once;
     depots.world.run_for(seconds(5));
     CHECK(!store.rows().contains(session));
     CHECK(depots.finish() == "");

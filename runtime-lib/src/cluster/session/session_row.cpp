@@ -87,10 +87,10 @@ PolledTask<SessionRow::Written> SessionRow::write(CopyLocation location)
     write.expect_etag = etag_;
     write.epoch = epoch_;
     write.write_id = context_.runtime().random().next();
-    write.stored_at = context_.runtime().clock().wall_nanoseconds() / 1'000'000;
+    write.stored_at = RowTime(context_.runtime().clock().wall_time());
     write.erase = location.copy == 0;
     // The purge deletes the row if all nodes that have a copy end before the session does.
-    write.purge_at = write.erase ? purge_at_once : write.stored_at + session_lifetime.millis();
+    write.purge_at = write.erase ? purge_at_once : write.stored_at + session_lifetime;
     if (!write.erase) {
         location.newer = location_.newer;
         write.bytes = encode(location).unwrap();

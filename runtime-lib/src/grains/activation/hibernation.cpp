@@ -20,8 +20,8 @@ bool has_work_in_progress(HiddenField const& field)
 // The state must have pending work.
 Duration time_until_work(GrainContext const& grain, GrainState const& state)
 {
-    return milliseconds(
-        std::min(state.due_time() - wall_milliseconds(grain.cell()), max_timer_delay.millis()));
+    return milliseconds(std::min(state.due_time().millis() - wall_milliseconds(grain.cell()),
+                                 max_timer_delay.millis()));
 }
 
 } // namespace

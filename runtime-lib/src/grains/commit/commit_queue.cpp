@@ -34,7 +34,7 @@ template <class Write> void merge_write(Write& earlier, Write&& later)
 void merge_commit(Commit& earlier, Commit&& later)
 {
     if (earlier.row && later.row) {
-        later.row->purge_at = earliest_due_time(earlier.row->purge_at, later.row->purge_at);
+        later.row->purge_at = later.row->purge_at.or_earlier(earlier.row->purge_at);
         merge_write(*earlier.row, *std::move(later.row));
     } else if (later.row) {
         earlier.row = std::move(later.row);
@@ -89,8 +89,8 @@ PolledTask<CommitResult> retry_write(GrainContext const& grain, Store& store,
             }
             if (found.status == StoreStatus::done && is_permanent) {
                 // Another process may have deleted the row, after which its etag starts again.
-                Duration const age = grain.runtime().get<PurgePeriod>().now() -
-                                     Timestamp::from_milliseconds(write.stored_at);
+                Duration const age =
+                    grain.runtime().get<PurgePeriod>().now() - write.stored_at.timestamp();
                 may_be_stored = found.row.etag > write.expect_etag + 1 ||
                                 (found.row.owner != store.owner() && age >= min_row_lifetime);
             } else if (is_transient(found) && is_permanent) {

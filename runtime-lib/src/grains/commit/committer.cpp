@@ -408,9 +408,8 @@ bool Committer::commit(Moment moment, bool includes_changes)
     }
     if (commit.row) {
         schedule_cleanup(*commit.row);
-        state_.row.stored_at = commit.stores_fields()
-                                   ? Timestamp::from_milliseconds(commit.row->stored_at)
-                                   : Option<Timestamp>();
+        state_.row.stored_at =
+            commit.stores_fields() ? commit.row->stored_at.timestamp() : Option<Timestamp>();
     }
     if (observer != nullptr) [[unlikely]] {
         observer->on_commit(grain_, state_, commit,
@@ -461,7 +460,7 @@ void Committer::complete_row_write(StoreWrite& write)
     write.key = row_of(grain_);
     write.epoch = state_.row.epoch;
     write.write_id = grain_.runtime().random().next();
-    write.stored_at = wall_milliseconds(grain_.cell());
+    write.stored_at = RowTime(wall_time(grain_));
     write.revision = state_.stores_only_bookkeeping()
                          ? no_fields_revision
                          : std::max(grain_.type().revision, state_.newer_revision);
@@ -480,7 +479,7 @@ void Committer::schedule_cleanup(StoreWrite& write)
         state_.row.is_cleanup_scheduled = true;
         PurgePeriod const& period = grain_.runtime().get<PurgePeriod>();
         write.purge_at =
-            earliest_due_time(write.purge_at, (period.now() + period.cleanup_interval()).millis());
+            write.purge_at.or_earlier(RowTime(period.now() + period.cleanup_interval()));
     }
 }
 

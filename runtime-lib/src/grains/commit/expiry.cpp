@@ -16,23 +16,23 @@ namespace {
 // that is only read would be written more often. With fewer steps, rows would be kept for longer.
 constexpr std::int64_t expiry_steps = 8;
 
-// Returns when a row with this `stored_at` expires, or 0 if the type does not expire. The key
+// Returns when a row with this `stored_at` expires, if the type expires at all. The key
 // shifts the steps, so that the grains of a type do not all expire at the same moments.
-std::int64_t expiry_time(GrainType const& type, std::string_view key, std::int64_t stored_at)
+RowTime expiry_time(GrainType const& type, std::string_view key, RowTime stored_at)
 {
     if (!expires(type)) {
-        return 0;
+        return {};
     }
     std::int64_t const idle_time = type.expiry.millis();
     std::int64_t const step = std::max<std::int64_t>(idle_time / expiry_steps, 1);
-    std::int64_t const earliest = stored_at + idle_time;
+    std::int64_t const earliest = stored_at.millis() + idle_time;
     auto const shift = static_cast<std::int64_t>(checksum_of(key));
     std::int64_t const time = earliest + step - (earliest + shift) % step;
     JANUS_DEBUG_ASSERT(time > earliest); // No grain expires early.
-    return time;
+    return RowTime(time);
 }
 
-std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
+RowTime expiry_time(GrainContext const& grain, RowTime stored_at)
 {
     return expiry_time(grain.type(), grain.key(), stored_at);
 }
@@ -41,12 +41,12 @@ std::int64_t expiry_time(GrainContext const& grain, std::int64_t stored_at)
 
 // This must agree with `on_restore` and `is_due`. The time of a reminder or a post can
 // equal the expiry time by chance.
-RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, std::int64_t now)
+RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, RowTime now)
 {
-    if (!expires(type) || times.next_reminder == 0 || times.next_reminder > now) {
+    if (!expires(type) || !times.next_reminder.is_set() || times.next_reminder > now) {
         return RowFate::kept;
     }
-    std::int64_t const deadline = expiry_time(type, key, times.stored_at);
+    RowTime const deadline = expiry_time(type, key, times.stored_at);
     if (deadline > now) {
         return RowFate::kept;
     }
@@ -55,11 +55,11 @@ RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times,
     return may_have_work ? RowFate::erased_without_pending_work : RowFate::erased;
 }
 
-std::int64_t Expiry::deadline() const
+RowTime Expiry::deadline() const
 {
     // A grain that has no stored fields has nothing that could expire.
     JANUS_ASSERT(state_.row.stored_at.is_some());
-    return expiry_time(grain_, state_.row.stored_at->millis());
+    return expiry_time(grain_, RowTime(*state_.row.stored_at));
 }
 
 bool Expiry::is_past_deadline() const
@@ -89,9 +89,9 @@ bool Expiry::can_expire() const
 // idle time starts again. The row of a type that no longer expires loses its due time.
 void Expiry::on_restore(StoreRow const& row)
 {
-    if (can_expire() && row.next_reminder != earliest_due_time(state_.due_time(), deadline())) {
+    if (can_expire() && row.next_reminder != state_.due_time().or_earlier(deadline())) {
         bool const has_expired_by_both =
-            is_due() && row.next_reminder != 0 && row.next_reminder <= now();
+            is_due() && row.next_reminder.is_set() && row.next_reminder <= now();
         if (!has_expired_by_both) {
             state_.require_write();
         }
@@ -129,11 +129,10 @@ void Expiry::add_to_commit(Commit& commit)
     }
     StoreWrite& write = *commit.row;
     if ((is_upkeep_ || was_loaded_expired_ || is_erasing_) && state_.row.stored_at.is_some()) {
-        write.stored_at = state_.row.stored_at->millis();
+        write.stored_at = RowTime(*state_.row.stored_at);
     }
     if (!state_.has_pending_work()) {
-        write.next_reminder =
-            earliest_due_time(write.next_reminder, expiry_time(grain_, write.stored_at));
+        write.next_reminder = write.next_reminder.or_earlier(expiry_time(grain_, write.stored_at));
     }
 }
 

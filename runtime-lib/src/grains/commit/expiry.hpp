@@ -19,8 +19,8 @@ inline bool expires(GrainType const& type)
 /// Says whether the next activation would find the state of a row, or would erase it first.
 enum class RowFate : std::uint8_t { kept, erased_without_pending_work, erased };
 
-/// Judges a row that has fields, at the time `now` in milliseconds since 1970.
-RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, std::int64_t now);
+/// Judges a row that has fields, at the time `now`.
+RowFate fate_of_row(GrainType const& type, std::string_view key, RowTimes times, RowTime now);
 
 /// Belongs to one incarnation. Only the grain's turns use it.
 class Expiry {
@@ -49,8 +49,8 @@ public:
     void add_to_commit(Commit& commit);
 
 private:
-    std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
-    std::int64_t deadline() const;
+    RowTime now() const { return RowTime(wall_milliseconds(grain_.cell())); }
+    RowTime deadline() const;
     bool can_expire() const;
     bool is_stored() const { return state_.row.stored_at.is_some() && !state_.is_erased(); }
 

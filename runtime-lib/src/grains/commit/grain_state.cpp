@@ -92,11 +92,11 @@ bool GrainState::has_changed(Moment moment)
     return row.contents.has_changed(*this, moment) || is_forced;
 }
 
-std::int64_t GrainState::due_time() const
+RowTime GrainState::due_time() const
 {
-    std::int64_t time = 0;
+    RowTime time;
     for (auto const& field : hidden) {
-        time = earliest_due_time(time, field->due_time());
+        time = time.or_earlier(RowTime(field->due_time()));
     }
     return time;
 }
@@ -158,7 +158,7 @@ void GrainState::extend_write(StoreWrite& write)
     write.bytes = later.appends ? write.bytes + later.bytes : later.bytes;
     write.appends = write.appends && later.appends;
     write.checksum = later.checksum;
-    write.next_reminder = earliest_due_time(write.next_reminder, later.next_reminder);
+    write.next_reminder = write.next_reminder.or_earlier(later.next_reminder);
 }
 
 bool GrainState::keeps_layout() const

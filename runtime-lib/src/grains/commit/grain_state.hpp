@@ -93,8 +93,8 @@ public:
     }
     bool has_bookkeeping() const { return hidden.any(&HiddenField::is_bookkeeping); }
     bool has_pending_work() const { return hidden.any(&HiddenField::has_pending_work); }
-    /// Returns the earliest due time of the hidden fields, or 0.
-    std::int64_t due_time() const;
+    /// Returns the earliest due time of the hidden fields, if they have any.
+    RowTime due_time() const;
 
     /// Makes the present state count as unchanged, given the bytes that were loaded.
     void begin(std::string_view loaded);

@@ -96,7 +96,7 @@ void replace_ledger(Store& store, StoreRow const& read, AttemptLedger const& led
                      .expect_etag = read.etag,
                      .epoch = read.epoch,
                      .write_id = store.owner() ^ static_cast<std::uint64_t>(now),
-                     .stored_at = now,
+                     .stored_at = RowTime(now),
                      .erase = ledger.empty() && stored.newer.encoded.is_empty()};
     if (!write.erase) {
         for (LedgerEntry const& entry : ledger) {

@@ -55,11 +55,10 @@ public:
             refuse();
         }
         bool const is_overdue =
-            row.next_reminder != 0 &&
-            is_recovered(grain_, Timestamp::from_milliseconds(row.next_reminder));
-        bool const waits_for_main =
-            row.has_state && is_recovered(grain_, Timestamp::from_milliseconds(row.stored_at)) &&
-            poll_wait_for_main(grain_.runtime());
+            row.next_reminder.is_set() && is_recovered(grain_, row.next_reminder.timestamp());
+        bool const waits_for_main = row.has_state &&
+                                    is_recovered(grain_, row.stored_at.timestamp()) &&
+                                    poll_wait_for_main(grain_.runtime());
         if (cause_ == ActivationCause::recovered_request ||
             (cause_ == ActivationCause::runtime && (state || is_overdue || waits_for_main))) {
             return await_permission();

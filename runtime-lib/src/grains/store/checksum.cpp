@@ -13,8 +13,8 @@ struct Metadata {
     bool has_state;
     std::uint64_t etag;
     std::uint32_t revision;
-    std::int64_t stored_at;
-    std::int64_t next_reminder;
+    RowTime stored_at;
+    RowTime next_reminder;
 };
 
 // The result is in the upper half, so that damage to the metadata cannot cancel a checksum of the
@@ -24,8 +24,8 @@ std::uint64_t checksum_of_metadata(StoreKey const& key, Metadata const& row)
     std::array<std::uint64_t, 6> numbers{row.has_state,
                                          row.etag,
                                          row.revision,
-                                         static_cast<std::uint64_t>(row.stored_at),
-                                         static_cast<std::uint64_t>(row.next_reminder),
+                                         static_cast<std::uint64_t>(row.stored_at.millis()),
+                                         static_cast<std::uint64_t>(row.next_reminder.millis()),
                                          key.type.size()};
     for (std::uint64_t& number : numbers) {
         boost::endian::native_to_little_inplace(number);

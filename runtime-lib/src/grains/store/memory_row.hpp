@@ -32,9 +32,7 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
     row.columns = columns_after(write);
     row.checksum = write.checksum;
     row.next_reminder = write.next_reminder;
-    if (write.purge_at != 0 && (row.purge_at == 0 || write.purge_at < row.purge_at)) {
-        row.purge_at = write.purge_at;
-    }
+    row.purge_at = row.purge_at.or_earlier(write.purge_at);
     row.write_id = write.write_id;
     row.stored_at = write.stored_at;
     row.revision = write.revision;

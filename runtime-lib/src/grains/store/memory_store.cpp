@@ -13,7 +13,10 @@
 namespace janus::detail {
 
 struct MemoryRows::Table {
-    static bool is_candidate(StoreRow const& row) { return !row.has_fields() || row.purge_at != 0; }
+    static bool is_candidate(StoreRow const& row)
+    {
+        return !row.has_fields() || row.purge_at.is_set();
+    }
     void index(StoreKey const& key, StoreRow const& row)
     {
         if (is_candidate(row) && !is_index_stale) {
@@ -176,9 +179,9 @@ public:
         done(locked([&] {
             std::multimap<std::int64_t, StoreKey> all;
             for (auto const& [key, row] : rows_) {
-                if (row.next_reminder != 0 && row.next_reminder >= from &&
-                    row.next_reminder <= until) {
-                    all.emplace(row.next_reminder, key);
+                if (std::int64_t const time = row.next_reminder.millis();
+                    time != 0 && time >= from && time <= until) {
+                    all.emplace(time, key);
                 }
             }
             ListResult found{StoreStatus::done};

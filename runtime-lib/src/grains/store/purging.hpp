@@ -1,6 +1,5 @@
 #pragma once
 // The requests with which the purge finds, trims and deletes rows; see docs/internals/purge.md.
-// All times are milliseconds since 1970.
 
 #include <cstdint>
 #include <functional>
@@ -12,11 +11,13 @@
 namespace janus::detail {
 
 /// A `purge_at` that makes the purge examine a row at its next opportunity.
-inline constexpr std::int64_t purge_at_once = 1;
+inline constexpr RowTime purge_at_once{1};
+/// A `CandidateQuery::until` that includes all candidates.
+inline constexpr RowTime max_row_time{INT64_MAX};
 
 /// A place in the order in which a store lists its candidates.
 struct PurgePosition {
-    std::int64_t purge_at = 0;
+    RowTime purge_at = {};
     StoreKey stored_key = {}; ///< An engine may store a long key in another form.
 
     friend auto operator<=>(PurgePosition const&, PurgePosition const&) = default;
@@ -27,14 +28,14 @@ struct PurgePosition {
 struct PurgeCandidate {
     StoreKey key;
     PurgePosition position;
-    std::int64_t stored_at = 0; ///< 0 if the row is only claimed.
+    RowTime stored_at = {}; ///< Is not set if the row is only claimed.
     std::uint64_t owner = 0;
     bool is_owner_alive = false; ///< Unspecified for the rows of this process.
 };
 
 struct CandidateQuery {
     PurgePosition after;
-    std::int64_t until = 0; ///< The highest `purge_at`.
+    RowTime until = {}; ///< The highest `purge_at`.
     std::size_t limit = 0;
 };
 
@@ -62,7 +63,7 @@ struct RowEdit {
 /// Returns whether the write leaves a candidate.
 inline bool leaves_candidate(StoreWrite const& write)
 {
-    return write.erase || write.revision == no_fields_revision || write.purge_at != 0;
+    return write.erase || write.revision == no_fields_revision || write.purge_at.is_set();
 }
 
 class StorePurging {

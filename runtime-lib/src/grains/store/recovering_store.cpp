@@ -53,7 +53,7 @@ Store::Loaded RecoveringStore::with_recording(StoreKey const& key, Loaded done)
             LockGuard const guard(lock_);
             if (found.row.owner != owner()) {
                 recent_.mark_released(key);
-            } else if (period_ != nullptr && is_old_remains(found.row, period_->now().millis())) {
+            } else if (period_ != nullptr && is_old_remains(found.row, RowTime(period_->now()))) {
                 recent_.found_old_remains(key, found.row);
             } else {
                 recent_.found(key, found.row);
@@ -172,10 +172,10 @@ bool RecoveringStore::protects(std::string_view type, std::string const& key)
     return recent_.contains({std::string(type), key});
 }
 
-bool RecoveringStore::is_old_remains(StoreRow const& row, std::int64_t time_ms) const
+bool RecoveringStore::is_old_remains(StoreRow const& row, RowTime time) const
 {
     return row.etag != 0 && !row.has_fields() &&
-           time_ms - row.stored_at > period_->length_with_standby().millis() / 2;
+           row.stored_at < time - divide(period_->length_with_standby(), 2);
 }
 
 // A row that is ahead of a much later write was deleted before that write.

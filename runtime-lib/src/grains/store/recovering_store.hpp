@@ -72,7 +72,7 @@ private:
     bool may_be_former_primary() const;
     bool refuses(Access needed, Loaded const& done) const;
     Loaded with_recording(StoreKey const& key, Loaded done);
-    bool is_old_remains(StoreRow const& row, std::int64_t time_ms) const;
+    bool is_old_remains(StoreRow const& row, RowTime time) const;
     bool is_deletion_lost(RecentWrites::Row const& known, StoreRow const& found) const;
     void recover_row(StoreKey const& key, RecentWrites::Row row,
                      std::shared_ptr<Progress> const& progress);

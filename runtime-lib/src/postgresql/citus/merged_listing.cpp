@@ -67,7 +67,7 @@ private:
             merged_.keys.push_back(std::move(source.keys[at]));
             merged_.revisions.push_back(source.revisions[at]);
             merged_.times.push_back(source.times[at]);
-            merged_.last_due = source.times[at].next_reminder;
+            merged_.last_due = source.times[at].next_reminder.millis();
         }
     }
 

@@ -25,10 +25,10 @@ StoreRow row_in(Pipeline::Rows const& found, int row)
             .etag = found.number(1, row),
             .epoch = found.number(2, row),
             .write_id = found.number(3, row),
-            .stored_at = static_cast<std::int64_t>(found.number(5, row)),
+            .stored_at = RowTime(static_cast<std::int64_t>(found.number(5, row))),
             .revision = static_cast<std::uint32_t>(found.number(4, row)),
             .checksum = found.number(6, row),
-            .next_reminder = static_cast<std::int64_t>(found.number(8, row)),
+            .next_reminder = RowTime(static_cast<std::int64_t>(found.number(8, row))),
             .owner = found.number(0, row),
             .columns = {std::string(found.bytes(10, row)), std::string(found.bytes(11, row))}};
 }
@@ -44,9 +44,9 @@ ListResult keys_in(Pipeline::Rows const& rows)
     for (int i = 0; i < rows.count(); ++i) {
         found.keys.push_back({std::string(rows.bytes(0, i)), std::string(rows.bytes(1, i))});
         found.revisions.push_back(static_cast<std::uint32_t>(rows.number(2, i)));
-        found.times.push_back({static_cast<std::int64_t>(rows.number(3, i)),
-                               static_cast<std::int64_t>(rows.number(4, i))});
-        found.last_due = found.times.back().next_reminder;
+        found.times.push_back({RowTime(static_cast<std::int64_t>(rows.number(3, i))),
+                               RowTime(static_cast<std::int64_t>(rows.number(4, i)))});
+        found.last_due = found.times.back().next_reminder.millis();
     }
     return found;
 }
@@ -133,7 +133,7 @@ void Batch::queue_gathered()
         if (may_be_first_commit(*request)) {
             first_commits.push_back(request);
         }
-        if (write.purge_at != 0) {
+        if (write.purge_at.is_set()) {
             scheduling.push_back(request);
         }
         if (request->call == Call::edit) {
@@ -292,10 +292,10 @@ void Batch::queue_commits(Group const& commits)
         epochs.add(write.epoch);
         ids.add(write.write_id);
         revisions.add(write.revision);
-        times.add(static_cast<std::uint64_t>(write.stored_at));
+        times.add(static_cast<std::uint64_t>(write.stored_at.millis()));
         checksums.add(stored_checksum(write));
         bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
-        reminders.add(static_cast<std::uint64_t>(write.next_reminder));
+        reminders.add(static_cast<std::uint64_t>(write.next_reminder.millis()));
         indexed.add(json_or_null(columns_after(write).indexed));
         plain.add(json_or_null(columns_after(write).plain));
         one->commit_result = result_of(write, false);
@@ -325,14 +325,14 @@ void Batch::queue_alone(Request& request)
 {
     StoreWrite const& write = request.write;
     auto const [type, key] = keys_.of(request);
-    auto const reminder = static_cast<std::uint64_t>(write.next_reminder);
+    auto const reminder = static_cast<std::uint64_t>(write.next_reminder.millis());
     auto const take_keys = [&request](Rows const& found) { request.list_result = keys_in(found); };
     if (request.call == Call::commit) {
         queue(write.restores  ? "restore"
               : write.appends ? "append"
                               : "replace",
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
-               static_cast<std::uint64_t>(write.stored_at), stored_checksum(write),
+               static_cast<std::uint64_t>(write.stored_at.millis()), stored_checksum(write),
                write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
                json_or_null(columns_after(write).indexed),
                json_or_null(columns_after(write).plain)},

@@ -100,9 +100,9 @@ void Batch::queue_candidates(Request& request)
         for (int i = 0; i < rows.count(); ++i) {
             std::string const type(rows.bytes(0, i));
             request.purge->found.push_back({{type, std::string(rows.bytes(1, i))},
-                                            {static_cast<std::int64_t>(rows.number(3, i)),
+                                            {RowTime(static_cast<std::int64_t>(rows.number(3, i))),
                                              {type, std::string(rows.bytes(2, i))}},
-                                            static_cast<std::int64_t>(rows.number(4, i)),
+                                            RowTime(static_cast<std::int64_t>(rows.number(4, i))),
                                             rows.number(5, i),
                                             rows.number(6, i) != 0});
         }
@@ -112,8 +112,8 @@ void Batch::queue_candidates(Request& request)
     queue_text(tables_, "SELECT set_config('enable_sort', 'off', true)", {});
     queue_text(tables_, sql,
                {after.stored_key.type, after.stored_key.key,
-                static_cast<std::uint64_t>(after.purge_at), static_cast<std::uint64_t>(until),
-                std::uint64_t{limit}},
+                static_cast<std::uint64_t>(after.purge_at.millis()),
+                static_cast<std::uint64_t>(until.millis()), std::uint64_t{limit}},
                take);
     queue_text(tables_, "SELECT set_config('enable_sort', 'on', true)", {});
 }
@@ -161,11 +161,11 @@ void Batch::queue_edits_with(std::string_view sql, Group const& edits)
         etags.add(edit.row.etag);
         ids.add(edit.row.write_id);
         spares.add(std::uint64_t{must_test_lock(edit.only_if_owner_dead, edit.row.owner)});
-        due.add(static_cast<std::uint64_t>(edit.row.purge_at));
+        due.add(static_cast<std::uint64_t>(edit.row.purge_at.millis()));
         bytes.add(edit.kind == RowEdit::Kind::rewrite ? edit.row.bytes : Pipeline::Value(nullptr));
         checksums.add(stored_checksum_of_rewrite(edit.key, edit.row));
         revisions.add(edit.row.revision);
-        times.add(static_cast<std::uint64_t>(edit.row.stored_at));
+        times.add(static_cast<std::uint64_t>(edit.row.stored_at.millis()));
     }
     queue_text(tables_, sql,
                {rows.types, rows.keys, kinds, owners, epochs, etags, ids, spares, due, bytes,
@@ -205,7 +205,7 @@ void Batch::queue_purge_times(Group const& commits)
     KeyArrays const rows(keys_, commits);
     Pipeline::Array times, ids;
     for (Request const* const one : commits) {
-        times.add(static_cast<std::uint64_t>(one->write.purge_at));
+        times.add(static_cast<std::uint64_t>(one->write.purge_at.millis()));
         ids.add(one->write.write_id);
     }
     queue_text(tables_, R"(

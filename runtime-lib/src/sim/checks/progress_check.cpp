@@ -59,7 +59,7 @@ ProgressCheck::Grains ProgressCheck::overdue(std::map<StoreKey, StoreRow> const&
         }
         for (auto row = rows.lower_bound({std::string(type->name), {}});
              row != rows.end() && row->first.type == type->name; ++row) {
-            if (row->second.next_reminder != 0 && row->second.next_reminder <= now) {
+            if (row->second.next_reminder.is_set() && row->second.next_reminder <= RowTime(now)) {
                 found[row->first] =
                     std::string(shown_name(type->name)) + type->key_text(row->first.key);
             }

@@ -49,7 +49,7 @@ void StoreCheck::on_claim(ModelServer const& server, StoreClaim const& claim, No
 // The etag and the epoch start again.
 void StoreCheck::on_removal(StoreKey const& key, StoreRow const& row)
 {
-    if (!row.has_fields() && row.next_reminder != 0) {
+    if (!row.has_fields() && row.next_reminder.is_set()) {
         violated_("a row with pending work is deleted");
     }
     last_writes_.erase(key);

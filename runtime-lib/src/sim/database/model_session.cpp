@@ -236,7 +236,8 @@ void ModelSession::due_in_shard(std::size_t shard, std::int64_t from, std::int64
             });
             found.keys.resize(std::min(found.keys.size(), limit));
             auto const& all = model_.server_of(node_).rows.all();
-            found.last_due = found.keys.empty() ? 0 : all.at(found.keys.back()).next_reminder;
+            found.last_due =
+                found.keys.empty() ? 0 : all.at(found.keys.back()).next_reminder.millis();
             report(std::move(found));
         });
     });

@@ -113,7 +113,7 @@ private:
         if (StoredWorkflow const workflow = workflow_in(row); workflow.is_live()) {
             offer(fmt::format("step {} {}", key.type, workflow.step.name.view()));
         }
-        if (row.next_reminder == 0) {
+        if (!row.next_reminder.is_set()) {
             return;
         }
         StoredPosts const posts = posts_in(row);

@@ -151,7 +151,8 @@ private:
         }
         for (StoredGrain const& grain : grains_in(snapshot.rows)) {
             StoreRow const& row = grain.row_in(snapshot.rows);
-            if (grain.type != nullptr && (row.next_reminder != 0 || workflow_in(row).is_live())) {
+            if (grain.type != nullptr &&
+                (row.next_reminder.is_set() || workflow_in(row).is_live())) {
                 taken_over_.insert(grain.name);
                 activate_grain(host().find(*grain.type, grain.name.key));
             }
@@ -215,8 +216,8 @@ private:
     {
         std::int64_t next = due_ms;
         for (auto const& [key, row] : rows()) {
-            if (row.next_reminder > now_ms() && !has_on_run(StoredGrain(key))) {
-                next = std::min(next, row.next_reminder);
+            if (row.next_reminder.millis() > now_ms() && !has_on_run(StoredGrain(key))) {
+                next = std::min(next, row.next_reminder.millis());
             }
         }
         return next < due_ms && ++reminder_stops_ <= max_reminder_stops ? next : due_ms;

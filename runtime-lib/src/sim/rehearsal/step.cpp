@@ -68,6 +68,8 @@ struct StepWriter {
     {
         if constexpr (std::is_scalar_v<T>) {
             append_varint(bytes, static_cast<std::uint64_t>(value));
+        } else if constexpr (Is<T, RowTime>) {
+            write(value.millis());
         } else if constexpr (Is<T, std::string>) {
             append_counted(bytes, value);
         } else if constexpr (requires { value.size(); }) {
@@ -90,6 +92,8 @@ struct StepReader {
     {
         if constexpr (std::is_scalar_v<T>) {
             value = static_cast<T>(from.varint());
+        } else if constexpr (Is<T, RowTime>) {
+            value = RowTime(static_cast<std::int64_t>(from.varint()));
         } else if constexpr (Is<T, std::string>) {
             value = from.counted();
         } else if constexpr (requires { typename T::mapped_type; }) {

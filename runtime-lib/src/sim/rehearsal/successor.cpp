@@ -30,8 +30,8 @@ public:
     explicit SharedRows(Successor& node) : ForwardingStore(node.rows_.open(1)), node_(node)
     {
         for (auto const& [key, row] : node.rows()) {
-            if (row.next_reminder != 0) {
-                due_rows_.emplace(row.next_reminder, key);
+            if (row.next_reminder.is_set()) {
+                due_rows_.emplace(row.next_reminder.millis(), key);
             }
         }
     }
@@ -41,12 +41,12 @@ public:
     void commit(StoreWrite write, Committed done) override
     {
         StoreRow const& row = node_.rows()[write.key];
-        due_rows_.erase({row.next_reminder, write.key});
+        due_rows_.erase({row.next_reminder.millis(), write.key});
         store_->commit(write, [&](CommitResult result) {
             node_.world().after(commit_time, [done, result] { done(result); });
         });
-        if (row.next_reminder != 0) {
-            due_rows_.emplace(row.next_reminder, write.key);
+        if (row.next_reminder.is_set()) {
+            due_rows_.emplace(row.next_reminder.millis(), write.key);
         }
         node_.on_written(write.key);
     }

@@ -28,7 +28,7 @@ struct CountedStores final : janus::Stores {
         void commit(janus::StoreWrite write, Committed done) override
         {
             counts.appends += write.appends ? 1 : 0;
-            counts.purge_times += write.purge_at != 0 ? 1 : 0;
+            counts.purge_times += write.purge_at.is_set() ? 1 : 0;
             store_->commit(std::move(write), std::move(done));
         }
         void use_view(ViewRequest const& request, ViewUsed done) override

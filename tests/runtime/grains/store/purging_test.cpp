@@ -28,7 +28,7 @@ StoreStatus edit(janus::Store& store, RowEdit change)
 std::string candidates(janus::Store& store, std::int64_t until)
 {
     std::string found;
-    for (janus::detail::CandidateQuery query{{}, until, 1};;) {
+    for (janus::detail::CandidateQuery query{{}, janus::RowTime(until), 1};;) {
         auto const result = std::make_shared<std::promise<janus::detail::CandidatePage>>();
         store.features().purging->list_candidates(
             query, [result](auto listed) { result->set_value(listed); });
@@ -56,24 +56,24 @@ TEMPLATE_TEST_CASE("a store lists, trims and deletes rows for the purge", "[stor
     for (janus::StoreKey const& key : {erased, twin, living, due}) {
         janus::StoreWrite write = write_of(key, 0, load(*store, key).row.epoch, "state");
         write.erase = key.key == long_key;
-        write.purge_at = key == due ? 50 : 0;
+        write.purge_at = janus::RowTime(key == due ? 50 : 0);
         REQUIRE(commit(*store, write).status == StoreStatus::done);
     }
     janus::StoreRow const outdated = load(*store, due).row;
     janus::StoreWrite change = write_of(due, 1, 1, "more");
     change.appends = true;
-    change.purge_at = 70; // a write never postpones the time
+    change.purge_at = janus::RowTime(70); // a write never postpones the time
     REQUIRE(commit(*store, change).status == StoreStatus::done);
     CHECK(candidates(*store, 49) == "ee");
     CHECK(candidates(*store, 50) == "eed");
     CHECK(edit(*store, {RowEdit::Kind::remove, due, outdated}) == StoreStatus::conflict);
 
     janus::StoreRow row = load(*store, due).row;
-    row.purge_at = 90;
+    row.purge_at = janus::RowTime(90);
     CHECK(edit(*store, {RowEdit::Kind::postpone, due, row}) == StoreStatus::done);
     CHECK(candidates(*store, 89) == "ee");
     row.bytes = "less";
-    row.purge_at = 0;
+    row.purge_at = janus::RowTime(0);
     CHECK(edit(*store, {RowEdit::Kind::rewrite, due, row}) == StoreStatus::done);
     row = load(*store, due).row;
     CHECK((row.bytes == "less" && row.etag == 3 && row.stored_at == change.stored_at));

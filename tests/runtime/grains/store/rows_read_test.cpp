@@ -16,6 +16,7 @@ using namespace janus::detail;
 using janus::CommitResult;
 using janus::ListResult;
 using janus::LoadResult;
+using janus::RowTime;
 using janus::Store;
 using janus::StoreKey;
 using janus::StoreStatus;
@@ -141,8 +142,8 @@ public:
         auto const describe = [&](StoreWrite& write) {
             int const number = number_of(write.key);
             write.erase = number % 4 == 2;
-            write.next_reminder = write.erase ? 0 : first_reminder + number;
-            write.purge_at = number % 4 == 1 ? first_purge + number : 0;
+            write.next_reminder = RowTime(write.erase ? 0 : first_reminder + number);
+            write.purge_at = RowTime(number % 4 == 1 ? first_purge + number : 0);
             write.columns = columns_of(write.key, number);
         };
         write(keys, describe);
@@ -317,13 +318,15 @@ private:
         });
         each("replace", [&] { write(keys); });
         each_write("change a column", [](StoreWrite& w) { w.columns = columns_of(w.key, 0); });
-        each_write("remind", [](StoreWrite& w) { w.next_reminder = first_reminder + middle; });
+        each_write("remind",
+                   [](StoreWrite& w) { w.next_reminder = RowTime(first_reminder + middle); });
         each_write("append much", [](StoreWrite& w) {
             w.appends = true;
             w.bytes.resize(janus::large_value);
         });
         each_write("append little", [](StoreWrite& w) { w.appends = true; });
-        each_write("schedule a purge", [](StoreWrite& w) { w.purge_at = first_purge + middle; });
+        each_write("schedule a purge",
+                   [](StoreWrite& w) { w.purge_at = RowTime(first_purge + middle); });
         if (auto const* const timelines = store_->features().timelines;
             timelines != nullptr && timelines->can_lose_commits()) {
             each_write("write back", [](StoreWrite& w) { w.restores = true; });
@@ -409,11 +412,12 @@ private:
     void list_candidates()
     {
         StoreKey const key = new_keys(unfilled.type, 1)[0];
-        for (CandidateQuery const& query : {CandidateQuery{{}, INT64_MAX, page_size},
-                                            {{0, key}, INT64_MAX, page_size},
-                                            {{0, {"last", ""}}, first_purge - 1, page_size},
-                                            {{first_purge + middle, key}, INT64_MAX, page_size}}) {
-            step(fmt::format("list the candidates after {} {}", query.after.purge_at,
+        for (CandidateQuery const& query :
+             {CandidateQuery{{}, max_row_time, page_size},
+              {{RowTime(), key}, max_row_time, page_size},
+              {{RowTime(), {"last", ""}}, RowTime(first_purge - 1), page_size},
+              {{RowTime(first_purge + middle), key}, max_row_time, page_size}}) {
+            step(fmt::format("list the candidates after {} {}", query.after.purge_at.millis(),
                              query.after.stored_key.type),
                  spread(page_size), [&] {
                      require_done(wait_for(start<CandidatePage>([&](auto done) {

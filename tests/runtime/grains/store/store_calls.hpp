@@ -45,7 +45,7 @@ inline janus::StoreWrite write_of(janus::StoreKey key, std::uint64_t etag, std::
     write.expect_etag = etag;
     write.epoch = epoch;
     write.write_id = 77;
-    write.stored_at = 5;
+    write.stored_at = janus::RowTime(5);
     write.revision = 2;
     write.bytes = std::move(bytes);
     return write;

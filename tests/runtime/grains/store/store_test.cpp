@@ -45,7 +45,7 @@ TEMPLATE_TEST_CASE("a store keeps what was committed", "[store]", ALL_PROVIDERS)
     CHECK(loaded.row.bytes == "one");
     CHECK(loaded.row.etag == 1);
     CHECK(loaded.row.write_id == 77);
-    CHECK(loaded.row.stored_at == 5);
+    CHECK(loaded.row.stored_at.millis() == 5);
     CHECK(loaded.row.revision == 2);
     CHECK_FALSE(load(*store, {"m.Account", "other"}).row.has_state);
     CHECK_FALSE(load(*store, {"m.Other", key.key}).row.has_state);
@@ -243,7 +243,7 @@ TEMPLATE_TEST_CASE("rows are listed by their keys and by their reminders", "[sto
     for (StoreKey const& key : keys) {
         StoreWrite write = write_of(key, 0, load(*store, key).row.epoch, "");
         write.erase = key.key == "erased";
-        write.next_reminder = write.erase ? 0 : reminder -= 10;
+        write.next_reminder = janus::RowTime(write.erase ? 0 : reminder -= 10);
         commit(*store, write);
     }
     load(*store, {"t", "never stored"});
@@ -277,7 +277,7 @@ TEMPLATE_TEST_CASE("keys of any length are stored, and listed in their order", "
     std::ranges::sort(keys);
     for (std::size_t i = 0; i < keys.size(); ++i) {
         StoreWrite write = write_of(keys[i], 0, load(*store, keys[i]).row.epoch, std::to_string(i));
-        write.next_reminder = static_cast<std::int64_t>(i + 1);
+        write.next_reminder = janus::RowTime(static_cast<std::int64_t>(i + 1));
         REQUIRE(commit(*store, write).status == StoreStatus::done);
     }
     StoreKey from;

@@ -32,7 +32,7 @@ void write_row(Store& store, StoreKey const& key, std::int64_t due = 0)
     INFO(loaded.failure.text);
     REQUIRE(loaded.status == StoreStatus::done);
     janus::StoreWrite write = write_of(key, loaded.row.etag, loaded.row.epoch, "a");
-    write.next_reminder = write.purge_at = due;
+    write.next_reminder = write.purge_at = janus::RowTime(due);
     REQUIRE(commit(store, write).status == StoreStatus::done);
 }
 
@@ -211,7 +211,7 @@ TEST_CASE("SQLite moves a type that exposes fields away from the others", "[stor
     CHECK(store->features().diagnosis->types({}).size() == 3);
     std::promise<janus::detail::CandidatePage> candidates;
     store->features().purging->list_candidates(
-        {{}, 99, 9}, [&](auto page) { candidates.set_value(std::move(page)); });
+        {{}, janus::RowTime(99), 9}, [&](auto page) { candidates.set_value(std::move(page)); });
     CHECK(wait_for(candidates.get_future()).rows.size() == 4);
 
     person.run(("DROP TABLE " + janus::detail::table_name_of(sample_view::accounts.type)).c_str());

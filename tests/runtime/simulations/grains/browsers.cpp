@@ -75,7 +75,7 @@ bool Browsers::is_stored(Turn const& turn)
     Duration const wall = janus::nanoseconds(ledger_.clock.wall_nanoseconds());
     return may_be_reset(turn.grain) ||
            (row != rows.end() &&
-            row->second.stored_at >= (wall - (ledger_.now() - turn.time)).millis());
+            row->second.stored_at.millis() >= (wall - (ledger_.now() - turn.time)).millis());
 }
 
 std::size_t Browsers::any_node()

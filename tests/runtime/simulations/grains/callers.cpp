@@ -128,9 +128,10 @@ janus::Behaviour check_query(Ledger& ledger, Rows const& rows)
             {std::string(type_name_of(0)), *janus::detail::encode_key(std::tuple{row.key})});
         bool const has_expired =
             ledger.plan.expires(row.key) && stored != rows.end() && stored->second.has_fields() &&
-            stored->second.next_reminder - stored->second.stored_at >= expiry_time.millis() &&
-            start_ms > std::max(stored->second.next_reminder,
-                                stored->second.stored_at + expiry_time.millis() * 9 / 8);
+            stored->second.next_reminder >= stored->second.stored_at + expiry_time &&
+            janus::RowTime(start_ms) >
+                std::max(stored->second.next_reminder,
+                         stored->second.stored_at + janus::divide(expiry_time * 9, 8));
         ledger.expect(!has_expired, Rule::bookkeeping, "a query returns a grain that has expired",
                       fmt::format("grain {}", row.key));
     }

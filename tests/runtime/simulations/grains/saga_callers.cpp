@@ -175,7 +175,7 @@ std::string unfinished_sagas(Plan const& plan, Rows const& rows)
     for (std::int64_t key = 0; key < std::ssize(Saga::scripts); ++key) {
         auto const row = rows.find({"workload.Saga", *janus::detail::encode_key(std::tuple{key})});
         auto const step = stored_field_of<janus::String>(rows, "workload.Saga", key, "step");
-        if (row != rows.end() && (row->second.next_reminder != 0 || !step.is_empty() ||
+        if (row != rows.end() && (row->second.next_reminder.is_set() || !step.is_empty() ||
                                   (expires_sagas(plan) && row->second.has_fields()))) {
             names += fmt::format("saga {} at '{}'; ", key, step.view());
         }

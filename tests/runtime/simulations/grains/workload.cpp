@@ -431,7 +431,7 @@ private:
         Duration const soon =
             janus::nanoseconds(ledger_.clock.wall_nanoseconds()) + max_time_to_rest;
         return rows_where([&](std::int64_t, janus::StoreRow const& row) {
-            return row.next_reminder != 0 && row.next_reminder < soon.millis();
+            return row.next_reminder.is_set() && row.next_reminder.millis() < soon.millis();
         });
     }
 

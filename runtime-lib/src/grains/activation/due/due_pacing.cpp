@@ -59,7 +59,7 @@ Task<std::vector<StoreKey>> rows_still_due(Store& store, std::vector<StoreKey> r
         co_await waiting;
         LoadResult const& found = reads[i].result();
         if (found.status != StoreStatus::done ||
-            (found.row.next_reminder != 0 && found.row.next_reminder <= time)) {
+            (found.row.next_reminder.is_set() && found.row.next_reminder <= RowTime(time))) {
             due.push_back(std::move(rows[i]));
         }
     }

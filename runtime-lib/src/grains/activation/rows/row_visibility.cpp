@@ -28,7 +28,7 @@ bool has_work_or_damage(StoreRow& row)
 Task<RowVisibility> check_visibility(Store& store, GrainType const& type,
                                      std::vector<TimedRow> rows)
 {
-    std::int64_t const now = wall_milliseconds(current_cell());
+    RowTime const now(wall_milliseconds(current_cell()));
     RowVisibility result;
     std::vector<std::pair<std::size_t, Completion<LoadResult>>> reads;
     for (std::size_t i = 0; i < rows.size(); ++i) {

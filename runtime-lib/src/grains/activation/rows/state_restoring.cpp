@@ -101,7 +101,7 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
         throw_if_unreadable(type, reader.reason());
         return type.initial_state_varies;
     }
-    state.row.stored_at = Timestamp::from_milliseconds(row.stored_at);
+    state.row.stored_at = row.stored_at.timestamp();
     RowDecoder decoder(type, state.types, row);
     if (decoder.changes_layout()) {
         state.row.contents.require_snapshot();

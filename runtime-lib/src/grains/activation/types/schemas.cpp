@@ -100,7 +100,7 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
         write.checksum = checksum_of(json);
         write.key = {std::string(schema_type),
                      std::string(type) + ' ' + std::to_string(write.checksum)};
-        write.stored_at = now_milliseconds;
+        write.stored_at = RowTime(now_milliseconds);
         store.load(write.key, [&store, write](LoadResult found) mutable {
             if (found.status == StoreStatus::done &&
                 (found.row.bytes != write.bytes || found.row.checksum != write.checksum)) {

@@ -66,7 +66,7 @@ private:
     std::list<QueuedCall> calls_;
     std::list<QueuedCall> parked_; // these wait for their Attempt, and hold up no others
     Duration next_expiry_;         // a time of `GrainContext::now`
-    std::int64_t written_purge_at_ = 0;
+    RowTime written_purge_at_;
     Progress first_ = Progress::unexamined; // of the first call
     bool wants_call_ = false;
     bool has_just_run_ = false;
@@ -118,12 +118,12 @@ void CallQueue::add_to_commit(Commit& commit)
         return;
     }
     auto const* const field = state().hidden.find<ReplyState>();
-    std::int64_t const time = field != nullptr ? field->next_expiry() : 0;
-    if (time == 0) {
-        written_purge_at_ = 0; // the row may be erased
-    } else if (written_purge_at_ == 0 || time < written_purge_at_) {
+    RowTime const time(field != nullptr ? field->next_expiry() : 0);
+    if (!time.is_set()) {
+        written_purge_at_ = {}; // the row may be erased
+    } else if (!written_purge_at_.is_set() || time < written_purge_at_) {
         written_purge_at_ = time;
-        commit.row->purge_at = earliest_due_time(commit.row->purge_at, time);
+        commit.row->purge_at = commit.row->purge_at.or_earlier(time);
     }
 }
 
@@ -316,7 +316,7 @@ std::optional<Duration> CallQueue::on_end(IncarnationEnd const& end)
         bool const has_begun = std::exchange(first_, Progress::unexamined) == Progress::running;
         call.pending->fail(has_begun ? end.error : AskError{AskError::Restarting{}});
     }
-    written_purge_at_ = 0;
+    written_purge_at_ = {};
     return std::nullopt;
 }
 

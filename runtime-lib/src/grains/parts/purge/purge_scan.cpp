@@ -69,7 +69,7 @@ private:
     // Holds the times at which owners were first seen dead.
     using DeadOwners = std::map<std::uint64_t, Timestamp>;
     struct Round {
-        std::int64_t start = 0;    // milliseconds since 1970
+        RowTime start;
         std::int64_t finished = 0; // rows that were edited or are soon due
         std::int64_t skipped = 0;  // also counts a listing that has failed
         std::optional<Timestamp> next_due;
@@ -113,8 +113,9 @@ private:
     {
         previous_start_ = round_.start;
         dead_owners_ = std::exchange(round_, Round()).dead_owners;
-        std::int64_t const now = round_.start = context_.period.now().millis();
-        CandidateQuery query{{}, is_polled ? now : INT64_MAX, GrainThresholds::purge_page_size()};
+        RowTime const now = round_.start = RowTime(context_.period.now());
+        CandidateQuery query{
+            {}, is_polled ? now : max_row_time, GrainThresholds::purge_page_size()};
         while (!context_.host.is_stopping()) {
             auto listing = call_store<CandidatePage>(
                 [&](auto done) { purging_.list_candidates(query, done); });
@@ -122,7 +123,7 @@ private:
             round_.skipped += page.status == StoreStatus::done ? 0 : 1;
             for (; !page.rows.empty() && page.rows.back().position.purge_at > now;
                  page.rows.pop_back()) {
-                round_.next_due = Timestamp::from_milliseconds(page.rows.back().position.purge_at);
+                round_.next_due = page.rows.back().position.purge_at.timestamp();
             }
             Task<> purging = purge_page(page.rows);
             co_await purging;
@@ -201,7 +202,8 @@ private:
         PurgePeriod const& period = context_.period;
         std::int64_t const step =
             std::min(trim_interval(type, period), period.cleanup_interval()).millis();
-        return row.position.purge_at != 0 && round_.start / step != previous_start_ / step;
+        return row.position.purge_at.is_set() &&
+               round_.start.millis() / step != previous_start_.millis() / step;
     }
 
     // Each process purges its own rows. One member for each type purges those of dead processes.
@@ -228,14 +230,14 @@ private:
         Timestamp const since = dead_owners_.try_emplace(row.owner, now).first->second;
         round_.dead_owners[row.owner] = since;
         return now - since >= std::min(period, owner_reconnect_time) ||
-               (row.stored_at != 0 && row.stored_at <= (now - period).millis());
+               (row.stored_at.is_set() && row.stored_at <= RowTime(now - period));
     }
 
     PurgeContext context_;
     StorePurging& purging_;
     std::shared_ptr<std::atomic<bool>> const is_notified_ = std::make_shared<std::atomic<bool>>();
     Round round_;
-    std::int64_t previous_start_ = 0;
+    RowTime previous_start_;
     DeadOwners dead_owners_;         // of the previous round and of this one
     std::uint32_t quiet_rounds_ = 0; // since the store last reported a write
     std::uint32_t idle_rounds_ = 0;  // since a round last found a due row
@@ -261,7 +263,7 @@ bool try_start_purge_on_demand(GrainHost& host, Store& store)
     if (host.routes != nullptr || !purging.try_notify_once(start_once)) {
         return false;
     }
-    purging.list_candidates({{}, INT64_MAX, 1}, [start_once](CandidatePage const& page) {
+    purging.list_candidates({{}, max_row_time, 1}, [start_once](CandidatePage const& page) {
         if (!page.rows.empty()) {
             start_once();
         }

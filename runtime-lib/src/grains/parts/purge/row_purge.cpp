@@ -125,7 +125,7 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     }
     row_bytes_ = row->bytes.size();
     plan_ = {RowEdit::Kind::postpone, candidate_.key, *std::move(row)};
-    plan_.row.purge_at = now_ + period_ms_; // unless a rule below knows a better time
+    plan_.row.purge_at = now_ + period_; // unless a rule below knows a better time
     if (plan_.row.etag == 0) {
         bool const is_damaged = plan_.row.checksum != 0;
         plan_.kind = is_damaged ? RowEdit::Kind::postpone : RowEdit::Kind::remove;
@@ -141,10 +141,10 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
         // Bookkeeping does not postpone an expiry, and only remains are deleted.
         JANUS_ASSERT(times == std::pair(plan_.row.stored_at, plan_.row.next_reminder));
         JANUS_ASSERT(plan_.kind != RowEdit::Kind::remove ||
-                     (!plan_.row.has_fields() && plan_.row.next_reminder == 0));
+                     (!plan_.row.has_fields() && !plan_.row.next_reminder.is_set()));
     }
-    if (plan_.kind == RowEdit::Kind::postpone && plan_.row.purge_at != 0 &&
-        plan_.row.purge_at <= now_ + min_row_lifetime.millis()) {
+    if (plan_.kind == RowEdit::Kind::postpone && plan_.row.purge_at.is_set() &&
+        plan_.row.purge_at <= now_ + min_row_lifetime) {
         co_return Outcome::soon_due;
     }
     PolledTask<bool> applying = apply(std::move(plan_));
@@ -158,21 +158,21 @@ void RowPurge::plan_for_session()
 {
     StoreRow& row = plan_.row;
     if (!row.has_state) {
-        return remove_at(row.stored_at + period_ms_);
+        return remove_at(row.stored_at + period_);
     }
-    std::int64_t const wait_ms = std::max(period_ms_, min_orphaned_session_time.millis());
+    Duration const wait = std::max(period_, min_orphaned_session_time);
     if (row.owner == context_.store.owner()) {
-        row.purge_at = now_ + wait_ms;
+        row.purge_at = now_ + wait;
         return;
     }
     CopyLocation location = CopyLocation::in(row);
     if (location.orphaned_at == 0) {
-        location.orphaned_at = now_;
+        location.orphaned_at = now_.millis();
         plan_.kind = RowEdit::Kind::rewrite;
         row.bytes = encode(location).unwrap();
         row.checksum = checksum_of(row.bytes);
     }
-    remove_at(location.orphaned_at + wait_ms);
+    remove_at(RowTime(location.orphaned_at) + wait);
 }
 
 // A rewrite keeps `stored_at` and `next_reminder`, and so does not renew the grain's expiry.
@@ -191,10 +191,10 @@ PolledTask<> RowPurge::plan_for_grain()
     }
     StoredPosts posts = *std::move(loaded);
     remove_expired_replies(*replies);
-    bool const is_remains = !row.has_fields() && row.next_reminder == 0 &&
+    bool const is_remains = !row.has_fields() && !row.next_reminder.is_set() &&
                             posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
                             replies->is_empty();
-    bool const is_old = row.stored_at + period_ms_ <= now_;
+    bool const is_old = row.stored_at + period_ <= now_;
     cleanup_.prunes_marks = posts.has_outcomes();
     PolledTask<> settling = remove_settled_marks(posts, !(is_remains && is_old));
     co_await settling;
@@ -207,8 +207,7 @@ PolledTask<> RowPurge::plan_for_grain()
     if (!is_remains || (is_old && !posts.marks.is_empty())) {
         co_return;
     }
-    std::int64_t const time =
-        posts.marks.is_empty() ? deletion_time(posts) : row.stored_at + period_ms_;
+    RowTime const time = posts.marks.is_empty() ? deletion_time(posts) : row.stored_at + period_;
     if (time <= now_ && grain_.type->has_session) {
         // The row's write id decides whether the last change of the session was committed.
         auto reading = read({std::string(session_row_type), plan_.key.type + ' ' + grain_.key});
@@ -226,39 +225,37 @@ PolledTask<> RowPurge::plan_for_grain()
 
 void RowPurge::examine_again_soon()
 {
-    plan_.row.purge_at =
-        earliest_due_time(plan_.row.purge_at, now_ + context_.period.cleanup_interval().millis());
+    plan_.row.purge_at = plan_.row.purge_at.or_earlier(now_ + context_.period.cleanup_interval());
 }
 
 // Also schedules the next examination for the replies that are left.
 void RowPurge::remove_expired_replies(StoredReplies& replies)
 {
     std::vector<CallKey> expired;
-    std::int64_t next_expiry = INT64_MAX;
+    RowTime next_expiry = max_row_time;
     for (auto const& [key, reply] : replies.by_key) {
-        if (reply.expires_at.millis() <= now_) {
+        if (RowTime(reply.expires_at) <= now_) {
             expired.push_back(key);
         } else {
-            next_expiry = std::min(next_expiry, reply.expires_at.millis());
+            next_expiry = std::min(next_expiry, RowTime(reply.expires_at));
         }
     }
     for (CallKey const& key : expired) {
         replies.by_key.remove(key);
     }
-    bool const has_expired_tombstones =
-        replies.tombstones.try_expire(Timestamp::from_milliseconds(now_));
+    bool const has_expired_tombstones = replies.tombstones.try_expire(now_.timestamp());
     if (!replies.tombstones.is_empty()) {
-        next_expiry = std::min(next_expiry, replies.tombstones.expires_at.millis());
+        next_expiry = std::min(next_expiry, RowTime(replies.tombstones.expires_at));
     }
     if ((!expired.empty() || has_expired_tombstones) &&
         try_replace_replies(plan_.row.bytes, replies)) {
         plan_.kind = RowEdit::Kind::rewrite;
     }
     if (!replies.is_empty()) {
-        std::int64_t const pause_ms = trim_interval(*grain_.type, context_.period).millis();
-        plan_.row.purge_at = std::max(next_expiry, now_ + pause_ms);
+        Duration const pause = trim_interval(*grain_.type, context_.period);
+        plan_.row.purge_at = std::max(next_expiry, now_ + pause);
     } else if (plan_.row.has_fields()) {
-        plan_.row.purge_at = 0;
+        plan_.row.purge_at = {};
     }
 }
 
@@ -290,16 +287,17 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts, bool only_with_o
 }
 
 // Outside a cluster nothing is written back, so a row that never had a post protects nothing.
-std::int64_t RowPurge::deletion_time(StoredPosts const& posts) const
+RowTime RowPurge::deletion_time(StoredPosts const& posts) const
 {
     PostNumber const last_number = std::max(posts.clock, posts.floor);
     if (last_number == PostNumber::none && context_.host.routes == nullptr) {
-        return plan_.row.stored_at + min_row_lifetime.millis();
+        return plan_.row.stored_at + min_row_lifetime;
     }
-    return std::max(plan_.row.stored_at, time_that_passes(last_number).millis() + 1) + period_ms_;
+    return std::max(plan_.row.stored_at, RowTime(time_that_passes(last_number)) + milliseconds(1)) +
+           period_;
 }
 
-void RowPurge::remove_at(std::int64_t time)
+void RowPurge::remove_at(RowTime time)
 {
     plan_.row.purge_at = time;
     if (time <= now_) {

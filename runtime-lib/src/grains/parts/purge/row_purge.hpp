@@ -63,16 +63,16 @@ private:
     void remove_expired_replies(StoredReplies& replies);
     PolledTask<> remove_settled_marks(StoredPosts& posts, bool only_with_outcome);
     void examine_again_soon();
-    std::int64_t deletion_time(StoredPosts const& posts) const;
-    void remove_at(std::int64_t time);
+    RowTime deletion_time(StoredPosts const& posts) const;
+    void remove_at(RowTime time);
     PolledTask<std::optional<StoreRow>> read(StoreKey key);
     PolledTask<bool> apply(RowEdit change);
 
     PurgeContext const& context_;
     GrainOfRow const grain_;
     PurgeCandidate const candidate_;
-    std::int64_t const now_ = context_.period.now().millis();
-    std::int64_t const period_ms_ = context_.period.length().millis();
+    RowTime const now_{context_.period.now()};
+    Duration const period_ = context_.period.length();
     RowEdit plan_;
     GrainCleanup cleanup_;
     std::size_t row_bytes_ = 0;

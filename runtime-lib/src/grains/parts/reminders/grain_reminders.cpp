@@ -185,7 +185,7 @@ void RemindersPart::on_restore(StoreRow const& row)
     timer_.stored = {};
     reminders().note_stored();
     if (row.has_state && !reminders().is_empty()) {
-        startup_.begin(grain_, Timestamp::from_milliseconds(row.stored_at));
+        startup_.begin(grain_, row.stored_at.timestamp());
     }
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
     quarantined_.clear();

@@ -343,7 +343,7 @@ void WorkflowPart::set_timer()
 // Hibernation would keep the object, and workflows that wait or have ended come in millions.
 void WorkflowPart::leave_memory_if_quiet()
 {
-    std::int64_t const due = grain_.incarnation().state().due_time();
+    std::int64_t const due = grain_.incarnation().state().due_time().millis();
     if (attempt_ || grain_.type().has_transient_state ||
         (due != 0 && due - active_->instance.now() < min_wait_outside_memory.millis()) ||
         !is_unattached(*grain_.cell().cold_state) || !grain_.host().is_under_memory_pressure()) {
