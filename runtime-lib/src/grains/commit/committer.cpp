@@ -466,17 +466,17 @@ void Committer::complete_row_write(StoreWrite& write)
                          : std::max(grain_.type().revision, state_.newer_revision);
 }
 
-// Setting the time costs the store a statement. Once is enough, because the purge keeps examining
-// the row for as long as the grain is active.
+// Setting the time costs the store a statement. The purge postpones only a row without obsolete
+// data, so only the write that follows such a row needs to set the time.
 void Committer::schedule_cleanup(StoreWrite& write)
 {
     StoredState const& contents = state_.row.contents;
     if (!write.appends && !contents.is_small()) {
         state_.row.snapshot_at = grain_.now();
     }
-    if (!state_.row.is_cleanup_scheduled &&
-        (contents.has_written_change() || state_.hidden.any(&HiddenField::needs_cleanup))) {
-        state_.row.is_cleanup_scheduled = true;
+    bool const needs_cleanup = !write.erase && (contents.has_written_change() ||
+                                                state_.hidden.any(&HiddenField::needs_cleanup));
+    if (!std::exchange(state_.row.needs_cleanup, needs_cleanup) && needs_cleanup) {
         PurgePeriod const& period = grain_.runtime().get<PurgePeriod>();
         write.purge_at =
             write.purge_at.or_earlier(RowTime(period.now() + period.cleanup_interval()));

@@ -29,7 +29,7 @@ struct KnownRow {
     Option<Timestamp> stored_at;
     /// The `GrainContext::now` of the last snapshot of a large state, if it is known.
     std::optional<Duration> snapshot_at = {};
-    bool is_cleanup_scheduled = false; ///< A write has asked the purge to examine the row.
+    bool needs_cleanup = false; ///< This activation's last write has left obsolete data.
 };
 
 /// Says whether the state has values that are neither in the row nor the result of a change, and

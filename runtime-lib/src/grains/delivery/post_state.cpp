@@ -62,6 +62,7 @@ void PostState::note_written()
     written_clock_ = stored_.clock;
     is_in_row_ = !is_empty();
     is_changed_ = false;
+    has_stored_outcome_ = has_stored_outcome_ && stored_.has_outcomes();
 }
 
 void PostState::add(StoredPost post, Timestamp wall_time)

@@ -77,7 +77,7 @@ private:
     std::size_t dead_letter_bytes_ = 0;
     bool is_changed_ = false;
     bool is_in_row_ = false;
-    bool has_stored_outcome_ = false; // in this activation
+    bool has_stored_outcome_ = false; // since this activation began, and not pruned since
 };
 
 } // namespace janus::detail

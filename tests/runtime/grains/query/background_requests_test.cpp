@@ -28,7 +28,9 @@ struct CountedStores final : janus::Stores {
         void commit(janus::StoreWrite write, Committed done) override
         {
             counts.appends += write.appends ? 1 : 0;
-            counts.purge_times += write.purge_at.is_set() ? 1 : 0;
+            bool const begins_log = !counts.was_append.exchange(write.appends) && write.appends;
+            counts.logs += begins_log ? 1 : 0;
+            counts.wrong_purge_times += write.purge_at.is_set() != begins_log ? 1 : 0;
             store_->commit(std::move(write), std::move(done));
         }
         void use_view(ViewRequest const& request, ViewUsed done) override
@@ -66,7 +68,9 @@ struct CountedStores final : janus::Stores {
     }
 
     std::atomic<int> appends{0};
-    std::atomic<int> purge_times{0};
+    std::atomic<bool> was_append{false};
+    std::atomic<int> logs{0};
+    std::atomic<int> wrong_purge_times{0};
     std::atomic<int> other_schema_checks{0};
     std::atomic<int> failed_schema_checks{0};
     std::atomic<bool> is_failing{false}; // from the first search for backlogs on
@@ -82,7 +86,8 @@ janus::Options two_worker_options()
     return options;
 }
 
-TEST_CASE("a large state sets the time of its purge once, however often it is written", "[purge]")
+// The purge of another process may clear the time after any snapshot, unnoticed by the owner.
+TEST_CASE("a large state sets the time of its purge once for each change log", "[purge]")
 {
     CountedStores stores;
     janus::ActorSystem system(
@@ -92,8 +97,8 @@ TEST_CASE("a large state sets the time of its purge once, however often it is wr
         REQUIRE(system.run([=] { return players::tell_player<0>(2, score); }));
     }
     CHECK(stores.appends > 250);
-    CHECK(stores.appends < 299); // some later writes were snapshots
-    CHECK(stores.purge_times == 1);
+    CHECK(stores.logs > 1);
+    CHECK(stores.wrong_purge_times == 0);
 }
 
 TEST_CASE("a type whose backfill fails makes the others check their schemas once", "[query]")

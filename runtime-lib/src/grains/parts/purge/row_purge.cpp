@@ -135,9 +135,6 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
         auto const times = std::pair(plan_.row.stored_at, plan_.row.next_reminder);
         PolledTask<> planning = plan_for_grain();
         co_await planning;
-        if (grain_.is_active_on(context_.host)) {
-            examine_again_soon(); // an activation sets the time only once
-        }
         // Bookkeeping does not postpone an expiry, and only remains are deleted.
         JANUS_ASSERT(times == std::pair(plan_.row.stored_at, plan_.row.next_reminder));
         JANUS_ASSERT(plan_.kind != RowEdit::Kind::remove ||
@@ -199,7 +196,7 @@ PolledTask<> RowPurge::plan_for_grain()
     PolledTask<> settling = remove_settled_marks(posts, !(is_remains && is_old));
     co_await settling;
     if (posts.has_outcomes()) {
-        examine_again_soon();
+        row.purge_at = row.purge_at.or_earlier(now_ + context_.period.cleanup_interval());
     }
     if (plan_.kind == RowEdit::Kind::rewrite) {
         seal_folded_row(row);
@@ -221,11 +218,6 @@ PolledTask<> RowPurge::plan_for_grain()
     if (!posts.has_outcomes()) {
         remove_at(time);
     }
-}
-
-void RowPurge::examine_again_soon()
-{
-    plan_.row.purge_at = plan_.row.purge_at.or_earlier(now_ + context_.period.cleanup_interval());
 }
 
 // Also schedules the next examination for the replies that are left.

@@ -62,7 +62,6 @@ private:
     PolledTask<> plan_for_grain();
     void remove_expired_replies(StoredReplies& replies);
     PolledTask<> remove_settled_marks(StoredPosts& posts, bool only_with_outcome);
-    void examine_again_soon();
     RowTime deletion_time(StoredPosts const& posts) const;
     void remove_at(RowTime time);
     PolledTask<std::optional<StoreRow>> read(StoreKey key);
