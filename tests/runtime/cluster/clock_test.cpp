@@ -76,12 +76,18 @@ std::string violation_after_jump(Duration error, std::optional<PlantedBug> bug =
 
 // A machine and a server whose wall clocks can be set separately.
 struct Clocks final : janus::Clock {
-    std::int64_t boot_nanoseconds() noexcept override { return truth.boot_nanoseconds(); }
+    std::int64_t boot_nanoseconds() noexcept override
+    {
+        return truth.boot_nanoseconds() + monotonic_error.nanoseconds();
+    }
     std::int64_t wall_nanoseconds() noexcept override
     {
         return truth.wall_nanoseconds() + machine_error.nanoseconds();
     }
-    janus::detail::ClockReading reading() { return {{}, truth.wall_time() + server_error, {}}; }
+    janus::detail::ClockReading reading()
+    {
+        return {monotonic_error, truth.wall_time() + server_error, monotonic_error};
+    }
     // Returns the error of the node's time after a comparison.
     Duration error_with(Duration machine, Duration server)
     {
@@ -93,6 +99,7 @@ struct Clocks final : janus::Clock {
 
     janus::detail::ManualClock truth;
     Duration machine_error;
+    Duration monotonic_error;
     Duration server_error;
     virtual_world::KeptLog log;
     janus::detail::NodeClock node{*this, log};
@@ -140,6 +147,29 @@ TEST_CASE("a node follows only a jump that both clocks show", "[cluster][clock]"
         CHECK(clocks.error_with(error, error) == error);
         CHECK(clocks.error_with({}, {}) == Duration());
         CHECK(clocks.node.warning().empty());
+    }
+}
+
+TEST_CASE("a gap in the monotonic clock counts only once the server confirms it",
+          "[cluster][clock]")
+{
+    Duration const gap = days(400);
+    Duration const unnoticed = janus::detail::clock_tick_interval;
+    for (bool const has_time_passed : {false, true}) {
+        Clocks clocks;
+        auto const lead = [&] { return clocks.node.confirmed_time() - clocks.truth.wall_time(); };
+        clocks.node.begin_with(clocks.reading());
+        clocks.node.tick();
+        janus::detail::ClockReading const before_gap = clocks.reading();
+        clocks.monotonic_error = clocks.machine_error = gap;
+        CHECK(lead() == unnoticed);
+        clocks.node.compare(before_gap);
+        CHECK(clocks.error_with(gap, days(-1)) == gap); // the server confirms neither time
+        CHECK(lead() == unnoticed);
+        Duration const expected = has_time_passed ? gap : unnoticed;
+        CHECK(clocks.error_with(gap, has_time_passed ? gap : Duration()) == expected);
+        CHECK(lead() == expected);
+        CHECK(clocks.node.warning().empty() == has_time_passed);
     }
 }
 

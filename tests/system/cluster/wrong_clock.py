@@ -30,9 +30,10 @@ def set_clock(name, shift):
     Path("next.clock").replace(f"{name}.clock")
 
 
-def start(name, *options):
+def start(name, *options, **variables):
     set_clock(name, "+0")
     env = {**settable_clock(f"{name}.clock"), "JANUS_NODE": name if options else None}
+    env.update(variables)
     return Node(name, PROGRAM, *options, env=env, reads_input=True)
 
 
@@ -105,9 +106,21 @@ def jumps_with_postgresql():
     expect_output("where this command runs", *DOCTOR, code=1, env=shifted_clock("+1h"))
 
 
+def jump_of_monotonic_clock():
+    """Both clocks of the machine jump, as they do when a virtual machine resumes wrongly."""
+    node = start("resumed", FAKETIME_DONT_FAKE_MONOTONIC=0)
+    items = add(node, "before")
+    set_clock("resumed", "+400d")
+    expect_equal((add(node, "before"), add(node, "during")), (items, items + 1))
+    node.await_log("400 days ahead of the database server's clock. Correct the machine's clock")
+    expect_equal((add(node, "before"), add(node, "after")), (items, items + 2))
+    node.crash()
+
+
 jumps_with_sqlite()
 set_clock("server", "+0")
 variables = [f"{name}={value}" for name, value in settable_clock("server.clock").items()]
 configure(store=Server().create().start(variables).url())
 wrong_clock_at_start()
 jumps_with_postgresql()
+jump_of_monotonic_clock()

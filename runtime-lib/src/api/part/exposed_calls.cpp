@@ -97,7 +97,7 @@ std::optional<RecalledOutcome> PendingExposedCall::recall(Envelope* message) con
     }
     Option<StoredReply> const known = stored->replies().get(own_key());
     bool const has_expired =
-        known.is_some() && known->expires_at.millis() <= wall_time(grain_).millis();
+        known.is_some() && known->expires_at.millis() <= wall_milliseconds(grain_.cell());
     return has_expired ? std::nullopt : recall_outcome(grain_, *stored, terms(), message);
 }
 

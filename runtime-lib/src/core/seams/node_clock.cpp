@@ -105,6 +105,44 @@ std::int64_t NodeClock::wall_nanoseconds() noexcept
     return wall;
 }
 
+// The loads are in the opposite order of the stores, so a race yields no later time.
+Timestamp NodeClock::confirmed_time() noexcept
+{
+    if (last_tick_ == never_ticked) {
+        return wall_time();
+    }
+    std::int64_t const since_boot = boot_nanoseconds();
+    if (clock_difference(since_boot, last_tick_) > max_clock_difference) {
+        tick();
+    }
+    std::int64_t const gaps = gaps_;
+    return Timestamp::from_microseconds((boot_time_ + since_boot - gaps) / 1'000);
+}
+
+// A gap is a pause of the process or a jump of the monotonic clock, which look the same from here.
+void NodeClock::tick() noexcept
+{
+    LockGuard const guard(lock_);
+    std::int64_t const present = boot_nanoseconds();
+    if (last_tick_ != never_ticked &&
+        clock_difference(present, last_tick_) > max_clock_difference) {
+        gaps_ += present - last_tick_ - clock_tick_interval.nanoseconds();
+    }
+    last_tick_ = present;
+}
+
+// The caller holds the lock.
+void NodeClock::settle_gaps(ClockReading const& reading)
+{
+    std::int64_t const without_gaps = boot_time_ - gaps_;
+    Duration const error_with = size_of_difference(lead_over(reading, boot_time_));
+    Duration const error_without = size_of_difference(lead_over(reading, without_gaps));
+    if (std::min(error_with, error_without) <= max_clock_difference) {
+        boot_time_ = error_without < error_with ? without_gaps : boot_time_.load();
+        gaps_ = 0;
+    }
+}
+
 bool NodeClock::is_real() const
 {
     return dynamic_cast<RealClock const*>(&machine_) != nullptr;
@@ -147,10 +185,17 @@ void NodeClock::begin_with(ClockReading first)
 
 void NodeClock::compare(ClockReading reading)
 {
-    if (reading.replied_at - reading.asked_at > max_reading_time) {
-        return;
+    if (last_tick_ != never_ticked) {
+        tick();
     }
     LockGuard const guard(lock_);
+    // The second condition rejects a reading from before a gap.
+    if (Duration const time = reading.replied_at - reading.asked_at;
+        time < Duration() || time > max_reading_time ||
+        last_tick_ > (reading.asked_at + max_clock_difference).nanoseconds()) {
+        return;
+    }
+    settle_gaps(reading);
     std::int64_t const present = wall_nanoseconds_at_boot(machine_);
     Duration const jump = clock_difference(present, boot_time_);
     difference_ = lead_over(reading, present);
@@ -161,6 +206,7 @@ void NodeClock::compare(ClockReading reading)
     bool const is_large = size_of_difference(jump) > min_reported_difference;
     if (is_confirmed) {
         boot_time_ = present;
+        gaps_ = 0;
         if (is_large) {
             log_.write(LogLevel::warning,
                        jump_text_of(jump, ", and the database server's clock confirms that"));

@@ -17,6 +17,9 @@ namespace janus::detail {
 /// Two clocks that differ by more than this cannot both be right.
 inline constexpr Duration max_clock_difference = seconds(10);
 
+/// How often a node with a server must call `NodeClock::tick`.
+inline constexpr Duration clock_tick_interval = seconds(3);
+
 /// A time that the server's clock has shown between two instants of the monotonic clock.
 struct ClockReading {
     Duration asked_at;
@@ -33,6 +36,12 @@ public:
     std::int64_t coarse_nanoseconds() noexcept override { return machine_.coarse_nanoseconds(); }
     std::int64_t coarse_error() const noexcept override { return machine_.coarse_error(); }
     std::int64_t wall_nanoseconds() noexcept override;
+
+    /// Returns the time by which stored times become due. It is the wall time, except after a gap
+    /// in the monotonic clock, which counts only once the server's clock has confirmed it.
+    Timestamp confirmed_time() noexcept;
+    /// Shows that the monotonic clock has not jumped. No gap is noticed before the first call.
+    void tick() noexcept;
 
     /// Returns false if a test has replaced the machine's clock, which no database then shares.
     bool is_real() const;
@@ -55,13 +64,18 @@ public:
 private:
     enum class Mode : std::uint8_t { follows, logs_jumps, steady };
 
+    static constexpr std::int64_t never_ticked = INT64_MIN;
+
     void log_jump() noexcept;
+    void settle_gaps(ClockReading const& reading);
     void report(Duration difference, bool has_machine_jumped);
 
     Clock& machine_;
     Log& log_;
     std::atomic<Mode> mode_{Mode::follows};
-    std::atomic<std::int64_t> boot_time_{0}; // see `wall_nanoseconds_at_boot`
+    std::atomic<std::int64_t> boot_time_{0};            // see `wall_nanoseconds_at_boot`
+    std::atomic<std::int64_t> last_tick_{never_ticked}; // in nanoseconds of the monotonic clock
+    std::atomic<std::int64_t> gaps_{0}; // the nanoseconds that the server has yet to confirm
     Lock lock_;
     Duration difference_;
     Duration reported_difference_;

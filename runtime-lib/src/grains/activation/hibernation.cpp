@@ -20,7 +20,7 @@ bool has_work_in_progress(HiddenField const& field)
 // The state must have pending work.
 Duration time_until_work(GrainContext const& grain, GrainState const& state)
 {
-    return milliseconds(std::min(state.due_time().millis() - wall_milliseconds(grain.cell()),
+    return milliseconds(std::min(milliseconds_until(grain.cell(), state.due_time().millis()),
                                  max_timer_delay.millis()));
 }
 

@@ -104,7 +104,7 @@ void Expiry::note_use(GrainSession* session)
 {
     JANUS_ASSERT(is_enabled_);
     is_upkeep_ = false;
-    if (is_stored() && expiry_time(grain_, now()) > deadline()) {
+    if (is_stored() && expiry_time(grain_, RowTime(wall_time(grain_))) > deadline()) {
         state_.require_write();
     }
     // Only a row has an expiry time, so a grain whose state is all in its session needs one too.

@@ -49,7 +49,15 @@ Timestamp wall_time(GrainContext const& grain)
 
 std::int64_t wall_milliseconds(Cell const& cell)
 {
-    return cell.runtime->clock().wall_nanoseconds() / 1'000'000;
+    return cell.runtime->clock().confirmed_time().millis();
+}
+
+// The confirmation of a gap wakes no timer, so a time within the gap is polled.
+std::int64_t milliseconds_until(Cell const& cell, std::int64_t due_time)
+{
+    std::int64_t const if_confirmed = due_time - cell.runtime->clock().wall_time().millis();
+    return std::max(if_confirmed,
+                    std::min(due_time - wall_milliseconds(cell), seconds(1).millis()));
 }
 
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error)

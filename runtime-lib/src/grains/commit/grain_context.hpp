@@ -66,8 +66,10 @@ inline StoreKey row_of(GrainContext const& grain)
 
 /// Returns the wall time of the node.
 Timestamp wall_time(GrainContext const& grain);
-/// Returns the same time in milliseconds, as rows hold it.
+/// Returns `NodeClock::confirmed_time` in milliseconds. Use it to decide what is due or expired.
 std::int64_t wall_milliseconds(Cell const& cell);
+/// Returns how long a timer must wait for a stored due time. The result is negative if it is past.
+std::int64_t milliseconds_until(Cell const& cell, std::int64_t due_time);
 
 /// Logs that a one-way message, such as `AccountMsg.Deposit`, has had no effect because of `error`.
 void log_dead_letter(GrainContext const& grain, std::string const& message, AskError const& error);

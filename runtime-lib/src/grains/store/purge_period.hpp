@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <atomic>
 
-#include <janus/seams.hpp>
 #include <janus/values/time_values.hpp>
+
+#include "seams/node_clock.hpp"
 
 namespace janus::detail {
 
@@ -19,16 +20,19 @@ public:
     /// The shortest period that can be configured.
     static constexpr Duration minimum = seconds(1);
 
-    PurgePeriod(Clock& clock, Duration configured)
+    PurgePeriod(NodeClock& clock, Duration configured)
         : clock_(clock), configured_(std::clamp(configured, minimum, max_timer_delay))
     {}
 
-    Timestamp now() const { return clock_.wall_time(); }
+    Timestamp now() const { return clock_.confirmed_time(); }
     /// Returns the period that applies to this node's store.
     Duration length() const { return has_standby_ ? length_with_standby() : configured_; }
     Duration length_with_standby() const { return std::max(configured_, min_with_standby); }
     /// Returns a time that no logical clock in a deleted row had passed.
-    Timestamp horizon() const { return now() - milliseconds(configured_.millis() / 2); }
+    Timestamp horizon() const
+    {
+        return clock_.wall_time() - milliseconds(configured_.millis() / 2);
+    }
     /// Returns how long a row keeps obsolete data before the purge examines it. The rest of the
     /// period allows for the pauses of the scan, and for a second attempt at an active grain.
     Duration cleanup_interval() const { return milliseconds(configured_.millis() / 4); }
@@ -41,7 +45,7 @@ private:
     // a deleted row. Half of the period is reserved for the differences between clocks.
     static constexpr Duration min_with_standby = minutes(10);
 
-    Clock& clock_;
+    NodeClock& clock_;
     Duration const configured_;
     std::atomic<bool> has_standby_{false};
 };

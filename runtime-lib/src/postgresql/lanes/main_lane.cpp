@@ -79,6 +79,9 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
 
 MainLane::~MainLane()
 {
+    if (ticker_) {
+        ticker_->stop();
+    }
     try {
         if (session_.is_usable()) {
             session_.server().queue("SELECT pg_advisory_unlock_all()");
@@ -93,6 +96,12 @@ void MainLane::watch_clock(NodeClock& clock)
     if (clock.is_real()) {
         clock.begin_with(clock_at_start_);
         server_->watch.report_time_to(clock);
+        auto const tick = [this, &clock] {
+            clock.tick();
+            ticker_->set((time_since_boot() + clock_tick_interval).millis());
+        };
+        ticker_.emplace([] { return time_since_boot().nanoseconds(); }, tick);
+        tick();
     }
 }
 

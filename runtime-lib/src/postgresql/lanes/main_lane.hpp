@@ -46,6 +46,7 @@ private:
     std::atomic<bool> is_pooled_{false};
     bool has_citus_ = false;
     PrimaryProof proof_;
+    std::optional<AlarmThread> ticker_; // the lane's own thread blocks during an outage
 };
 
 } // namespace janus::detail

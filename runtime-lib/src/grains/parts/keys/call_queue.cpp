@@ -53,7 +53,10 @@ private:
     GrainState& state() const { return grain_.incarnation().state(); }
     ReplyState& replies() const { return state().ensure_field<ReplyState>(); }
     bool stores_each_turn() const { return grain_.type().persist == Persist::turn; }
-    Timestamp wall_now() const { return Timestamp::from_milliseconds(wall_time(grain_).millis()); }
+    Timestamp wall_now() const
+    {
+        return Timestamp::from_milliseconds(wall_milliseconds(grain_.cell()));
+    }
     static Behaviour no_turn() { co_return; }
     void expire_replies();
     void take_from_mailbox();
@@ -337,7 +340,7 @@ std::optional<RecalledOutcome> recall_outcome(GrainContext const& grain, ReplySt
 {
     Option<StoredReply> const known = stored.replies().get(*call.key);
     if (known.is_none()) {
-        auto const now = Timestamp::from_milliseconds(wall_time(grain).millis());
+        auto const now = Timestamp::from_milliseconds(wall_milliseconds(grain.cell()));
         CallHistory const history = stored.history_of(*call.key, call.sequence, call.age, now);
         if (history == CallHistory::is_new || grain.runtime().should_inject(call.ignores_key)) {
             return std::nullopt;

@@ -99,7 +99,7 @@ void ReminderTimer::wake_at(std::int64_t time)
     }
     disarm(timer_);
     std::int64_t const left =
-        std::clamp<std::int64_t>(time - wall_milliseconds(cell_), 1, max_timer_delay.millis());
+        std::clamp<std::int64_t>(milliseconds_until(cell_, time), 1, max_timer_delay.millis());
     timer_.start(cell_, milliseconds(now_milliseconds(cell_) + left),
                  ResumeTimer::Purpose::due_work_in_cell);
 }
@@ -126,7 +126,7 @@ std::optional<Duration> ReminderTimer::time_until_first(Reminders const& reminde
         return std::nullopt;
     }
     return milliseconds(
-        std::min(first->first - wall_milliseconds(cell_), max_timer_delay.millis()));
+        std::min(milliseconds_until(cell_, first->first), max_timer_delay.millis()));
 }
 
 bool ReminderTimer::is_backing_off() const

@@ -42,7 +42,7 @@ public:
     /// Returns the stored due time of a wait that ends at `end`, or at once if that has passed.
     std::int64_t due_time_for(Timestamp end) const
     {
-        return end <= exact_now() ? now() : millis_rounded_up(end);
+        return end <= exact_now() ? exact_now().millis() : millis_rounded_up(end);
     }
     bool is_due() const;
     bool has_full_outbox() const;

@@ -335,8 +335,8 @@ void WorkflowPart::set_timer()
     } else if (!timer || active_->timer_due_at != due ||
                (timer->has_ended() && !grain_.host().is_stopping())) {
         active_->timer_due_at = due;
-        timer.emplace(grain_.cell(),
-                      bounded_time(std::max<std::int64_t>(due - active_->instance.now(), 1)));
+        timer.emplace(grain_.cell(), bounded_time(std::max<std::int64_t>(
+                                         milliseconds_until(grain_.cell(), due), 1)));
     }
 }
 
