@@ -27,8 +27,7 @@ RowPurging::RowPurging(StoreFile& file, RowTables& tables)
           file.connection(),
           "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
-      drop_key_(file.connection(), "DELETE FROM stored_keys WHERE type = ?1 AND key = ?2"),
-      drop_last_write_(file.connection(), "DELETE FROM progress WHERE type = ?1 AND value = ?2")
+      drop_key_(file.connection(), "DELETE FROM stored_keys WHERE type = ?1 AND key = ?2")
 {}
 
 std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
@@ -106,7 +105,6 @@ CommitResult RowPurging::edit(RowEdit const& change)
     }
     if (change.kind == RowEdit::Kind::remove && change.row.etag != 0) {
         for_row(drop_key_, change.key).run();
-        for_row(drop_last_write_, change.key).run();
     }
     return {StoreStatus::done};
 }

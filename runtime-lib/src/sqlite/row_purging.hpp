@@ -24,7 +24,6 @@ private:
     SqliteStatement remove_claim_;
     SqliteStatement drop_pieces_;
     SqliteStatement drop_key_;
-    SqliteStatement drop_last_write_;
 };
 
 } // namespace janus::detail

@@ -197,20 +197,22 @@ void SqliteStore::begin(Requests requests)
     changes_at_begin_ = file_.connection().total_changes();
 }
 
-// A later edit of the purge may delete the row again, so a type with such an edit is left out.
 void SqliteStore::note_last_writes(Requests requests)
 {
     std::vector<std::string_view> types;
     for (auto request = requests.rbegin(); request != requests.rend(); ++request) {
-        if (!request->committed || request->commit_result.status != StoreStatus::done) {
+        RowEdit const* const edit = request->call == Call::edit ? &request->purge->edit : nullptr;
+        std::string_view const type = request->write.key.type;
+        if (!request->committed || request->commit_result.status != StoreStatus::done ||
+            (edit != nullptr && edit->kind == RowEdit::Kind::postpone) ||
+            std::ranges::find(types, type) != types.end()) {
             continue;
         }
-        std::string_view const type = request->write.key.type;
-        if (std::ranges::find(types, type) == types.end()) {
-            types.push_back(type);
-            if (request->call == Call::commit) {
-                file_.progress().note_last_write(request->write);
-            }
+        types.push_back(type);
+        if (edit != nullptr) {
+            file_.progress().note_last_edit(type);
+        } else {
+            file_.progress().note_last_write(request->write);
         }
     }
 }

@@ -74,7 +74,7 @@ void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMar
 void StoreProgress::create_table(SqliteConnection& connection)
 {
     connection.run("CREATE TABLE progress (id INTEGER PRIMARY KEY, value BLOB NOT NULL,"
-                   " type TEXT, etag INTEGER, write_id INTEGER)");
+                   " type TEXT, checksum INTEGER, write_id INTEGER)");
     auto const store_id = static_cast<std::uint64_t>(connection.number("SELECT random()"));
     std::string const record = encode({{store_id, 0}});
     SqliteStatement(connection, "INSERT INTO progress (id, value) VALUES (1, ?)")
@@ -224,8 +224,8 @@ bool StoreProgress::is_file_older_than_log(Record const& record)
 std::string StoreProgress::find_stale_table()
 {
     tables_.refresh();
-    SqliteStatement last(connection_,
-                         "SELECT type, value, etag, write_id FROM progress WHERE id NOT IN (1, 2)");
+    SqliteStatement last(
+        connection_, "SELECT type, value, checksum, write_id FROM progress WHERE id NOT IN (1, 2)");
     while (last.step()) {
         if (!has_write({last.bytes(0), last.bytes(1)}, last.number(2), last.number(3))) {
             return fmt::format("it lacks the last write of {}, because rows were deleted or "
@@ -237,16 +237,22 @@ std::string StoreProgress::find_stale_table()
 }
 
 // Damage to this one row or to its page must fail only the requests that need it. The scan finds
-// the row if its key, its etag or the index is damaged.
-bool StoreProgress::has_write(StoreKey const& key, std::int64_t etag, std::int64_t write_id)
+// the row if its key or the index is damaged.
+bool StoreProgress::has_write(StoreKey const& key, std::int64_t checksum, std::int64_t write_id)
 try {
-    constexpr char const* sql = "SELECT 1 FROM grains WHERE type = ?1 AND key = ?2 AND etag >= ?3"
-                                " UNION ALL SELECT 1 FROM grains NOT INDEXED WHERE write_id = ?4";
-    SqliteStatement& find = tables_.statement(key.type, sql);
-    find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).bind(3, etag).bind(4, write_id);
+    constexpr char const* sql = R"(
+        SELECT 1 FROM grains WHERE type = ?1 AND key = ?2 AND ?3 IN (checksum, last_edit)
+        UNION ALL SELECT 1 FROM grains NOT INDEXED WHERE ?4 IN (write_id, last_edit))";
+    bool const has_no_rows = checksum == 0 && write_id == 0; // the purge has deleted the last one
+    SqliteStatement& find =
+        tables_.statement(key.type, has_no_rows ? "SELECT 1 FROM grains WHERE type = ?1" : sql);
+    find.bind(1, std::string_view(key.type));
+    if (!has_no_rows) {
+        find.bind_blob(2, key.key).bind(3, checksum).bind(4, write_id);
+    }
     bool const is_found = find.step();
     find.reset();
-    return is_found;
+    return is_found != has_no_rows;
 } catch (SqliteError const& error) {
     tables_.reset();
     if (error.code() != SQLITE_CORRUPT) {
@@ -255,11 +261,36 @@ try {
     return true;
 }
 
+void StoreProgress::note_row(StoreKey const& key, std::uint64_t checksum, std::uint64_t write_id)
+{
+    note_.bind(1, checksum_of(key.type)).bind_blob(2, key.key);
+    note_.bind(3, std::string_view(key.type)).bind(4, checksum).bind(5, write_id).run();
+}
+
 void StoreProgress::note_last_write(StoreWrite const& write)
 {
-    note_.bind(1, checksum_of(write.key.type)).bind_blob(2, write.key.key);
-    note_.bind(3, std::string_view(write.key.type)).bind(4, write.expect_etag + 1);
-    note_.bind(5, write.write_id).run();
+    note_row(write.key, stored_checksum(write), write.write_id);
+}
+
+// A deleted row can prove nothing, so any remaining row gets a random number that no copy has.
+void StoreProgress::note_last_edit(std::string_view type)
+try {
+    tables_.refresh();
+    SqliteStatement& any =
+        tables_.statement(type, "SELECT key, random() FROM grains WHERE type = ? LIMIT 1");
+    bool const has_rows = any.bind(1, type).step();
+    StoreKey const key{std::string(type), has_rows ? any.bytes(0) : std::string()};
+    auto const number = static_cast<std::uint64_t>(has_rows ? any.number(1) : 0);
+    any.reset();
+    if (has_rows) {
+        SqliteStatement& set = tables_.statement(
+            type, "UPDATE grains SET last_edit = ?3 WHERE type = ?1 AND key = ?2");
+        set.bind(1, type).bind_blob(2, key.key).bind(3, number).run();
+    }
+    note_row(key, number, number);
+} catch (SqliteError const&) {
+    tables_.reset();
+    throw;
 }
 
 // SQLite syncs the file after a checkpoint that has copied the whole log.

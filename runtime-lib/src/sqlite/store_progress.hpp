@@ -48,6 +48,8 @@ public:
 
     /// Records that the table of the write's type has this write. The last call for a type counts.
     void note_last_write(StoreWrite const& write);
+    /// Works like `note_last_write` for an edit of the purge, which may have deleted its row.
+    void note_last_edit(std::string_view type);
     /// Counts the open transaction, just before its commit. The file must be in WAL mode.
     void advance();
     /// Call it after the commit that follows `advance`. Returns the mark of that transaction.
@@ -69,7 +71,8 @@ private:
     unsigned data_version() const;
     bool is_file_older_than_log(Record const& record);
     std::string find_stale_table();
-    bool has_write(StoreKey const& key, std::int64_t etag, std::int64_t write_id);
+    bool has_write(StoreKey const& key, std::int64_t checksum, std::int64_t write_id);
+    void note_row(StoreKey const& key, std::uint64_t checksum, std::uint64_t write_id);
 
     SqliteConnection& connection_;
     RowTables tables_;
