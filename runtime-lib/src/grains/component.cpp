@@ -103,6 +103,7 @@ private:
         host_->state_observer = node_.seams().state_observer;
         runtime.slots.emplace<PurgePeriod>(runtime.clock(), node_.options().purge_after);
         host_->on_store_opened = [this](Store& store) {
+            node_.runtime().get<PurgePeriod>().use_store(store.features().purging);
             schedule_purge(store);
             scan_for_other_versions(store);
         };

@@ -105,6 +105,7 @@ CommitResult RowPurging::edit(RowEdit const& change)
     }
     if (change.kind == RowEdit::Kind::remove && change.row.etag != 0) {
         for_row(drop_key_, change.key).run();
+        file_.progress().note_deleted(change.logical_time);
     }
     return {StoreStatus::done};
 }

@@ -32,6 +32,7 @@ public:
     void read_from_snapshot() override { wants_snapshot_ = true; }
     void exit_when_replaced(Log& log) override;
     void watch_clock(NodeClock& clock) override;
+    Timestamp deleted_logical_time() const override { return file_.deleted_logical_time(); }
     std::unique_ptr<MemberTable> open_members() override;
 
 private:

@@ -44,6 +44,11 @@ public:
     std::int64_t process_id(std::int64_t number);
     // Only a file that is not read-only has a `StoreProgress`.
     StoreProgress& progress() { return progress_.value(); }
+    // Any thread may call it.
+    Timestamp deleted_logical_time() const
+    {
+        return progress_ ? progress_->deleted_logical_time() : Timestamp();
+    }
     // Calls `StoreProgress::find_new_loss`.
     std::string find_new_loss(bool writes)
     {

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t number_bytes = 8;
 constexpr std::size_t mark_bytes = 3 * number_bytes;
-constexpr std::size_t record_bytes = 5 * number_bytes;
+constexpr std::size_t record_bytes = 6 * number_bytes;
 // Each process has a slot of its own as a rule, so that a slow one overwrites no later mark.
 constexpr std::size_t mark_slots = 16;
 
@@ -97,14 +97,17 @@ std::optional<StoreProgress::Record> StoreProgress::decode(std::string_view byte
     if (bytes.size() != record_bytes || !has_checksum(bytes)) {
         return std::nullopt;
     }
-    return Record{
-        {number_at(bytes, 0), number_at(bytes, 1)}, number_at(bytes, 2), number_at(bytes, 3)};
+    return Record{{number_at(bytes, 0), number_at(bytes, 1)},
+                  number_at(bytes, 2),
+                  number_at(bytes, 3),
+                  Timestamp::from_microseconds(static_cast<std::int64_t>(number_at(bytes, 4)))};
 }
 
 std::string StoreProgress::encode(Record const& record)
 {
-    return with_checksum(
-        {record.mark.store_id, record.mark.transactions, record.checkpointed, record.page});
+    return with_checksum({record.mark.store_id, record.mark.transactions, record.checkpointed,
+                          record.page,
+                          static_cast<std::uint64_t>(record.deleted_logical_time.micros())});
 }
 
 std::optional<StoreProgress::Record> StoreProgress::read()
@@ -112,7 +115,14 @@ std::optional<StoreProgress::Record> StoreProgress::read()
     read_.reset(); // an earlier step may have failed
     std::string const bytes = read_.step() ? read_.bytes(0) : std::string();
     read_.reset();
-    return decode(bytes);
+    std::optional<Record> const record = decode(bytes);
+    note_deleted(record ? record->deleted_logical_time : Timestamp());
+    return record;
+}
+
+void StoreProgress::note_deleted(Timestamp logical_time)
+{
+    deleted_logical_time_ = std::max(deleted_logical_time_.load(), logical_time);
 }
 
 std::string StoreProgress::read_history()
@@ -312,6 +322,7 @@ void StoreProgress::advance()
         write_history_.bind_blob(1, history).run();
     }
     ++record->mark.transactions;
+    record->deleted_logical_time = deleted_logical_time_;
     std::string const bytes = encode(*record);
     write_.bind_blob(1, bytes).run();
     pending_ = record->mark;

@@ -3,6 +3,7 @@
 // or set back cannot pass for a store with fewer writes. See docs/internals/damage.md. Only the
 // connection's thread may use it. Its methods throw SqliteError.
 
+#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -50,6 +51,9 @@ public:
     void note_last_write(StoreWrite const& write);
     /// Works like `note_last_write` for an edit of the purge, which may have deleted its row.
     void note_last_edit(std::string_view type);
+    /// These two implement `StorePurging::deleted_logical_time`. Any thread may call the second.
+    void note_deleted(Timestamp logical_time);
+    Timestamp deleted_logical_time() const { return deleted_logical_time_; }
     /// Counts the open transaction, just before its commit. The file must be in WAL mode.
     void advance();
     /// Call it after the commit that follows `advance`. Returns the mark of that transaction.
@@ -61,6 +65,7 @@ private:
         ProgressMark mark;
         std::uint64_t checkpointed = 0; // the file has this many transactions without its log
         std::uint64_t page = 0;         // the table's root page when `checkpointed` was set
+        Timestamp deleted_logical_time = {};
     };
 
     static std::optional<Record> decode(std::string_view bytes);
@@ -87,6 +92,7 @@ private:
     ProgressMark pending_;            // of the open transaction
     unsigned known_data_version_ = 0; // as of `known_`
     bool has_compared_marks_ = true;  // with `known_`
+    std::atomic<Timestamp> deleted_logical_time_{Timestamp()};
 };
 
 } // namespace janus::detail

@@ -17,6 +17,7 @@ from processes import (
     shifted_clock,
     wait_until,
 )
+from sqlite_store import on_grains
 
 PROGRAM = run("janusc", "run", "--no-run", Path(__file__).with_suffix(".jan"))
 MEMBER = "--cluster", "shop", "--listen", ANY_PORT, "--admin", ANY_PORT
@@ -64,6 +65,27 @@ def jumps_with_sqlite():
     expect_equal(add(alone, "second"), 2)
     alone.await_log("the machine's clock has jumped backwards by 3 hours. ")
     alone.crash()
+
+
+def post_after_jump_back():
+    """The sink still has a mark from before the relay's row was deleted."""
+    configure(store="posts.db", purge_after="1s")
+    relays = "SELECT count(*) FROM grains WHERE type = 'wrong_clock.Relay'"
+    node = start("relay")
+    node.send("pass")
+    node.await_log("it has passed")
+    wait_until(lambda: on_grains("posts.db", relays) == 0, "the relay's row is deleted")
+    node.crash()
+    env = {**shifted_clock("-3h"), "JANUS_NODE": None}
+    node = Node("behind", PROGRAM, env=env, reads_input=True)
+    node.send("pass")
+    node.await_log("it has passed")
+    wait_until(lambda: not run("janusc", "state", "outbox", "ls"), "the post is delivered")
+    node.send("count")
+    node.await_log("have arrived")
+    expect(node.logged("^2 have arrived"), "a post is lost")
+    node.crash()
+    configure(purge_after=None)
 
 
 def wrong_clock_at_start():
@@ -118,6 +140,7 @@ def jump_of_monotonic_clock():
 
 
 jumps_with_sqlite()
+post_after_jump_back()
 set_clock("server", "+0")
 variables = [f"{name}={value}" for name, value in settable_clock("server.clock").items()]
 configure(store=Server().create().start(variables).url())

@@ -32,6 +32,7 @@ struct MemoryRows::Table {
     // needs no entry, because its grain releases it.
     std::set<PurgePosition> candidates;
     bool is_index_stale = false;
+    std::atomic<Timestamp> deleted_logical_time{Timestamp()};
 };
 
 CandidatePage MemoryRows::Table::list_candidates(CandidateQuery const& query)
@@ -70,6 +71,7 @@ CommitResult MemoryRows::Table::edit(RowEdit const& change)
     candidates.erase({row.purge_at, change.key});
     if (change.kind == RowEdit::Kind::remove) {
         rows.erase(found);
+        deleted_logical_time = std::max(deleted_logical_time.load(), change.logical_time);
         return {StoreStatus::done};
     }
     if (change.kind == RowEdit::Kind::rewrite) {
@@ -146,6 +148,7 @@ public:
     {
         done(locked([&] { return table_->edit(change); }));
     }
+    Timestamp deleted_logical_time() const override { return table_->deleted_logical_time; }
     bool try_notify_once(std::function<void()> notify) override
     {
         locked([&] { notify_.swap(notify); });

@@ -8,6 +8,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "seams/node_clock.hpp"
+#include "store/purging.hpp"
 
 namespace janus::detail {
 
@@ -31,8 +32,17 @@ public:
     /// Returns a time that no logical clock in a deleted row had passed.
     Timestamp horizon() const
     {
-        return clock_.wall_time() - milliseconds(configured_.millis() / 2);
+        return std::max(clock_.wall_time() - milliseconds(configured_.millis() / 2),
+                        deleted_logical_time());
     }
+    /// See `StorePurging::deleted_logical_time`. It is ahead of the clock only after a jump back.
+    Timestamp deleted_logical_time() const
+    {
+        StorePurging const* const purging = purging_;
+        return purging != nullptr ? purging->deleted_logical_time() : Timestamp();
+    }
+    /// Names the node's store, which may be null, and must outlive the node's grains.
+    void use_store(StorePurging const* purging) { purging_ = purging; }
     /// Returns how long a row keeps obsolete data before the purge examines it. The rest of the
     /// period allows for the pauses of the scan, and for a second attempt at an active grain.
     Duration cleanup_interval() const { return milliseconds(configured_.millis() / 4); }
@@ -47,6 +57,7 @@ private:
 
     NodeClock& clock_;
     Duration const configured_;
+    std::atomic<StorePurging const*> purging_{nullptr};
     std::atomic<bool> has_standby_{false};
 };
 

@@ -58,6 +58,8 @@ struct RowEdit {
     StoreKey key;
     StoreRow row;
     bool only_if_owner_dead = false; ///< Also conflicts if the store knows that the owner is alive.
+    /// For `remove`, a time that no logical clock in the row has passed.
+    Timestamp logical_time = {};
 };
 
 /// Returns whether the write leaves a candidate.
@@ -77,6 +79,9 @@ public:
     /// Calls `notify` after the next write of this process that leaves a candidate, in place of any
     /// earlier function. Returns false if the store must be polled instead.
     virtual bool try_notify_once(std::function<void()> /* notify */) { return false; }
+    /// Returns the highest `logical_time` of the rows that were deleted before the last finished
+    /// request. A store whose server has a second clock need not record it.
+    virtual Timestamp deleted_logical_time() const { return {}; }
 
 protected:
     ~StorePurging() = default;

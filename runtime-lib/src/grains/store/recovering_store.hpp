@@ -45,6 +45,10 @@ public:
     void list_candidates(CandidateQuery query, CandidatesListed done) override;
     // Fails until all members have written back.
     void edit(RowEdit change, Committed done) override;
+    Timestamp deleted_logical_time() const override
+    {
+        return store_->features().purging->deleted_logical_time();
+    }
     // Also starts to remember writes, unless the timeline is 0, because such a store has no
     // standby.
     void stay_on(std::uint64_t timeline) override;

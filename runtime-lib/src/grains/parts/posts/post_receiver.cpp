@@ -103,7 +103,8 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
         PurgePeriod const& period = runtime.get<PurgePeriod>();
         horizon_ = horizon_.value_or(lowest_number_at(period.horizon()));
         if (delivery.clock <= *horizon_) {
-            return PostReceipt{.kind = PostReceipt::stale, .floor = lowest_number_at(period.now())};
+            PostNumber const floor = std::max(*horizon_, lowest_number_at(wall_time(grain_)));
+            return PostReceipt{.kind = PostReceipt::stale, .floor = floor};
         }
     }
     if (mark.is_none() || (!busy_since_ && runtime.should_inject(bugs::ignores_post_mark))) {

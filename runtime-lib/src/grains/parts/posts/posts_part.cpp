@@ -20,6 +20,7 @@
 #include "parts/posts/post_receiver.hpp"
 #include "parts/posts/post_sender.hpp"
 #include "parts/posts/returned_posts.hpp"
+#include "store/purge_period.hpp"
 
 namespace janus::detail {
 
@@ -130,6 +131,9 @@ PostNumber PostsPart::add(StoredPost post)
     if (post.receiver.type.is_empty()) {
         panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
     }
+    // A receiver may still have a mark from before this grain's row was deleted.
+    Timestamp const former_life = grain_.runtime().get<PurgePeriod>().deleted_logical_time();
+    protocol().state.raise_clock(lowest_number_at(former_life));
     protocol().state.add(std::move(post), wall_time(grain_));
     active_->sender.on_post();
     active_->backpressure.on_post();

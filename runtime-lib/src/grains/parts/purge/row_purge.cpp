@@ -216,6 +216,7 @@ PolledTask<> RowPurge::plan_for_grain()
     // A row stays while a sender may still repeat a post.
     JANUS_ASSERT(posts.marks.is_empty() || time > now_);
     if (!posts.has_outcomes()) {
+        plan_.logical_time = time_that_passes(std::max(posts.clock, posts.floor));
         remove_at(time);
     }
 }
