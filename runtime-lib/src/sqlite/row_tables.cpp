@@ -1,5 +1,7 @@
 #include "sqlite/row_tables.hpp"
 
+#include <set>
+
 #include <fmt/format.h>
 #include <sqlite3.h>
 
@@ -30,6 +32,28 @@ void create_row_indexes(SqliteConnection& connection, std::string_view table)
     connection.run(for_table(sql, table).c_str());
 }
 
+// The list reveals a table that was dropped, and the indexes reveal a table that a damaged list
+// lacks.
+std::set<std::string> own_table_names(SqliteConnection& connection)
+{
+    std::set<std::string> names;
+    SqliteStatement indexed(connection, "SELECT tbl_name FROM sqlite_master WHERE tbl_name <> "
+                                        "'grains' AND name = 'janus_' || tbl_name || '_purge'");
+    while (indexed.step()) {
+        names.insert(indexed.bytes(0));
+    }
+    try {
+        for (SqliteStatement types(connection, "SELECT type FROM janus_types"); types.step();) {
+            names.insert(table_name_of(types.bytes(0)));
+        }
+    } catch (SqliteError const& error) {
+        if (error.code() != SQLITE_CORRUPT && error.code() != SQLITE_ERROR) {
+            throw;
+        }
+    }
+    return names;
+}
+
 } // namespace
 
 std::string create_row_table_sql(std::string_view table)
@@ -53,9 +77,7 @@ void create_shared_table(SqliteConnection& connection)
 
 bool has_own_table(SqliteConnection& connection, std::string_view type)
 {
-    return SqliteStatement(connection, "SELECT 1 FROM janus_types WHERE type = ?")
-        .bind(1, type)
-        .step();
+    return own_table_names(connection).contains(table_name_of(type));
 }
 
 bool has_more_shared_rows(SqliteConnection& connection, std::string_view type, std::int64_t count)
@@ -103,10 +125,10 @@ void RowTables::refresh()
         return;
     }
     std::map<std::string, Table, std::less<>> listed;
-    for (SqliteStatement types(connection_, "SELECT type FROM janus_types"); types.step();) {
-        std::string const type = types.bytes(0);
-        listed[type].name = table_name_of(type);
+    for (std::string const& name : own_table_names(connection_)) {
+        listed[name].name = name;
     }
+    by_type_.clear();
     own_.swap(listed);
     unions_.clear();
     schema_version_ = version;
@@ -114,8 +136,12 @@ void RowTables::refresh()
 
 SqliteStatement& RowTables::statement(std::string_view type, char const* sql)
 {
-    auto const own = own_.find(type);
-    Table& table = own != own_.end() ? own->second : shared_;
+    auto known = by_type_.find(type);
+    if (known == by_type_.end()) {
+        auto const own = own_.find(table_name_of(type));
+        known = by_type_.emplace(type, own != own_.end() ? &own->second : &shared_).first;
+    }
+    Table& table = *known->second;
     auto found = table.statements.find(sql);
     if (found == table.statements.end()) {
         std::string const text = for_table(sql, table.name);
@@ -129,7 +155,7 @@ SqliteStatement& RowTables::union_of(char const* select, std::string_view ending
     auto found = unions_.find(select);
     if (found == unions_.end()) {
         std::string text = select;
-        for (auto const& [type, table] : own_) {
+        for (auto const& [name, table] : own_) {
             text += " UNION ALL " + for_table(select, table.name);
         }
         text.append(" ").append(ending);
@@ -147,7 +173,7 @@ void RowTables::reset() noexcept
     };
     read_schema_version_.reset();
     reset_all(shared_.statements);
-    for (auto& [type, table] : own_) {
+    for (auto& [name, table] : own_) {
         reset_all(table.statements);
     }
     reset_all(unions_);

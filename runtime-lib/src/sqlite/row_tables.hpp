@@ -50,7 +50,8 @@ private:
     SqliteStatement read_schema_version_;
     std::int64_t schema_version_ = -1; // as of the last refresh
     Table shared_{"grains"};
-    std::map<std::string, Table, std::less<>> own_; // by type
+    std::map<std::string, Table, std::less<>> own_;      // by name
+    std::map<std::string, Table*, std::less<>> by_type_; // is filled on demand
     Statements unions_;
 };
 

@@ -160,8 +160,14 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
                "It was not changed. Choose another file with --store PATH.");
     }
     std::int64_t format = connection.number("PRAGMA user_version");
-    if (connection.number("SELECT count(*) FROM pragma_table_info('janus_format')") != 0) {
-        format = std::max(format, connection.number("SELECT max(version) FROM janus_format"));
+    try {
+        if (connection.number("SELECT count(*) FROM pragma_table_info('janus_format')") != 0) {
+            format = std::max(format, connection.number("SELECT max(version) FROM janus_format"));
+        }
+    } catch (SqliteError const& error) {
+        if (error.code() != SQLITE_CORRUPT || format == 0) {
+            throw;
+        }
     }
     require_store_format(path, format);
 }

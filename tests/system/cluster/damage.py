@@ -247,7 +247,8 @@ def check_sample():
     sql("CREATE VIEW mine AS SELECT 'marker'")
     overwrite(FILE, FILE.read_bytes().index(b"SELECT 'marker'"), b"R")
     expect_equal(check_stopped(FILE, known), (set(), set(ITEMS)))
-    expect_equal(check("progress", "zeroed", "stopped"), (set(), set(ITEMS)))
+    for table in "progress", "janus_types", "janus_format":
+        expect_equal(check(table, "zeroed", "stopped"), (set(), set(ITEMS)))
 
     begin("stopped")
     fill(FILE, *CHANGES)
