@@ -229,9 +229,9 @@ void SqliteStore::commit_transaction(Requests requests)
         gathered.emplace(file_.connection().handle(), log_buffer_);
     }
     commit_.run();
-    ProgressMark const mark = file_.progress().confirm();
+    CommitId const commit = file_.progress().confirm();
     if (*syncs_) {
-        file_.acknowledge(mark);
+        file_.acknowledge(commit);
     }
 }
 

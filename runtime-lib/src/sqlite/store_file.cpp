@@ -113,18 +113,18 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
 
 // This precedes the connection, which would create a missing file and delete the log of an empty
 // one.
-std::vector<ProgressMark> read_marks_of(std::string const& path)
+std::vector<CommitId> read_acknowledged_of(std::string const& path)
 try {
     std::error_code error;
     if (!std::filesystem::exists(lock_path_of(path), error)) {
         return {};
     }
-    std::vector<ProgressMark> marks = read_marks(ProcessLock(lock_path_of(path)));
-    if (!marks.empty() && (std::filesystem::file_size(path, error) == 0 || error)) {
+    std::vector<CommitId> commits = read_acknowledged(ProcessLock(lock_path_of(path)));
+    if (!commits.empty() && (std::filesystem::file_size(path, error) == 0 || error)) {
         refuse_for_loss(path, fmt::format("it has held grains, but its file is {}",
                                           error ? "missing" : "empty"));
     }
-    return marks;
+    return commits;
 } catch (std::system_error const& error) {
     refuse(path, fmt::format("cannot read its lock file: {}", error.what()),
            "Check the permissions of the file, or choose another store with --store PATH.");
@@ -173,16 +173,16 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
 }
 
 StoreFile::StoreFile(std::string const& path, Mode mode)
-    : StoreFile(path, mode, read_marks_of(checked_path(path)))
+    : StoreFile(path, mode, read_acknowledged_of(checked_path(path)))
 {}
 
-StoreFile::StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks)
+StoreFile::StoreFile(std::string const& path, Mode mode, std::vector<CommitId> const& commits)
 try : connection_(path) {
     connection_.wait_when_busy();
     // A file that is refused must stay unchanged.
     mode == Mode::read ? connection_.only_read() : connection_.forbid_changes();
-    if (mode == Mode::read || has_tables(connection_) || !marks.empty()) {
-        require_whole(path, mode, marks);
+    if (mode == Mode::read || has_tables(connection_) || !commits.empty()) {
+        require_whole(path, mode, commits);
     }
     if (mode != Mode::restore) {
         require_finished_restore(path, read_sqlite_mark(connection_));
@@ -204,11 +204,10 @@ try : connection_(path) {
 }
 
 // A reader may open a store whose parts do not fit, so that it can rescue what is left.
-void StoreFile::require_whole(std::string const& path, Mode mode,
-                              std::span<ProgressMark const> marks)
+void StoreFile::require_whole(std::string const& path, Mode mode, std::span<CommitId const> commits)
 {
     connection_.run("BEGIN");
-    if (!marks.empty() && !has_tables(connection_)) {
+    if (!commits.empty() && !has_tables(connection_)) {
         refuse_for_loss(path, "it has held grains, but now has no tables");
     }
     require_sqlite_store(connection_, path);
@@ -217,7 +216,7 @@ void StoreFile::require_whole(std::string const& path, Mode mode,
         refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
     }
     try {
-        if (std::string const loss = StoreProgress(connection_).find_loss(marks); !loss.empty()) {
+        if (std::string const loss = StoreProgress(connection_).find_loss(commits); !loss.empty()) {
             refuse_for_loss(path, loss);
         }
     } catch (SqliteError const& error) {
@@ -229,10 +228,10 @@ void StoreFile::require_whole(std::string const& path, Mode mode,
     connection_.try_run("ROLLBACK"); // a COMMIT fails after any read of a damaged page
 }
 
-void StoreFile::acknowledge(ProgressMark mark)
+void StoreFile::acknowledge(CommitId commit)
 {
     if (has_file_) {
-        write_mark(lock_.value(), own_number_, mark);
+        write_acknowledged(lock_.value(), own_number_, commit);
     }
 }
 

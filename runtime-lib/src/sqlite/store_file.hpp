@@ -55,11 +55,11 @@ public:
         return progress().find_new_loss(writes ? &lock_.value() : nullptr);
     }
     // Records outside the file that the writes of this transaction are about to be acknowledged.
-    void acknowledge(ProgressMark mark);
+    void acknowledge(CommitId commit);
 
 private:
-    StoreFile(std::string const& path, Mode mode, std::vector<ProgressMark> const& marks);
-    void require_whole(std::string const& path, Mode mode, std::span<ProgressMark const> marks);
+    StoreFile(std::string const& path, Mode mode, std::vector<CommitId> const& commits);
+    void require_whole(std::string const& path, Mode mode, std::span<CommitId const> commits);
     void prepare(std::string const& path, Mode mode);
     void use_write_ahead_log();
     void take_number();

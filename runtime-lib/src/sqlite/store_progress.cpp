@@ -17,10 +17,10 @@ namespace janus::detail {
 namespace {
 
 constexpr std::size_t number_bytes = 8;
-constexpr std::size_t mark_bytes = 3 * number_bytes;
+constexpr std::size_t slot_bytes = 3 * number_bytes;
 constexpr std::size_t record_bytes = 6 * number_bytes;
-// Each process has a slot of its own as a rule, so that a slow one overwrites no later mark.
-constexpr std::size_t mark_slots = 16;
+// Each process has a slot of its own as a rule, so that a slow one overwrites no later commit.
+constexpr std::size_t commit_slots = 16;
 
 std::string with_checksum(std::initializer_list<std::uint64_t> numbers)
 {
@@ -50,23 +50,23 @@ constexpr char const* missing_record = "its record of its own progress is missin
 
 } // namespace
 
-std::vector<ProgressMark> read_marks(ProcessLock const& lock_file)
+std::vector<CommitId> read_acknowledged(ProcessLock const& lock_file)
 {
-    std::string const slots = lock_file.read(mark_slots * mark_bytes);
-    std::vector<ProgressMark> marks;
-    for (std::size_t at = 0; at + mark_bytes <= slots.size(); at += mark_bytes) {
-        if (auto const slot = std::string_view(slots).substr(at, mark_bytes); has_checksum(slot)) {
-            marks.push_back({number_at(slot, 0), number_at(slot, 1)});
+    std::string const slots = lock_file.read(commit_slots * slot_bytes);
+    std::vector<CommitId> commits;
+    for (std::size_t at = 0; at + slot_bytes <= slots.size(); at += slot_bytes) {
+        if (auto const slot = std::string_view(slots).substr(at, slot_bytes); has_checksum(slot)) {
+            commits.push_back({number_at(slot, 0), number_at(slot, 1)});
         }
     }
-    return marks;
+    return commits;
 }
 
-// The mark is not synced. After a loss of power it may be older, which only proves less.
-void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMark mark)
+// The slot is not synced. After a loss of power it may be older, which only proves less.
+void write_acknowledged(ProcessLock& lock_file, std::int64_t process_number, CommitId commit)
 {
-    lock_file.try_write(static_cast<std::size_t>(process_number) % mark_slots * mark_bytes,
-                        with_checksum({mark.store_id, mark.transactions}));
+    lock_file.try_write(static_cast<std::size_t>(process_number) % commit_slots * slot_bytes,
+                        with_checksum({commit.store_id, commit.transactions}));
 }
 
 // The row 1 has the record, and the row 2 the writer history. Each other row has the key of the
@@ -105,7 +105,7 @@ std::optional<StoreProgress::Record> StoreProgress::decode(std::string_view byte
 
 std::string StoreProgress::encode(Record const& record)
 {
-    return with_checksum({record.mark.store_id, record.mark.transactions, record.checkpointed,
+    return with_checksum({record.commit.store_id, record.commit.transactions, record.checkpointed,
                           record.page,
                           static_cast<std::uint64_t>(record.deleted_logical_time.micros())});
 }
@@ -146,17 +146,17 @@ unsigned StoreProgress::data_version() const
     return version;
 }
 
-std::string StoreProgress::find_loss(std::span<ProgressMark const> marks)
+std::string StoreProgress::find_loss(std::span<CommitId const> commits)
 {
     std::optional<Record> const record = read();
     if (!record) {
         return {};
     }
-    for (ProgressMark const& mark : marks) {
-        if (mark.store_id != record->mark.store_id) {
+    for (CommitId const& commit : commits) {
+        if (commit.store_id != record->commit.store_id) {
             return "it is another store than the one that was used under this name";
         }
-        if (mark.transactions > record->mark.transactions) {
+        if (commit.transactions > record->commit.transactions) {
             return "it lacks writes that were acknowledged, because it is an older copy, or "
                    "because its write-ahead log was lost or damaged";
         }
@@ -180,26 +180,26 @@ std::string StoreProgress::find_stale_part()
 // If the count has risen, another process has made the same checks before its commit.
 std::string StoreProgress::find_new_loss(ProcessLock const* lock_file)
 {
-    bool const lacks_marks = lock_file != nullptr && !has_compared_marks_;
-    if (data_version() == known_data_version_ && !lacks_marks) {
+    bool const lacks_comparison = lock_file != nullptr && !has_compared_lock_file_;
+    if (data_version() == known_data_version_ && !lacks_comparison) {
         return {};
     }
-    std::vector<ProgressMark> marks;
+    std::vector<CommitId> commits;
     try {
-        marks = lock_file != nullptr ? read_marks(*lock_file) : marks;
+        commits = lock_file != nullptr ? read_acknowledged(*lock_file) : commits;
     } catch (std::system_error const& error) {
         throw SqliteError(SQLITE_IOERR, "cannot read the lock file", error.code().value());
     }
-    marks.push_back(known_);
-    std::string loss = read() ? find_loss(marks) : missing_record;
+    commits.push_back(known_);
+    std::string loss = read() ? find_loss(commits) : missing_record;
     if (loss.empty() && count_reached_by(writer_, read_history()) < written_) {
         loss = "it lacks writes that it had confirmed";
     }
     if (loss.empty()) {
-        ProgressMark const before = std::exchange(known_, read().value().mark);
+        CommitId const before = std::exchange(known_, read().value().commit);
         loss = before.transactions == known_.transactions ? find_stale_table() : "";
         known_data_version_ = data_version();
-        has_compared_marks_ = lock_file != nullptr;
+        has_compared_lock_file_ = lock_file != nullptr;
     }
     return loss;
 }
@@ -224,7 +224,7 @@ bool StoreProgress::is_file_older_than_log(Record const& record)
     std::string const store_id = encode(record).substr(0, number_bytes);
     for (auto at = page.find(store_id); at != page.npos; at = page.find(store_id, at + 1)) {
         std::optional<Record> const found = decode(std::string_view(page).substr(at, record_bytes));
-        if (found && found->mark.transactions >= record.checkpointed) {
+        if (found && found->commit.transactions >= record.checkpointed) {
             return false;
         }
     }
@@ -313,22 +313,22 @@ void StoreProgress::advance()
     bool const has_file = *sqlite3_db_filename(connection_.handle(), "main") != '\0';
     std::optional<LogIndex> const index = has_file ? LogIndex::of(connection_) : std::nullopt;
     if (index && index->copied_frames == index->frames) {
-        record->checkpointed = record->mark.transactions;
+        record->checkpointed = record->commit.transactions;
         record->page = root_page();
     }
-    if (written_ == 0 || written_ != record->mark.transactions) {
+    if (written_ == 0 || written_ != record->commit.transactions) {
         std::string const history =
-            with_new_writer(read_history(), record->mark.transactions, writer_);
+            with_new_writer(read_history(), record->commit.transactions, writer_);
         write_history_.bind_blob(1, history).run();
     }
-    ++record->mark.transactions;
+    ++record->commit.transactions;
     record->deleted_logical_time = deleted_logical_time_;
     std::string const bytes = encode(*record);
     write_.bind_blob(1, bytes).run();
-    pending_ = record->mark;
+    pending_ = record->commit;
 }
 
-ProgressMark StoreProgress::confirm()
+CommitId StoreProgress::confirm()
 {
     known_data_version_ = data_version();
     written_ = pending_.transactions;

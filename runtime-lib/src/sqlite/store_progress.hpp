@@ -18,16 +18,16 @@
 namespace janus::detail {
 
 /// Identifies one transaction of one store.
-struct ProgressMark {
+struct CommitId {
     std::uint64_t store_id = 0;     ///< A random number, which copies of the store share.
     std::uint64_t transactions = 0; ///< How many transactions have changed the store.
 };
 
-/// Returns the marks of acknowledged writes that the lock file holds. Read them before the
+/// Returns the acknowledged commits that the lock file holds. Read them before the
 /// transaction that compares them with the store.
-std::vector<ProgressMark> read_marks(ProcessLock const& lock_file);
-/// Records a mark that is on the disk. Call it before any write of its transaction is reported.
-void write_mark(ProcessLock& lock_file, std::int64_t process_number, ProgressMark mark);
+std::vector<CommitId> read_acknowledged(ProcessLock const& lock_file);
+/// Records a commit that is on the disk. Call it before any write of its transaction is reported.
+void write_acknowledged(ProcessLock& lock_file, std::int64_t process_number, CommitId commit);
 
 class StoreProgress {
 public:
@@ -38,7 +38,7 @@ public:
 
     /// Returns why the store lacks one of these transactions, or an empty string. It leaves a
     /// damaged record to `find_stale_part`.
-    std::string find_loss(std::span<ProgressMark const> marks);
+    std::string find_loss(std::span<CommitId const> commits);
     /// Returns which part of the store is older than the rest, or an empty string.
     std::string find_stale_part();
     /// Returns what the store has lost since this connection's last transaction, or an empty
@@ -56,13 +56,13 @@ public:
     Timestamp deleted_logical_time() const { return deleted_logical_time_; }
     /// Counts the open transaction, just before its commit. The file must be in WAL mode.
     void advance();
-    /// Call it after the commit that follows `advance`. Returns the mark of that transaction.
-    ProgressMark confirm();
+    /// Call it after the commit that follows `advance`. Returns the id of that commit.
+    CommitId confirm();
 
 private:
     // The value of the table's first row.
     struct Record {
-        ProgressMark mark;
+        CommitId commit;
         std::uint64_t checkpointed = 0; // the file has this many transactions without its log
         std::uint64_t page = 0;         // the table's root page when `checkpointed` was set
         Timestamp deleted_logical_time = {};
@@ -86,12 +86,12 @@ private:
     SqliteStatement note_;
     SqliteStatement read_history_;
     SqliteStatement write_history_;
-    std::uint64_t const writer_;      // this connection's id in the writer history
-    std::uint64_t written_ = 0;       // the count of this connection's last transaction
-    ProgressMark known_;              // the last transaction that this connection has seen
-    ProgressMark pending_;            // of the open transaction
-    unsigned known_data_version_ = 0; // as of `known_`
-    bool has_compared_marks_ = true;  // with `known_`
+    std::uint64_t const writer_;         // this connection's id in the writer history
+    std::uint64_t written_ = 0;          // the count of this connection's last transaction
+    CommitId known_;                     // the last transaction that this connection has seen
+    CommitId pending_;                   // of the open transaction
+    unsigned known_data_version_ = 0;    // as of `known_`
+    bool has_compared_lock_file_ = true; // with `known_`
     std::atomic<Timestamp> deleted_logical_time_{Timestamp()};
 };
 
