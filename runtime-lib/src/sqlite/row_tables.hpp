@@ -31,6 +31,8 @@ public:
     /// Finds out which types have moved. Call it in each transaction before the next two methods.
     /// It invalidates the statements that they have returned.
     void refresh();
+    /// Returns whether `refresh` has ever succeeded.
+    bool is_known() const { return schema_version_ >= 0; }
     /// Returns the statement for the table that has the rows of `type`.
     SqliteStatement& statement(std::string_view type, char const* sql);
     /// Returns the UNION ALL of `select` for all tables, followed by `ending`. With ORDER BY in

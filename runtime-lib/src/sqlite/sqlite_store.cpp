@@ -181,6 +181,9 @@ void SqliteStore::begin(Requests requests)
         file_.connection().run(syncs ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
         syncs_ = syncs;
     }
+    if (!tables_.is_known()) { // a damaged list of tables would fail the COMMIT of a transaction
+        tables_.refresh();
+    }
     // A batch that only reads, as a backup does, must not block writers.
     bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
     (is_read_only ? begin_reading_ : begin_writing_).run();
