@@ -15,7 +15,7 @@ from pathlib import Path
 
 from nodes import configure
 from postgresql import Server
-from processes import Process, attempt, expect, expect_equal, expect_output, run
+from processes import Process, attempt, expect, expect_equal, expect_output, run, wait_until
 
 STATE = "janusc", "state"
 FILE = Path("data/shop.db")
@@ -264,6 +264,23 @@ def check_sample():
     expect_output("ann has figs", "shop", "--store", FILE, input="add ann figs\n")
 
 
+def check_older_table_after_purge():
+    """The purge deletes the row of the last write, or then every row."""
+    for erased in ["cart00"], ITEMS:
+        known, _ = begin("stopped")
+        for cart in erased:
+            run(*STATE, "rm", "main.Cart", cart, "--store", FILE)
+            del known[cart]
+        shop = start()
+        ask(shop, ["show"])
+        rows = "SELECT count(*) FROM grains WHERE type = 'main.Cart'"
+        wait_until(lambda: sql(rows) == [(len(known),)], "the remains are deleted")
+        shop.kill()
+        expect_output("0 damaged", *STATE, "verify", "--store", FILE)
+        damage_table("grains", "older")
+        expect_output("lacks the last write", "shop", "--store", FILE, input="show\n", code=1)
+
+
 def check_index(server):
     path = server.sql(
         "SELECT pg_relation_filepath(indexrelid) FROM pg_index WHERE indisprimary AND indrelid ="
@@ -355,6 +372,7 @@ else:
 if mode == "sample":
     check_sample()
     check_link()
+    check_older_table_after_purge()
 for seed, case in itertools.product(range(int(rounds or 0)), list(all_cases()) if rounds else []):
     if seed == 0 or case[1] in ("flipped", "zeroed", "truncated"):
         random.seed(f"{seed} {case}")

@@ -84,6 +84,19 @@ for restore in (
         with connect(FILE) as database:
             expect_equal(database.execute("PRAGMA integrity_check").fetchall(), [("ok",)])
 
+# All files are overwritten together, so they fit each other. To a later process that is a restore.
+shop = start_with_file()
+shop.freeze()
+run("cp", *Path("data").iterdir(), "backup")
+shop.resume()
+add(shop, "bob", "plums")
+shop.freeze()
+run("cp", *Path("backup").iterdir(), "data")
+shop.resume()
+shop.await_log("was replaced or set back")
+shop.expect_exit(1)
+expect_output("[bob: figs]", "shop", input="show\n")
+
 # Maintenance is not a restore.
 shop = start_with_file()
 for number, statement in enumerate(["VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)", "ANALYZE"]):
