@@ -9,15 +9,19 @@ import re
 import shutil
 import ssl
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
+from threading import Event
 from typing import Callable
 
 from nodes import ANY_PORT, Node, join
 from processes import Failure, attempt, expect, expect_equal, run, wait_until
 
 sys.path.insert(0, str(Path(__file__).parent))
-from stores import ENGINES, KILLED, SHOP, STATE, UNFINISHED, grains_in, interrupted, to_file
+from stores import (COUNT_CANDIDATES, ENGINES, KILLED, SHOP, STATE, UNFINISHED, grains_in,
+                    interrupted, to_file)
 
 IS_SAMPLE = "--sample" in sys.argv
 PARTS = [word for word in sys.argv if word in ["files", *ENGINES]]
@@ -54,18 +58,21 @@ class Case:
     modes: tuple = ("kill", "fail", "once")
     # Judges an observation after an interruption, given those before and after a whole run.
     is_safe: Callable = lambda seen, before, after: seen in (before, after)
+    while_running: Callable = nullcontext
 
 
 def check_point(case, mode, number, before, after):
     case.prepare()
-    done, _ = interrupted(mode, number, *case.command)
+    with case.while_running():
+        done, _ = interrupted(mode, number, *case.command)
     case.settle()
     seen = case.observe()
     ending = f"it has ended with {done.returncode} and printed {done.stderr!r}"
     expect(done.returncode in (0, KILLED) or 0 < done.returncode < 3 and done.stderr, ending)
     is_right = seen == after if done.returncode == 0 else case.is_safe(seen, before, after)
     expect(is_right, f"{ending}, and has left {seen!r}")
-    again = attempt(*case.command)
+    with case.while_running():
+        again = attempt(*case.command)
     expect(again.returncode == 0 or seen == after, f"the repetition has failed: {again.stderr}")
     case.settle()
     expect_equal(case.observe(), after)
@@ -75,7 +82,8 @@ def check(case):
     case.prepare()
     before = case.observe()
     case.prepare()
-    done, writes = interrupted("kill", 0, *case.command)
+    with case.while_running():
+        done, writes = interrupted("kill", 0, *case.command)
     case.settle()
     after = case.observe()
     expect(done.returncode == 0 and after != before, f"{case.name} has done nothing: {done.stderr}")
@@ -267,6 +275,44 @@ def program_cases(store):
                    modes=("kill", "once"))
 
 
+def purge_case(store):
+    """The purge folds a change log and deletes a row. The program ends when the test sees that."""
+
+    def prepare():
+        if not saved:
+            store.load("unindexed")
+            run(SHOP, "count")
+            run(SHOP, "--purge-after", "4s", "litter")
+            store.save("littered")
+            saved.append("littered")
+        store.load("littered")
+
+    def observe():
+        return read_grains(), store.count_carts(COUNT_CANDIDATES)
+
+    def report_end(has_ended):
+        while store.count_carts(COUNT_CANDIDATES) and not has_ended.wait(0.05):
+            pass
+        Path("purged").touch()
+
+    @contextmanager
+    def watching():
+        Path("purged").unlink(missing_ok=True)
+        has_ended = Event()
+        with ThreadPoolExecutor() as threads:
+            watch = threads.submit(report_end, has_ended)
+            try:
+                yield
+            finally:
+                has_ended.set()
+        watch.result()
+
+    saved = []
+    command = SHOP, "--purge-after", "1s", "await", "purged"
+    return Case("the purge", command, prepare, observe, store.settle, modes=("kill", "once"),
+                is_safe=lambda seen, before, _: seen[0] == before[0], while_running=watching)
+
+
 def online_cases(store):
     nodes = {}
 
@@ -330,6 +376,6 @@ for part in PARTS:
     engine.load("filled")
     listings = *read_posts(), read_quarantine()
     check_all(offline_cases(engine, *(text.partition(":")[0].split()[-1] for text in listings)))
-    check_all(program_cases(engine))
+    check_all([*program_cases(engine), purge_case(engine)])
     if CHOSEN or not IS_SAMPLE:  # these wait for heartbeats
         check_all(online_cases(engine))

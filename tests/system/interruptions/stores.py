@@ -16,6 +16,8 @@ SHOP = "interrupted_shop"
 STATE = "janusc", "state"
 UNFINISHED = "its restore is unfinished"
 COUNT_CARTS = "SELECT count(*) FROM grains WHERE type = 'shop.Cart' AND bytes IS NOT NULL"
+COUNT_CANDIDATES = "SELECT count(*) FROM grains WHERE type = 'shop.Cart'"
+COUNT_CANDIDATES += " AND (purge_at > 0 OR indexed_fields = '{}')"
 
 
 def interrupted(mode, number, *command, **options):
@@ -50,10 +52,10 @@ class Sqlite:
         shutil.rmtree("store", ignore_errors=True)
         shutil.copytree(name, "store")
 
-    def count_carts(self):
+    def count_carts(self, query=COUNT_CARTS):
         """Reads the tables themselves, because the commands may refuse the store."""
         with suppress(sqlite3.OperationalError):  # the store has no tables yet
-            return on_grains("store/shop.db", COUNT_CARTS)
+            return on_grains("store/shop.db", query)
         return 0
 
     def settle(self):
@@ -78,8 +80,8 @@ class Postgresql:
         self.server.sql("DROP DATABASE IF EXISTS store WITH (FORCE)")
         self.server.sql(f"CREATE DATABASE store TEMPLATE {name} STRATEGY FILE_COPY")
 
-    def count_carts(self):
-        query = COUNT_CARTS.replace("grains", "janus_grains")
+    def count_carts(self, query=COUNT_CARTS):
+        query = query.replace("grains", "janus_grains")
         return int(attempt(*self.server.psql("store"), input=query).stdout or 0)
 
     def settle(self):
