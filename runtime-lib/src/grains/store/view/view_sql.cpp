@@ -41,6 +41,12 @@ std::string is_not_hidden()
     return fmt::format("coalesce(indexed_fields <> '{}', true)", hidden_row);
 }
 
+// A row whose writer exposes nothing is absent from the SQL view until the backfill reaches it.
+std::string is_in_view()
+{
+    return is_not_hidden() + " AND indexed_fields IS NOT NULL";
+}
+
 std::string are_null(std::vector<std::string> const& terms)
 {
     return fmt::format("{} IS NULL", fmt::join(terms, " IS NULL AND "));
@@ -291,7 +297,8 @@ std::vector<ViewIndex> ViewSql::indexes() const
     }
     all.push_back(index("incomplete", {mark(), "key"}, is_incomplete()));
     if (has_view && !key_parts.empty()) {
-        all.push_back(index("key", key_parts, is_not_hidden()));
+        // With the view's whole condition, the database can count the view without reading a row.
+        all.push_back(index("key", key_parts, is_in_view()));
     }
     return all;
 }
@@ -307,10 +314,10 @@ std::string ViewSql::view_definition() const
         }
     }
     return fmt::format("SELECT {}\nFROM (SELECT indexed_fields, plain_fields FROM {}\n"
-                       "    WHERE {} AND indexed_fields IS NOT NULL) g",
+                       "    WHERE {}) g",
                        columns.empty() ? "NULL AS grain"
                                        : fmt::to_string(fmt::join(columns, ",\n    ")),
-                       table(), is_not_hidden());
+                       table(), is_in_view());
 }
 
 std::string ViewSql::view_mark() const
