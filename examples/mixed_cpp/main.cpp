@@ -30,8 +30,8 @@ asio::io_context network;
 void take_crates(janus::ActorRef<StockMsg> stock)
 {
     stock.tell(StockMsg::Add{"crates", 12});
-    bool const taken = stock.ask_blocking(StockMsg::Take{"crates", 5, {}}, timeout).unwrap();
-    bool const too_many = stock.ask_blocking(StockMsg::Take{"crates", 50, {}}, timeout).unwrap();
+    bool const taken = stock.ask_blocking(StockMsg::Take{"crates", 5}, timeout).is_ok();
+    bool const too_many = stock.ask_blocking(StockMsg::Take{"crates", 50}, timeout).is_ok();
     auto const left = stock.ask_blocking(StockMsg::level{"crates", {}}, timeout).unwrap();
     janus::println("took 5: ", taken ? "yes" : "no", ", took 50: ", too_many ? "yes" : "no",
                    ", left: ", left);
