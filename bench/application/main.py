@@ -16,6 +16,7 @@ HERE = Path(__file__).parent
 sys.path.insert(0, str(HERE))
 
 import accounts
+import conduit
 import marketplace
 import processes
 from nodes import ROOT
@@ -30,6 +31,7 @@ PARTS = {
     "indexes": (accounts.compare_indexes, ["accounts", "accounts_with_more_types"]),
     "orders": (marketplace.compare_orders, ["marketplace"]),
     "idle": (marketplace.compare_idle, ["marketplace"]),
+    "lists": (conduit.compare_lists, ["conduit"]),
 }
 
 
@@ -49,8 +51,8 @@ class Build:
         if not janusc.exists():
             return self._folder / name
         sources = Path(f"{'older' if self._is_older else 'newer'}_{name}").absolute()
-        if name == "marketplace":
-            main = shutil.copytree(ROOT / "examples/marketplace", sources) / "main.jan"
+        if name in ("marketplace", "conduit"):
+            main = shutil.copytree(ROOT / "examples" / name, sources) / "main.jan"
         else:
             main = shutil.copytree(HERE, sources) / "accounts.jan"
         if name == "accounts_with_more_types":
@@ -58,6 +60,14 @@ class Build:
         print(f"bench: building {self.title(name)}", file=sys.stderr)
         run(janusc, "build", main, "-o", sources / name)
         return sources / name
+
+    def project(self, path):
+        """Builds the project in a folder. Any other path is taken for an executable."""
+        if not path.is_dir():
+            return path
+        sources = shutil.copytree(path, Path("other_project").absolute())
+        run("env", "-C", sources, self._folder / "bin/janusc", "build", "-o", "program")
+        return sources / "program"
 
 
 class Bench:
@@ -107,6 +117,7 @@ def parse_options():
     add("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)} (default: all)")
     add("--against", type=folder, metavar="OLDER", help="a build folder, or one made by --save")
     add("--save", type=folder, metavar="FOLDER", help="only build the programs, into this folder")
+    add("--other-conduit", type=folder, metavar="PROJECT", help="a service to compare in `lists`")
     add("--rounds", type=int, default=3, metavar="N")
     add("--rows", type=int, default=1_000_000, metavar="N", help="stored accounts, for `go`")
     add("--requests", type=int, default=4000, metavar="N", help="of each kind, for `go`")

@@ -110,12 +110,12 @@ class Service(contextlib.AbstractContextManager):
     """Runs processes that print their HTTP port, until the end of a `with` block."""
 
     def __init__(self, database, command, count=1, env=None):
-        self._postgresql = database.postgresql
+        self._postgresql = database and database.postgresql
         self.nodes = []
         for _ in range(count):
             name = f"node_{next(serial_numbers)}"
             self.nodes.append(Process(command, name + ".log", env))
-        listening = r"listening on http://127.0.0.1:(\d+)"
+        listening = r"[Ll]istening on (?:http://127.0.0.1:|port )(\d+)"
         self.ports = [int(node.await_log(listening)) for node in self.nodes]
         self.url = f"http://127.0.0.1:{self.ports[0]}"
 
