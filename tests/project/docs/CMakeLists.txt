@@ -19,6 +19,10 @@ foreach(page guides/state.md guides/queries.md guides/operating.md guides/settin
     COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/transcript.py"
             "${PROJECT_SOURCE_DIR}/docs/${page}")
 endforeach()
+add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling simulated"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 30)
+add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling with mistakes"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 30 --planted)
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
 add_test(NAME "${JANUS_TEST_PREFIX}docs/canonical"

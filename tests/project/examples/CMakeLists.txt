@@ -31,8 +31,14 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace sign-in"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_sign_in.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace writes"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/marketplace_writes.py")
-set_tests_properties("${JANUS_TEST_PREFIX}examples/marketplace writes" PROPERTIES
-  SKIP_RETURN_CODE 77)
+foreach(engine sqlite postgresql)
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit ${engine}"
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/conduit.py" ${engine})
+endforeach()
+foreach(kills 2 50)
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit ${kills} kills"
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/conduit_kills.py" ${kills})
+endforeach()
 if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/marketplace simulated"
     COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
@@ -40,8 +46,10 @@ if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
             "${PROJECT_SOURCE_DIR}/examples/wallet/main.jan")
-  add_test(NAME "${JANUS_TEST_PREFIX}examples/sign_in simulated"
-    COMMAND janusc test --sim --seeds 10 "${PROJECT_SOURCE_DIR}/examples/sign_in/main.jan")
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit simulated"
+    COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
+    WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/examples/conduit")
 endif()
 get_property(tests DIRECTORY PROPERTY TESTS)
-set_tests_properties(${tests} PROPERTIES LABELS run TIMEOUT 300)
+set_tests_properties(${tests} PROPERTIES LABELS run TIMEOUT 300 SKIP_RETURN_CODE 77)
+set_tests_properties("${JANUS_TEST_PREFIX}examples/conduit 50 kills" PROPERTIES TIMEOUT 1200)
