@@ -59,6 +59,7 @@ class Case:
     # Judges an observation after an interruption, given those before and after a whole run.
     is_safe: Callable = lambda seen, before, after: seen in (before, after)
     while_running: Callable = nullcontext
+    is_untouched: Callable = lambda: False
 
 
 def check_point(case, mode, number, before, after):
@@ -66,9 +67,11 @@ def check_point(case, mode, number, before, after):
     with case.while_running():
         done, _ = interrupted(mode, number, *case.command)
     case.settle()
-    seen = case.observe()
     ending = f"it has ended with {done.returncode} and printed {done.stderr!r}"
     expect(done.returncode in (0, KILLED) or 0 < done.returncode < 3 and done.stderr, ending)
+    if done.returncode != 0 and case.is_untouched():
+        return  # the repetition would be the run that `check` has made
+    seen = case.observe()
     is_right = seen == after if done.returncode == 0 else case.is_safe(seen, before, after)
     expect(is_right, f"{ending}, and has left {seen!r}")
     with case.while_running():
@@ -232,7 +235,8 @@ def read_dump():
 def offline_cases(store, post=0, dead_letter=0, entry=0):
     def case(name, words, saved, observe, **options):
         command = "janusc", *name.partition(":")[0].split(), *words
-        return Case(name, command, lambda: store.load(saved), observe, settle, **options)
+        return Case(name, command, lambda: store.load(saved), observe, settle,
+                    is_untouched=lambda: store.is_untouched(), **options)
 
     def settle():
         store.settle()

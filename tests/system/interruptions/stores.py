@@ -18,6 +18,9 @@ UNFINISHED = "its restore is unfinished"
 COUNT_CARTS = "SELECT count(*) FROM grains WHERE type = 'shop.Cart' AND bytes IS NOT NULL"
 COUNT_CANDIDATES = "SELECT count(*) FROM grains WHERE type = 'shop.Cart'"
 COUNT_CANDIDATES += " AND (purge_at > 0 OR indexed_fields = '{}')"
+# Returns a number that each writing transaction raises, or nothing while the store has a session.
+IDLE_AT = """SELECT pg_snapshot_xmax(pg_current_snapshot())
+    WHERE NOT EXISTS (SELECT FROM pg_stat_activity WHERE datname = 'store')"""
 
 
 def interrupted(mode, number, *command, **options):
@@ -58,6 +61,10 @@ class Sqlite:
             return on_grains("store/shop.db", query)
         return 0
 
+    def is_untouched(self):
+        """Returns True only if nothing has been written since `load`. Call `settle` first."""
+        return False
+
     def settle(self):
         """Waits until the store has noticed that its processes have ended."""
 
@@ -71,22 +78,31 @@ class Postgresql:
             settings.write("fsync = off\nautovacuum = off\n")
         self.server.start().sql("CREATE DATABASE empty")
         configure(store=self.server.url("store"))
+        self._loaded = self._loaded_at = self._settled_at = None
 
     def save(self, name):
         self.settle()
         self.server.sql(f"CREATE DATABASE {name} TEMPLATE store")
 
     def load(self, name):
-        self.server.sql("DROP DATABASE IF EXISTS store WITH (FORCE)")
-        self.server.sql(f"CREATE DATABASE store TEMPLATE {name} STRATEGY FILE_COPY")
+        if name != self._loaded or self.server.sql(IDLE_AT) != self._loaded_at:
+            script = f"""DROP DATABASE IF EXISTS store WITH (FORCE);
+                CREATE DATABASE store TEMPLATE {name} STRATEGY FILE_COPY; {IDLE_AT}"""
+            self._loaded, self._loaded_at = name, run(*self.server.psql(), input=script)
+
+    def is_untouched(self):
+        return self._settled_at == self._loaded_at
 
     def count_carts(self, query=COUNT_CARTS):
         query = query.replace("grains", "janus_grains")
         return int(attempt(*self.server.psql("store"), input=query).stdout or 0)
 
     def settle(self):
-        query = "SELECT count(*) FROM pg_stat_activity WHERE datname = 'store'"
-        wait_until(lambda: self.server.sql(query) == "0", "the sessions have ended", interval=0.01)
+        def has_settled():
+            self._settled_at = self.server.sql(IDLE_AT)
+            return self._settled_at
+
+        wait_until(has_settled, "the sessions have ended", interval=0.01)
 
 
 ENGINES = {"sqlite": Sqlite, "postgresql": Postgresql}
