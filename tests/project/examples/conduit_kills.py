@@ -29,7 +29,9 @@ DUPLICATES = "SELECT count(*) * 2 - count(DISTINCT username) - count(DISTINCT em
 
 
 def join(number):
-    node = start(f"node{number}", "--store", server.url(), "--cluster", "c", "--listen", ANY_PORT)
+    name = f"n{number}"
+    cluster = ["--cluster", "conduit", "--node", name, "--listen", ANY_PORT]
+    node = start(name, "--store", server.url(), *cluster)
     node.await_up()
     return node
 
