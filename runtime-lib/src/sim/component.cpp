@@ -46,8 +46,8 @@ public:
         TextTarget const set_files = [this](std::string const& files) {
             settings_.repeat_as = files;
         };
-        auto const set_step = [this](std::uint64_t file) {
-            settings_.rehearsal_step = static_cast<int>(file);
+        auto const set_step = [this](std::uint64_t socket) {
+            settings_.rehearsal_step = static_cast<int>(socket);
         };
         char const* const group = "Simulation";
         return {

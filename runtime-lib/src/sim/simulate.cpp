@@ -187,7 +187,7 @@ int simulate(SimSettings const& settings, Options const& options,
     int code = 0;
     run_on_program_thread([&] {
         if (settings.rehearsal_step) {
-            code = rehearsal::serve_step(*settings.rehearsal_step, settings, options, jobs);
+            code = rehearsal::serve_steps(*settings.rehearsal_step, settings, options, jobs);
         } else {
             code = settings.one_seed ? run_one_seed(run) : run_all_seeds(run);
         }

@@ -32,7 +32,7 @@ struct SimSettings {
     // for a project, and absent if janusc did not start the program.
     std::optional<std::string> repeat_as;
     std::vector<std::string> setting_flags; // the program's settings, for that command too
-    // The descriptor of a file that requests a step of a rehearsal, which replaces the seeds.
+    // The socket over which a rehearsal requests its steps, which replace the seeds.
     std::optional<int> rehearsal_step;
 };
 

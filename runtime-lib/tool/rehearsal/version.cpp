@@ -1,9 +1,13 @@
 #include "version.hpp"
 
-#include <cstdio>
+#include <array>
+#include <cstdlib>
 #include <filesystem>
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,38 +15,83 @@
 
 namespace janus::tool {
 
-namespace {
-
-// Returns a file without a name, so that no copy of a real store can be left behind.
-int open_step_file()
-{
-    std::string name = std::filesystem::temp_directory_path() / "janus-XXXXXX";
-    int const descriptor = ::mkstemp(name.data());
-    if (descriptor < 0) {
-        throw std::system_error(errno, std::generic_category(), "cannot create " + name);
+/// A process of one version that forks itself for each step, because loading a program takes longer
+/// than most steps. It ends when its socket is closed.
+class StepServer {
+public:
+    explicit StepServer(Version const& version)
+    {
+        std::array<int, 2> ends{};
+        if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) {
+            throw std::system_error(errno, std::generic_category(), "socketpair");
+        }
+        socket_ = ends[0];
+        ::fcntl(socket_, F_SETFD, FD_CLOEXEC);
+        std::vector<std::string> words{"--sim", "--rehearsal-step", std::to_string(ends[1])};
+        words.insert(words.end(), version.arguments.begin(), version.arguments.end());
+        std::filesystem::current_path(version.folder);
+        ::setenv("LD_BIND_NOW", "1", 1); // Otherwise each step would look up its functions again.
+        detail::ProcessPipe output;
+        process_ = detail::start_process(version.program, words, {nullptr, output, output});
+        output_ = output.release(0);
+        ::close(ends[1]);
     }
-    ::unlink(name.c_str());
-    return descriptor;
-}
 
-} // namespace
+    ~StepServer()
+    {
+        ::close(socket_);
+        ::close(output_);
+        ::waitpid(process_, nullptr, 0);
+    }
+
+    StepServer(StepServer const&) = delete;
+    StepServer& operator=(StepServer const&) = delete;
+
+    /// Returns the reply, or nothing if the server has ended. Appends its output to `printed`.
+    std::optional<std::string> exchange(std::string_view request, std::string& printed)
+    {
+        // The server may fill the pipe before it reads the request, and a step before it replies.
+        wait_for_socket(printed);
+        if (!receive_frame(socket_) || !send_frame(socket_, request)) {
+            return std::nullopt;
+        }
+        wait_for_socket(printed);
+        return receive_frame(socket_);
+    }
+
+private:
+    // Collects the output until the socket is readable.
+    void wait_for_socket(std::string& printed)
+    {
+        std::array<pollfd, 2> watched{{{socket_, POLLIN, 0}, {output_, POLLIN, 0}}};
+        std::array<char, 4'096> buffer{};
+        while (watched[0].revents == 0) {
+            ::poll(watched.data(), watched.size(), -1);
+            ssize_t count = 0;
+            while ((count = ::read(output_, buffer.data(), buffer.size())) > 0) {
+                printed.append(buffer.data(), static_cast<std::size_t>(count));
+            }
+            if (count == 0) {
+                watched[1].fd = -1;
+            }
+        }
+    }
+
+    int socket_ = -1;
+    int output_ = -1; // does not block
+    int process_ = 0;
+};
 
 StepResult Version::run(StepRequest const& request, Snapshot const& snapshot) const
 {
-    static int const file = open_step_file();
-    write_descriptor(file, encode_request(request, snapshot));
-    std::vector<std::string> words{"--sim", "--rehearsal-step", std::to_string(file)};
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    std::filesystem::current_path(folder);
-    detail::ProcessPipe output;
-    int const process = detail::start_process(program, words, {nullptr, output, output});
-    output.close(1);
-    std::string printed = read_descriptor(output.fd(0));
+    if (server == nullptr) {
+        server = std::make_shared<StepServer>(*this);
+    }
+    std::string printed;
+    auto const reply = server->exchange(encode_request(request, snapshot), printed);
     printed.erase(printed.find_last_not_of('\n') + 1);
-    int status = 0;
-    ::waitpid(process, &status, 0);
     StepResult result;
-    if (status != 0 || !decode_result(read_descriptor(file), result)) {
+    if (!reply || !decode_result(*reply, result)) {
         throw Problem(fmt::format("{} cannot be rehearsed: {}", title(),
                                   printed.empty() ? "its process has ended early" : printed));
     }

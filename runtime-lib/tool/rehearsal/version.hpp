@@ -1,6 +1,8 @@
 #pragma once
 // Version is one of the two built programs of a rehearsal.
 
+#include <memory>
+
 #include "schema/schema.hpp"
 #include "sim/rehearsal/step.hpp"
 
@@ -14,6 +16,8 @@ struct StepEnded {
     Defect defect;
 };
 
+class StepServer;
+
 struct Version {
     /// Runs a step in a new process. Throws StepEnded, or Problem if the program cannot run at all.
     StepResult run(StepRequest const& request, Snapshot const& snapshot = {}) const;
@@ -26,6 +30,7 @@ struct Version {
     std::string program;
     std::vector<std::string> arguments = {};
     std::vector<Schema> schemas = {};
+    mutable std::shared_ptr<StepServer> server = {}; ///< The first step starts it.
 };
 
 } // namespace janus::tool

@@ -30,7 +30,7 @@ try {
     if (!program.executable) {
         return program.exit_code;
     }
-    // The program starts many times, and the cache may evict it meanwhile.
+    // The cache may evict the program before it starts.
     fs::copy_file(program.executable->path(), target);
     std::string const schemas = target.string() + ".json";
     words.insert(words.end(), {line.options.load.working_folder, target.string(), schemas});

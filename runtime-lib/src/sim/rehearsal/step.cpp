@@ -1,11 +1,9 @@
 #include "sim/rehearsal/step.hpp"
 
-#include <array>
 #include <cerrno>
 #include <concepts>
-#include <system_error>
 
-#include <unistd.h>
+#include <sys/socket.h>
 
 #include <janus/detail/codec/codec_format.hpp>
 
@@ -116,11 +114,20 @@ struct StepReader {
     ByteCursor from;
 };
 
-void throw_if_failed(std::int64_t result)
+// Repeats `transfer`, which is `send` or `recv`, for all bytes. Returns whether it has succeeded.
+template <class Byte, class Transfer>
+bool transfer_all(Transfer transfer, int socket, Byte* bytes, std::size_t size, int flags)
 {
-    if (result < 0 && errno != EINTR) {
-        throw std::system_error(errno, std::generic_category(), "the rehearsal's temporary file");
+    while (size != 0) {
+        ssize_t const count = transfer(socket, bytes, size, flags);
+        if (count > 0) {
+            bytes += count;
+            size -= static_cast<std::size_t>(count);
+        } else if (count == 0 || errno != EINTR) {
+            return false;
+        }
     }
+    return true;
 }
 
 } // namespace
@@ -153,27 +160,25 @@ bool decode_result(std::string_view bytes, StepResult& result)
     return !reader.from.failed() && reader.from.at_end();
 }
 
-std::string read_descriptor(int descriptor)
+bool send_frame(int socket, std::string_view bytes)
 {
-    ::lseek(descriptor, 0, SEEK_SET);
-    std::string bytes;
-    std::array<char, 65'536> buffer{};
-    while (ssize_t const count = ::read(descriptor, buffer.data(), buffer.size())) {
-        throw_if_failed(count);
-        bytes.append(buffer.data(), count > 0 ? static_cast<std::size_t>(count) : 0);
-    }
-    return bytes;
+    std::size_t const size = bytes.size();
+    return transfer_all(::send, socket, reinterpret_cast<char const*>(&size), sizeof size,
+                        MSG_NOSIGNAL) &&
+           transfer_all(::send, socket, bytes.data(), size, MSG_NOSIGNAL);
 }
 
-void write_descriptor(int descriptor, std::string_view bytes)
+std::optional<std::string> receive_frame(int socket)
 {
-    throw_if_failed(::ftruncate(descriptor, 0));
-    ::lseek(descriptor, 0, SEEK_SET);
-    while (!bytes.empty()) {
-        ssize_t const count = ::write(descriptor, bytes.data(), bytes.size());
-        throw_if_failed(count);
-        bytes.remove_prefix(count > 0 ? static_cast<std::size_t>(count) : 0);
+    std::size_t size = 0;
+    if (!transfer_all(::recv, socket, reinterpret_cast<char*>(&size), sizeof size, 0)) {
+        return std::nullopt;
     }
+    std::string bytes(size, '\0');
+    if (!transfer_all(::recv, socket, bytes.data(), size, 0)) {
+        return std::nullopt;
+    }
+    return bytes;
 }
 
 } // namespace janus::detail::rehearsal

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -130,9 +131,9 @@ std::string encode_result(StepResult const& result);
 bool decode_request(std::string_view bytes, StepRequest& request, Snapshot& snapshot);
 bool decode_result(std::string_view bytes, StepResult& result);
 
-/// Reads a pipe to its end, or a whole file. Throws std::system_error.
-std::string read_descriptor(int descriptor);
-/// Replaces the content of a file. Throws std::system_error.
-void write_descriptor(int descriptor, std::string_view bytes);
+/// Sends an encoded request or result over a socket. Returns false if the other process has ended.
+bool send_frame(int socket, std::string_view bytes);
+/// Waits for the bytes of one `send_frame`. Returns nothing if the other process has ended.
+std::optional<std::string> receive_frame(int socket);
 
 } // namespace janus::detail::rehearsal

@@ -7,10 +7,10 @@
 
 namespace janus::detail::rehearsal {
 
-/// Runs the step that the open file `descriptor` requests, and replaces the file's content with the
-/// result. Returns the exit code.
-int serve_step(int descriptor, SimSettings const& settings, Options const& options,
-               std::vector<ProgramJob> const& jobs);
+/// Runs each step that is requested over `socket` in a forked process, and replies with its result,
+/// until the socket is closed. Returns the exit code.
+int serve_steps(int socket, SimSettings const& settings, Options const& options,
+                std::vector<ProgramJob> const& jobs);
 
 StepResult record_test(ProgramJob const& job, std::uint64_t seed, SimSettings const& settings,
                        Options const& options);
