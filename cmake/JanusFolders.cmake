@@ -2,6 +2,13 @@
 # search in each build, so that adding a file needs no edit in a CMakeLists.txt and causes no merge
 # conflict there.
 
+# Only clang keeps instantiated templates in a precompiled header, so only its debug builds share
+# headers among large units. See docs/internals/testing.md.
+if(JANUS_PRECOMPILE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang"
+    AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(JANUS_PRECOMPILES_CODE ON)
+endif()
+
 function(janus_folder_sources result folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${folder}/*.cpp")
   set(${result} "${sources}" PARENT_SCOPE)
@@ -27,6 +34,17 @@ function(janus_own_target target)
   target_compile_features(${target} PUBLIC cxx_std_20)
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
   janus_set_warnings(${target})
+  # Each inline function has its own section, whose name would repeat the function's long name.
+  if(JANUS_PRECOMPILES_CODE)
+    target_compile_options(${target} PRIVATE -fno-unique-section-names)
+  endif()
+endfunction()
+
+# Compiles a target faster unless JANUS_DEBUG_INFO is on. A backtrace still names its functions.
+function(janus_omit_debug_info target)
+  if(NOT JANUS_DEBUG_INFO)
+    target_compile_options(${target} PRIVATE -g0)
+  endif()
 endfunction()
 
 # Precompiles common standard headers and the given ones. List only headers that nearly all sources

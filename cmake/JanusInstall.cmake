@@ -12,6 +12,7 @@ set(transpiler_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/JanusTranspiler")
 if(TARGET janusc)
   install(TARGETS janusc EXPORT JanusTranspilerTargets
     RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Transpiler)
+  install(TARGETS janus-lsp RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Transpiler)
   install(FILES "${CMAKE_CURRENT_LIST_DIR}/package/janusc.1"
     DESTINATION "${CMAKE_INSTALL_MANDIR}/man1" COMPONENT Transpiler)
   install(FILES "${CMAKE_CURRENT_LIST_DIR}/package/janusc.bash" RENAME janusc

@@ -37,8 +37,6 @@ function(janus_share_program_header)
   endif()
 endfunction()
 
-if(JANUS_PRECOMPILE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_BUILD_TYPE STREQUAL "Debug"
-    AND TARGET janus::runtime)
-  set(JANUS_PRECOMPILES_CODE ON)
+if(JANUS_PRECOMPILES_CODE AND TARGET janus::runtime)
   janus_add_shared_header(janus_program_header <janus/precompiled.hpp>)
 endif()

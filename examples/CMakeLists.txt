@@ -11,6 +11,7 @@ set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 
 # The other examples link the whole runtime.
 set(components_of_counter program)
+set(components_of_demo sim sqlite) # `./dev demo` then builds only these and what they use.
 
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}"
   "${CMAKE_CURRENT_SOURCE_DIR}/*")
@@ -28,9 +29,11 @@ foreach(folder IN LISTS folders)
       MODULE_ROOT "${path}"
       SOURCES ${folder}/main.jan ${sources}
       PROGRAM)
-    # The shared header would link every component into our example of a small program.
-    if(NOT folder STREQUAL "counter")
+    # The shared header would link every component.
+    if(NOT components_of_${folder})
       janus_share_program_header(${folder})
+    elseif(JANUS_PRECOMPILES_CODE)
+      set_target_properties(${folder} PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
     endif()
   endif()
 endforeach()

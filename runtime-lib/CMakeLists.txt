@@ -7,6 +7,9 @@ target_include_directories(janus_private_headers INTERFACE
   src src/core src/stdlib src/net src/grains src/cluster src/admin)
 
 janus_load_components()
+if(JANUS_PRECOMPILES_CODE)
+  janus_share_core_headers(core program stdlib net grains cluster sim admin api sql jwt)
+endif()
 janus_write_toolchains()
 # `janusc dap` finds its script next to toolchain.txt.
 file(GENERATE OUTPUT "${JANUS_BUILD_TREE}/${CMAKE_INSTALL_LIBDIR}/janus/debug_adapter.py"
@@ -45,6 +48,7 @@ target_link_libraries(janus_internals PUBLIC janus_private_headers janus_all_com
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")
 add_executable(janus-state ${tool_sources})
 janus_own_target(janus-state)
+janus_omit_debug_info(janus-state)
 janus_compile_together(janus-state ${tool_sources})
 target_link_libraries(janus-state PRIVATE janus_internals OpenSSL::Crypto)
 janus_include_fmt(janus-state)

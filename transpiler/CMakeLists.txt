@@ -1,4 +1,5 @@
-# Builds janus_compiler, the transpiler as a library, and janusc, its command-line program.
+# Builds janus_compiler, the transpiler as a library, janusc, its command-line program, and
+# janus-lsp, the language server.
 
 # A project that embeds Janus needs these packages only if it translates Janus sources.
 janus_package_problem(problem janusc CLI11 tomlplusplus cmark pegtl)
@@ -29,11 +30,17 @@ if(NOT sources)
   return()
 endif()
 
+# The language server is a separate program, so that building a Janus program does not wait for it.
+janus_folder_sources(ide_sources "${CMAKE_CURRENT_SOURCE_DIR}/ide")
+janus_folder_sources(lsp_sources "${CMAKE_CURRENT_SOURCE_DIR}/lsp")
+list(REMOVE_ITEM sources ${ide_sources} ${lsp_sources})
 add_library(janus_compiler STATIC ${sources})
+add_library(janus_editor OBJECT EXCLUDE_FROM_ALL ${ide_sources} ${lsp_sources})
+target_link_libraries(janus_editor PUBLIC janus_compiler)
 
-# Embeds a folder of templates/ in the program. `header` declares the functions that read it.
-# An optional third argument is the pattern of the files, which is *.in by default.
-function(janus_embed_templates folder header)
+# Embeds a folder of templates/ in a target. `header` declares the functions that read it.
+# An optional fourth argument is the pattern of the files, which is *.in by default.
+function(janus_embed_templates target folder header)
   set(pattern *.in ${ARGN})
   list(GET pattern -1 pattern)
   set(templates "${PROJECT_SOURCE_DIR}/templates/${folder}")
@@ -48,15 +55,16 @@ function(janus_embed_templates folder header)
     DEPENDS ${template_files} "${embed_script}"
     COMMENT "Embedding templates/${folder}"
     VERBATIM)
-  target_sources(janus_compiler PRIVATE "${embedded}")
+  target_sources(${target} PRIVATE "${embedded}")
 endfunction()
-janus_embed_templates(../docs/reference/library ide/library_pages.hpp *.md)
-janus_embed_templates(../transpiler/semantics/prelude semantics/prelude/embedded_prelude.hpp *.jan)
-janus_embed_templates(api api/embedded_client.hpp)
-janus_embed_templates(cpp emit/embedded_templates.hpp)
-janus_embed_templates(project driver/project_templates.hpp)
-janus_embed_templates(zig driver/graft/zig_templates.hpp)
-janus_embed_templates(documentation documentation/embedded_style.hpp)
+janus_embed_templates(janus_editor ../docs/reference/library ide/library_pages.hpp *.md)
+janus_embed_templates(janus_compiler ../transpiler/semantics/prelude
+  semantics/prelude/embedded_prelude.hpp *.jan)
+janus_embed_templates(janus_compiler api api/embedded_client.hpp)
+janus_embed_templates(janus_compiler cpp emit/embedded_templates.hpp)
+janus_embed_templates(janus_compiler project driver/project_templates.hpp)
+janus_embed_templates(janus_compiler zig driver/graft/zig_templates.hpp)
+janus_embed_templates(janus_compiler documentation documentation/embedded_style.hpp)
 
 # janusc learns the runtime's components from their declarations.
 set(rows "")
@@ -71,8 +79,10 @@ configure_file(driver/building/component_table.cpp.in component_table.cpp @ONLY)
 target_sources(janus_compiler PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/component_table.cpp")
 
 janus_own_target(janus_compiler)
+janus_own_target(janus_editor)
 janus_exempt_from_sanitizers(janus_compiler)
 janus_compile_together(janus_compiler ${sources})
+janus_compile_together(janus_editor)
 janus_compile_as_one(syntax source diagnostics syntax)
 janus_compile_as_one(semantics semantics)
 janus_compile_as_one(check semantics/check)
@@ -84,16 +94,25 @@ janus_compile_as_one(ide ide)
 janus_compile_as_one(lsp lsp)
 # This file compiles Boost.JSON, which handles little text here, so optimising it would waste time.
 set_source_files_properties("${CMAKE_CURRENT_SOURCE_DIR}/diagnostics/json_string.cpp" PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -Og)
+  SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-Og>)
 target_include_directories(janus_compiler PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 # The path of toolchain.txt relative to the folder of janusc, so that an installation can be moved.
 file(RELATIVE_PATH toolchain_file
   "/${CMAKE_INSTALL_BINDIR}" "/${CMAKE_INSTALL_LIBDIR}/janus/toolchain.txt")
-target_compile_definitions(janus_compiler PRIVATE
-  JANUS_VERSION="${PROJECT_VERSION}"
-  JANUS_TOOLCHAIN_FILE="${toolchain_file}")
-target_link_libraries(janus_compiler PRIVATE
-  taocpp::pegtl CLI11::CLI11 cmark::cmark Boost::headers ${CMAKE_DL_LIBS})
+foreach(target janus_compiler janus_editor)
+  janus_omit_debug_info(${target})
+  target_compile_definitions(${target} PRIVATE
+    JANUS_VERSION="${PROJECT_VERSION}"
+    JANUS_TOOLCHAIN_FILE="${toolchain_file}")
+  target_link_libraries(${target} PRIVATE
+    taocpp::pegtl CLI11::CLI11 cmark::cmark Boost::headers ${CMAKE_DL_LIBS})
+endforeach()
+if(JANUS_PRECOMPILES_CODE)
+  set(CMAKE_PCH_PROLOGUE "") # The default would hide the warnings in these headers.
+  janus_precompile(janus_compiler <fmt/format.h> <semantics/program/program.hpp>)
+  target_precompile_headers(janus_editor REUSE_FROM janus_compiler)
+endif()
+janus_include_fmt(janus_editor)
 janus_contain_fmt(janus_compiler)
 janus_contain_toml(janus_compiler "${CMAKE_CURRENT_SOURCE_DIR}/driver/project.cpp")
 
@@ -115,14 +134,17 @@ add_executable(janus::janusc ALIAS janusc)
 janus_own_target(janusc)
 target_link_libraries(janusc PRIVATE janus_compiler CLI11::CLI11)
 janus_include_fmt(janusc)
+add_executable(janus-lsp)
+target_link_libraries(janus-lsp PRIVATE janus_editor)
 if(TARGET janus_allocation)
   target_link_libraries(janusc PRIVATE janus_allocation)
+  target_link_libraries(janus-lsp PRIVATE janus_allocation)
 endif()
 
 # Builds everything that `cmake --install` needs, without tests and examples.
 get_property(archives GLOBAL PROPERTY JANUS_BUILT)
 list(TRANSFORM archives PREPEND janus_)
-add_custom_target(janus_installed DEPENDS janusc ${archives})
+add_custom_target(janus_installed DEPENDS janusc janus-lsp ${archives})
 if(NOT TARGET janus_runtime)
   return()
 endif()

@@ -16,20 +16,25 @@ wants_optimised() {
 
 # Runs the janusc of the demo's build, after building only what its subcommand needs.
 command_janusc() {
-    local janusc="$root/build/dev/bin/janusc" target=janus_installed
+    local janusc="$root/build/dev/bin/janusc" targets=(janus_installed)
     set_up
     case "${1:-}" in
-    "" | -* | new | build | check | compile | emit | fmt | explain | dump | doc) target=janusc ;;
-    run | test) target=janus_precompiled ;;
+    "" | -* | new | build | check | compile | emit | fmt | fix | fetch | explain | dump | doc | api)
+        targets=(janusc)
+        ;;
+    lsp) targets=(janusc janus-lsp) ;;
+    state | schema | cluster | cert | call) targets=(janusc janus-state) ;;
+    run | test) targets=(janus_precompiled) ;;
     esac
     if wants_optimised "$@"; then
         say "an optimised executable needs the optimised runtime, which takes several minutes to"
         say "build the first time; 'run' and 'test' without --release reuse the demo's build"
         build release janus_runtime
         export JANUS_TOOLCHAIN="$(echo "$root"/build/release/lib*/janus/toolchain.txt)"
-        target=janusc
+        targets=(janusc)
     fi
-    build dev "$target"
+    [[ "${1:-} $*" != "test "*" --upgrade-from"* ]] || targets+=(janus-state)
+    build dev "${targets[@]}"
     if [[ "${1:-}" != new ]] || command -v janusc >/dev/null; then
         exec "$janusc" "$@"
     fi

@@ -7,7 +7,7 @@ arguments=()
 while shift && (($# > 0)); do
     case "$1" in
     -Xclang) shift ;;
-    -fpch-instantiate-templates | -fstandalone-debug) ;;
+    -fpch-instantiate-templates | -fstandalone-debug | -fno-unique-section-names) ;;
     *) arguments+=("$1") ;;
     esac
 done

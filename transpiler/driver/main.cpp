@@ -1,10 +1,11 @@
 #include "driver/api_command.hpp"
 #include "driver/apply_project.hpp"
 #include "driver/building/jobs.hpp"
+#include "driver/building/process.hpp"
+#include "driver/building/toolchain.hpp"
 #include "driver/command_line.hpp"
 #include "driver/commands.hpp"
 #include "driver/rehearsal/rehearse_command.hpp"
-#include "lsp/server.hpp"
 
 #include <algorithm>
 #include <array>
@@ -66,7 +67,8 @@ static int run(CommandLine& line)
     case Command::fetch:
         return fetch_command(line);
     case Command::lsp:
-        return janus::lsp::serve();
+        return fail(exec_program(program_folder() / "janus-lsp", {}) +
+                    "; it is installed with janusc, and `./dev janusc lsp` builds it");
     case Command::new_project:
         return new_command(line);
     case Command::doctor:

@@ -31,7 +31,8 @@ if(NOT APPLE)
   target_link_options(janus_core INTERFACE "$<$<NOT:${is_executable}>:LINKER:-z,nodelete>")
 endif()
 # A target that takes the runtime from a shared library still links this file, and nothing else.
-set_source_files_properties(values/abi_check.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(values/abi_check.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
 janus_separate_unit(values values platform seams observe codec spans)
 # The files on the path of every message form a small unit, so that the compiler spends its budget
@@ -48,6 +49,7 @@ set(gdb_scripts "${PROJECT_SOURCE_DIR}/runtime-lib/gdb")
 file(GLOB embedded_scripts "${gdb_scripts}/*.py")
 set_source_files_properties(message/observation/debugger.cpp PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON
+  SKIP_PRECOMPILE_HEADERS ON
   COMPILE_DEFINITIONS "JANUS_GDB_FOLDER=\"${gdb_scripts}\""
   COMPILE_OPTIONS "-g;$<IF:$<CXX_COMPILER_ID:GNU>,-femit-class-debug-always,-fstandalone-debug>"
   OBJECT_DEPENDS "${embedded_scripts}")

@@ -41,9 +41,24 @@ first="$(sed -n '/^Start here/,/^$/s/^  \([a-z]*\) .*/\1/p' <<<"$output" | xargs
 # Only an optimised executable needs a second build, and that is announced first.
 dev 0 janusc new shop
 prints 'build/dev/bin/janusc new shop'
+prints 'takes about .*minute.*the compiler'
 not_built dev/precompiled
 dev 0 janusc run a.jan -- --release
 built dev/precompiled
+not_built dev/bin/janus-lsp
+not_built dev/bin/janus-state
+dev 0 janusc test --upgrade-from HEAD
+built dev/bin/janus-state
+dev 0 janusc lsp
+prints 'takes about .*the language server'
+built dev/bin/janus-lsp
+# A part that a command does not need is removed once it is outdated, and not before.
+dev 0 janusc check
+built dev/bin/janus-lsp
+touch program.sh
+dev 0 janusc check
+built dev/bin/janusc
+not_built dev/bin/janus-lsp
 dev 0 janusc build --help
 not_built release
 for arguments in "test --release" build; do

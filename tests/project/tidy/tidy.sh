@@ -170,7 +170,7 @@ emit: source lowering
 documentation: source diagnostics syntax
 api: source diagnostics semantics documentation
 driver: platform source diagnostics syntax semantics lowering emit documentation api
-driver/main: driver lsp
+driver/main: driver
 ide: source diagnostics syntax semantics ownership driver
 lsp: platform source diagnostics syntax semantics driver ide'
 

@@ -108,13 +108,14 @@ Json code_lenses(Session& session, Json const& params)
 {
     ide::Cursor const at = session.file_in(params);
     ProgramFiles const& program = session.programs.of_file(session.path_in(params)).files();
-    std::string const executable = platform::own_executable().string();
+    // This is plain `janusc` if the folder of janus-lsp is unknown.
+    std::string const executable = platform::own_executable().replace_filename("janusc").string();
     Array lenses;
     auto const add = [&](source::Span span, Object command, std::string_view name,
                          Array arguments) {
         command["arguments"].emplace_array().push_back(
             Object{{"cwd", program.folder},
-                   {"program", executable.empty() ? std::string("janusc") : executable},
+                   {"program", executable},
                    {"args", std::move(arguments)},
                    {"name", std::string(name)},
                    {"uri", session.documents.uri_of(at.source().path())}});
