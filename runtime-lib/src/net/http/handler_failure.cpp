@@ -8,22 +8,47 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Returns whether the error means that a part of the service is away for the moment. The errors of
+// other components are known only by name.
+bool is_outage(Error const& error)
+{
+    auto const* const ask_error = error.as<AskError>();
+    if (auto const* const storage =
+            ask_error != nullptr ? get_if<AskError::StorageFailed>(&ask_error->value) : nullptr) {
+        return !storage->is_permanent.value;
+    }
+    std::string_view const name = error.name().view();
+    return name == "NodeLost" || name == "Restarting" || name == "Unavailable" ||
+           name == "NotReady";
+}
+
+// The error describes only the handler's last call, and nothing records what it has done before.
+HttpResponse service_unavailable(std::string_view cause)
+{
+    return error_response(503, fmt::format("{}; the request may have had an effect", cause));
+}
+
+} // namespace
+
 HttpResponse respond_to_error(String const& method, String const& path, EscapedError const& failure)
 {
     std::string_view const name = failure.error().name().view();
-    // Clients and proxies repeat a request after status 503.
     auto const* const ask_error = failure.error().as<AskError>();
-    bool const may_repeat = ask_error == nullptr || !ask_error->maybe_executed();
+    bool const is_refusal = ask_error == nullptr || !ask_error->maybe_executed();
     // Under overload every request can fail in the same way, so these log lines are rate-limited.
-    if (name != "Overloaded" || !may_repeat) { // Admission control logs its own refusals.
+    if (name != "Overloaded" || !is_refusal) { // Admission control logs its own refusals.
         current_cell().runtime->warn(
             fmt::format("http: the handler of {} {} failed: {}", method.view(), path.view(),
                         describe_failure(std::make_exception_ptr(failure)).text));
     }
-    // Admission forgets a refusal after one second.
-    return may_repeat && (name == "Overloaded" || name == "MailboxFull")
-               ? error_response(503, "the server is overloaded").with_header("retry-after", "1")
-               : http_response(500);
+    if (is_refusal && (name == "Overloaded" || name == "MailboxFull")) {
+        // Admission forgets a refusal after one second.
+        return service_unavailable("the server is overloaded").with_header("retry-after", "1");
+    }
+    return is_outage(failure.error()) ? service_unavailable("a part of the service is unavailable")
+                                      : http_response(500);
 }
 
 void report_handler_exception(String const& method, String const& path)

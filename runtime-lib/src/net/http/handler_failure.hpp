@@ -5,7 +5,8 @@
 
 namespace janus::detail {
 
-/// Logs the error that a handler has returned. The status is 503 for overload, and otherwise 500.
+/// Logs the error that a handler has returned. The status is 503 for overload and for an outage,
+/// and otherwise 500.
 HttpResponse respond_to_error(String const& method, String const& path,
                               EscapedError const& failure);
 
