@@ -250,9 +250,11 @@ std::vector<Endpoint> PrimaryFinder::endpoints_by_preference()
 }
 
 // A pooler announces a made-up process id to its clients. In transaction mode it also hands an idle
-// server connection to the next client, or moves this client to another connection. The check
-// leaves no state on the pooler's connections. It runs only once for each pooler, because it needs
-// a second connection, which a full pool may not have.
+// server connection to the next client, or moves this client to another connection. One round shows
+// that on an idle pooler, whether it reuses its connections or rotates them. Other clients make the
+// choice random, so there are many rounds. The check leaves no state on the pooler's connections.
+// It runs only once for each pooler, because it needs a second connection, which a full pool may
+// not have.
 void PrimaryFinder::reject_transaction_pooler(Primary const& primary, Duration timeout)
 {
     Pipeline& client = *primary.connection;
@@ -267,8 +269,13 @@ void PrimaryFinder::reject_transaction_pooler(Primary const& primary, Duration t
     }
     Pipeline other(url_, primary.endpoint, {timeout});
     other.connect();
-    if (backend_of(other) == primary.backend || backend_of(client) != primary.backend) {
-        throw refusal;
+    constexpr int rounds = 16;
+    std::uint64_t const others_backend = backend_of(other);
+    for (int round = 0; round < rounds; ++round) {
+        if (others_backend == primary.backend || backend_of(client) != primary.backend ||
+            backend_of(client) != primary.backend || backend_of(other) != others_backend) {
+            throw refusal;
+        }
     }
     LockGuard const guard(lock_);
     session_poolers_.push_back(primary.endpoint);
