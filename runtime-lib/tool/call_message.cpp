@@ -12,6 +12,7 @@
 #include "peer/frames.hpp"
 #include "schema/grain_key.hpp"
 #include "schema/state_json.hpp"
+#include "type_names.hpp"
 #include "values/error_text.hpp"
 #include "wire/fields.hpp"
 
@@ -36,18 +37,9 @@ struct MessageCase {
 std::size_t find_name(Names const& full_names, std::string const& name, std::string const& unknown,
                       Names const& shown)
 {
-    Names matches;
-    for (std::string const& full : full_names) {
-        if (full == name) {
-            matches = {full};
-            break;
-        }
-        if (full.ends_with('.' + name)) {
-            matches.push_back(full);
-        }
-    }
+    FullNames const matches = names_matching({full_names.begin(), full_names.end()}, name);
     if (matches.size() == 1) {
-        return static_cast<std::size_t>(std::ranges::find(full_names, matches[0]) -
+        return static_cast<std::size_t>(std::ranges::find(full_names, *matches.begin()) -
                                         full_names.begin());
     }
     throw CallProblem(
@@ -55,7 +47,7 @@ std::size_t find_name(Names const& full_names, std::string const& name, std::str
         matches.empty()
             ? fmt::format("{} '{}'; it has {}", unknown, name,
                           shown.empty() ? "none" : fmt::format("{}", fmt::join(shown, ", ")))
-            : fmt::format("'{}' is ambiguous; write {}", name, fmt::join(matches, " or ")));
+            : ambiguity_text(name, matches));
 }
 
 std::vector<Member> fields_to_give(Member const& message)

@@ -46,18 +46,23 @@ struct ClusterView {
         }
         return *membership.named(name);
     }
-    void check_type(std::string const& type) const
+    /// Returns the types of the living members.
+    FullNames type_names() const
     {
-        if (living.empty()) {
-            throw Problem("no node is running");
-        }
-        std::set<std::string> known;
+        FullNames known;
         for (detail::Member const& member : living) {
             for (auto const& [name, revision] : member.program.types) {
                 known.insert(name.to_std());
             }
         }
-        if (!known.contains(type)) {
+        return known;
+    }
+    void check_type(std::string const& type) const
+    {
+        if (living.empty()) {
+            throw Problem("no node is running");
+        }
+        if (FullNames const known = type_names(); !known.contains(type)) {
             throw Problem(
                 fmt::format("no node hosts grains of the type '{}'; the known types are {}", type,
                             text_of(json::value_from(known))));

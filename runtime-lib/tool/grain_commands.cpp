@@ -217,7 +217,10 @@ int set(Command const& command)
     detail::append_replace(operations, path, field_of_json(path.back(), type, parse(words.back())));
     command.store.own({&key, 1});
     StoreRow row = with_state(command.store.read(key));
-    if (row.revision != schema.revision() || row.layout != layout ||
+    if (row.revision != found.revision || row.layout != layout) {
+        return set(command); // The program has written the row since, and now this process owns it.
+    }
+    if (row.revision != schema.revision() ||
         detail::fold_changes(row.bytes += detail::change_of(operations, false)) ==
             detail::Folded::damaged) {
         throw Problem("the state was written by another version of the program; let the newest "

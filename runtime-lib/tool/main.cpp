@@ -23,6 +23,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cluster_view.hpp"
 #include "commands.hpp"
 #include "platform/platform.hpp"
 #include "rehearsal/rehearse.hpp"
@@ -47,6 +48,25 @@ try {
 } catch (std::exception const&) {
     throw Problem(
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
+}
+
+// Returns a place such as `Order.charge` with the full name of its workflow.
+std::string full_place(std::string const& place, json::array const& schemas)
+{
+    FullNames workflows;
+    for (json::value const& facts : schemas) {
+        if (is_workflow({facts})) {
+            workflows.insert(Schema{facts}.name());
+        }
+    }
+    for (std::size_t end = place.size(); end != place.npos && end != 0;
+         end = place.rfind('.', end - 1)) {
+        if (std::string const name = full_name_of(workflows, place.substr(0, end));
+            workflows.contains(name)) {
+            return name + place.substr(end);
+        }
+    }
+    return place;
 }
 
 // Turns the differences that need a review into notes, if they are at the place or in its workflow.
@@ -95,7 +115,7 @@ int diff(std::span<std::string const> words, bool as_json)
         differences(before, schemas_in(words[1]), census ? &*census : nullptr);
     for (std::string const& word : words.subspan(2)) {
         if (word != "--store") {
-            accept(word.substr(word.find('=') + 1), before, found);
+            accept(full_place(word.substr(word.find('=') + 1), before), before, found);
         }
     }
     for (Difference const& one : found) {
@@ -160,6 +180,23 @@ OpenStore::Access access_for(Action const& action, std::span<std::string const> 
     return OpenStore::Access::restore;
 }
 
+// Returns the arguments with the full name for the word TYPE of the action's usage, if it has one.
+std::vector<std::string> with_full_type_name(Action const& action, OpenStore& store,
+                                             std::span<std::string const> arguments)
+{
+    std::vector<std::string> words(arguments.begin(), arguments.end());
+    std::size_t const offset = action.usage.find("TYPE");
+    auto const at =
+        static_cast<std::size_t>(std::ranges::count(action.usage.substr(0, offset), ' ') - 1);
+    if (offset != action.usage.npos && at < words.size() &&
+        std::ranges::count(store.schemas(), words[at], &Schema::name) == 0) {
+        bool const is_for_cluster = action.command == std::string_view("cluster");
+        words[at] = full_name_of(
+            is_for_cluster ? ClusterView(store).type_names() : store.type_names(), words[at]);
+    }
+    return words;
+}
+
 // Waits until the file behind standard output is on the disk. If the file's folder cannot be found
 // or opened, as under `sudo`, the whole file system is synced.
 void sync_standard_output()
@@ -222,8 +259,9 @@ int run(std::span<std::string const> words)
             }
             return report_unusable_store(error, words[0] == "json");
         }
-        int const code = action.run({*store, words.subspan(2), words[0] == "json",
-                                     reveals ? Secrets::revealed : Secrets::masked});
+        std::vector const arguments = with_full_type_name(action, *store, words.subspan(2));
+        int const code = action.run(
+            {*store, arguments, words[0] == "json", reveals ? Secrets::revealed : Secrets::masked});
         if (action.run == &dump) {
             sync_standard_output();
         }

@@ -14,9 +14,11 @@
 #include "handover_requests.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
+#include "seams/threads.hpp"
 #include "store/checksum.hpp"
 #include "store/key_hash.hpp"
 #include "store/purging.hpp"
+#include "store/runtime_rows.hpp"
 #include "store/store_address.hpp"
 
 namespace janus::tool {
@@ -116,6 +118,40 @@ OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
         throw Problem(problem);
     }
     load_schemas();
+}
+
+// A lender holds the grain's messages back until the row returns. If a claim fails, the row is free
+// once this process has ended.
+OpenStore::~OpenStore()
+{
+    for (auto const& loan : lenders_) {
+        auto const found =
+            all_at_once<LoadResult>(1, [&](auto, auto done) { store_->locate(loan.first, done); });
+        if (StoreRow const& row = found[0].row;
+            found[0].status == StoreStatus::done && row.owner == store_->owner()) {
+            all_at_once<LoadResult>(1, [&](auto, auto done) {
+                store_->claim({loan.first, row.owner, row.epoch, loan.second}, done);
+            });
+        }
+    }
+}
+
+// A listing that fails leaves the types that have a schema, so that a damaged store can be
+// repaired.
+FullNames OpenStore::type_names()
+{
+    FullNames names;
+    for (Schema const& schema : schemas_) {
+        names.insert(schema.name());
+    }
+    for (std::string from = "\1";;) {
+        auto const found =
+            all_at_once<ListResult>(1, [&](auto, auto done) { store_->list({from, {}}, 1, done); });
+        if (found[0].keys.empty() || found[0].keys[0].type < from) {
+            return names;
+        }
+        from = *names.insert(found[0].keys[0].type).first + '\1';
+    }
 }
 
 void OpenStore::load_schemas()
@@ -261,8 +297,33 @@ std::vector<LoadResult> OpenStore::try_to_own(Keys keys)
                                    [&](std::size_t i, auto done) { store_->load(keys[i], done); });
 }
 
-// A program without a cluster reads no requests. It cannot activate a grain whose row is damaged,
-// so such a row is claimed without its consent, which also fences an earlier activation.
+// See `handover_row_type`.
+void OpenStore::ask_single_program(StoreKey const& key)
+{
+    constexpr int max_polls = 60; // covers two scans of the program
+    constexpr int poll_interval_us = 50'000;
+    StoreKey const request{std::string(detail::handover_row_type), key.type + ' ' + key.key};
+    LoadResult owned = try_to_own({&request, 1})[0];
+    if (owned.status == StoreStatus::elsewhere) { // Another command wants the same grain.
+        detail::EventCount().sleep_for(0, max_polls * poll_interval_us);
+        return;
+    }
+    StoreRow& row = succeeded(owned).row;
+    row.has_state = true;
+    row.revision = 1;
+    row.stored_at = clock_->wall_time().millis();
+    row.next_reminder = row.stored_at - seconds(1).millis();
+    write({&request, 1}, {&row, 1});
+    for (int polls = 0; polls < max_polls && is_any_elsewhere(try_to_own({&key, 1})); ++polls) {
+        detail::EventCount().sleep_for(0, poll_interval_us);
+    }
+    row.has_state = false;
+    ++row.etag;
+    write({&request, 1}, {&row, 1});
+}
+
+// A program without a cluster cannot activate a grain whose row is damaged, so such a row is
+// claimed without its consent, which also fences an earlier activation.
 void OpenStore::take_from_owners(Keys keys, Purpose purpose)
 {
     HandoverRequests requests(*this, store_->owner());
@@ -270,12 +331,19 @@ void OpenStore::take_from_owners(Keys keys, Purpose purpose)
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
         StoreRow& row = succeeded(found[i]).row;
+        if (row.owner == store_->owner() || row.owner == 0) {
+            continue;
+        }
         if (requests.is_member(row.owner)) {
+            lenders_[keys[i]] = row.owner;
             requests.add({.type = String(keys[i].type),
                           .key = Bytes(keys[i].key),
                           .owner = row.owner,
-                          .deactivates = purpose == Purpose::replace && !row.has_fields()});
-        } else if (purpose == Purpose::replace && !fold_and_verify(keys[i], row)) {
+                          .deactivates = purpose == Purpose::edit || !row.has_fields()});
+        } else if (purpose == Purpose::edit) {
+            lenders_[keys[i]] = row.owner;
+            ask_single_program(keys[i]);
+        } else if (!fold_and_verify(keys[i], row)) {
             all_at_once<LoadResult>(
                 1, [&](auto, auto done) { store_->claim({keys[i], row.owner, row.epoch}, done); });
         }
@@ -296,8 +364,13 @@ std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
         if (one.status == StoreStatus::elsewhere) {
             throw Problem(fmt::format(
                 "the grain belongs to process {}; stop that program, or send the grain a message. "
-                "A node of a cluster gives a grain up only while it is not active",
-                one.owner_process));
+                "{}",
+                one.owner_process,
+                purpose == Purpose::edit
+                    ? "The program has not deactivated the grain in time, perhaps because a "
+                      "handler is still running"
+                    : "For this command, a node of a cluster gives a grain up only while it is not "
+                      "active"));
         }
         rows.push_back(std::move(succeeded(one).row));
     }

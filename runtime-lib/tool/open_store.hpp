@@ -3,6 +3,7 @@
 // requests one page at a time. Its methods throw Problem if the store fails.
 
 #include <functional>
+#include <map>
 #include <span>
 
 #include <janus/store.hpp>
@@ -11,6 +12,7 @@
 #include "seams/node_clock.hpp"
 #include "store/member_table.hpp"
 #include "store/store_engine.hpp"
+#include "type_names.hpp"
 
 namespace janus::tool {
 
@@ -31,6 +33,8 @@ public:
     enum class Access : std::uint8_t { read, write, restore };
     // Throws Problem or StoreError.
     OpenStore(std::string const& where, Access access);
+    /// Gives back the rows that running programs have lent.
+    ~OpenStore();
 
     enum class Rows : std::uint8_t { with_state, with_fields }; // see StoreRow
     // Visits the keys of the rows of `type` that have state. An empty `type` means all types.
@@ -39,7 +43,8 @@ public:
     // Reads each row as one snapshot. A damaged row yields a result with a row-specific failure.
     std::vector<LoadResult> read(Keys keys);
     StoreRow read(StoreKey const& key);
-    // Says whether a command changes a part of a row, or discards what the row holds.
+    // Says whether a command changes a part of a row, for which an active grain is deactivated, or
+    // discards what the row holds.
     enum class Purpose : std::uint8_t { edit, replace };
     // Makes this process the owner of the rows until it ends, and returns them without verifying
     // them. Throws if a running program does not give one of them up.
@@ -73,18 +78,22 @@ public:
     Schema schema_of(std::string const& type, StoreRow const& row = {});
     // Returns the schemas of all types and versions.
     std::span<Schema const> schemas() const { return schemas_; }
+    /// Returns the types that have a schema or a row.
+    FullNames type_names();
     // Reads the schemas again. Call it after writing any.
     void load_schemas();
 
 private:
     std::vector<LoadResult> try_to_own(Keys keys);
     void take_from_owners(Keys keys, Purpose purpose);
+    void ask_single_program(StoreKey const& key);
 
     std::string where_;
     std::unique_ptr<detail::NodeClock> clock_;
     std::unique_ptr<Store> store_;
     std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first
+    std::map<StoreKey, std::uint64_t> lenders_;    // the owners that were asked for rows
 };
 
 } // namespace janus::tool

@@ -52,6 +52,31 @@ def calling(nodes, name, before, after):
     expect_equal(count(nodes[-1], name), after + 1)
 
 
+def set_while_busy(nodes, name):
+    """Sets a counter to a million while it counts asks, none of which may fail or get lost."""
+    replies, is_done = [], threading.Event()
+
+    def call(node):
+        while not is_done.is_set():
+            replies.append(request(f"{node.url}/{name}/1"))
+
+    fetch(f"{nodes[0].url}/{name}/2000")
+    callers = [threading.Thread(target=call, args=[node], daemon=True) for node in nodes * 2]
+    for caller in callers:
+        caller.start()
+    run(*STATE, "set", "Counter", name, "count", 10**6)
+    wait_until(lambda: count(nodes[-1], name) > 10**6, "the grain continues")
+    is_done.set()
+    for caller in callers:
+        caller.join()
+    expect_equal({status for status, _ in replies}, {"200 OK"})
+    counts = sorted(int(text) for _, text in replies)
+    before = [number for number in counts if number < 10**6]
+    expected = [*range(2001, 2001 + len(before)), *range(10**6 + 1, counts[-1] + 1)]
+    expect_equal(counts, expected)
+    expect_equal(count(nodes[0], name), counts[-1])
+
+
 def check(store, execute):
     def change_row(name, change):
         execute(f"UPDATE grains SET {change} WHERE etag > 0 AND length(key) = {len(name) + 4}")
@@ -70,6 +95,7 @@ def check(store, execute):
     single = start("single")
     with calling([single], alone, None, 7):
         run(*STATE, "restore", "dump", COUNTER, alone)
+    set_while_busy([single], "b" * 20)
     single.drain()
 
     nodes = [start(name, "--cluster", "shop", "--listen", ANY_PORT) for name in "ab"]
@@ -94,6 +120,9 @@ def check(store, execute):
     expect_refusal("has no such grain", *STATE, "restore", "dump", COUNTER, "unknown")
     expect_output(" 0 damaged", *STATE, "verify")
     expect(any(node.logged("takes the row of Counter") for node in nodes), "no repair is logged")
+
+    set_while_busy(nodes, "b" * 21)
+    run("janusc", "cluster", "where", "Counter", one)
 
     # The nodes see one request at a time, so commands that run together must take turns.
     grains = ["c" * size for size in range(10, 14)]

@@ -68,7 +68,8 @@ refused 'JSON' set zoo.Pen north 7 keeper '{'
 refused "no field 'age'" set zoo.Pen north 7 star.age 1
 refused 'one argument for each part' get zoo.Pen north
 refused 'nothing is stored' rm zoo.Pen south -7
-refused "no type 'Pen'" ls Pen
+refused "no type 'en'" ls en
+refused "no field 'age'" set Pen north 7 star.age 1
 refused 'neither a file nor a URL' ls --store 'host=db password=hunter2'
 ! grep hunter2 error || fail "$called shows the password"
 

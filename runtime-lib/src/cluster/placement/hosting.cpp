@@ -376,7 +376,7 @@ bool Hosting::continue_unloading()
 void Hosting::request_handover(std::uint64_t tool)
 {
     if (!handover_ || !handover_->has_begun()) {
-        handover_ = std::make_unique<RowHandover>(context_, epoch(), tool);
+        handover_ = std::make_unique<RowHandover>(context_.grain, context_.self, tool);
     }
 }
 
@@ -387,10 +387,19 @@ bool Hosting::advance_handover()
         (handover_->is_late() || migration_ || context_.state)) {
         handover_.reset();
     }
-    if (handover_ && handover_->poll()) {
-        is_lost_->store(true, std::memory_order_release);
+    if (!handover_ || !handover_->poll()) {
+        return handover_ != nullptr;
     }
-    return handover_ != nullptr;
+    std::optional<StoreRow> const row = std::exchange(handover_, nullptr)->take_returned_row();
+    if (!row) {
+        is_lost_->store(true, std::memory_order_release);
+        return true;
+    }
+    forget_row();
+    ownership_->epoch = row->epoch;
+    ownership_->revision = stored_revision_ = row->revision;
+    is_stored_ = row->has_fields();
+    return false;
 }
 
 } // namespace janus::detail

@@ -4,8 +4,9 @@
 
 #include <optional>
 
+#include "activation/rows/row_handover.hpp"
 #include "placement/ownership.hpp"
-#include "placement/row_handover.hpp"
+#include "placement/route_context.hpp"
 
 namespace janus::detail {
 
@@ -115,8 +116,8 @@ public:
 
     /// Records a request, which replaces an earlier one that has not begun.
     void request_handover(std::uint64_t tool);
-    /// Begins or continues a requested handover, and returns true if there is one. When it has
-    /// ended, `is_lost` is true. The grain must be inactive.
+    /// Begins or continues a requested handover, and returns true if there is one. If the tool
+    /// has not given the row back, `is_lost` becomes true. The grain must be inactive.
     bool advance_handover();
 
 private:

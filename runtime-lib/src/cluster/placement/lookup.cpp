@@ -21,6 +21,9 @@ constexpr Duration subscribe_timeout = seconds(2);
 constexpr int attempts_per_own_read = 3;
 // A member replies at once whether it hosts a grain, so a silent member is soon skipped.
 constexpr Duration member_timeout = milliseconds(500);
+// A process outside the cluster may be `janusc state`, which soon gives the row back.
+constexpr int max_waits_for_outsider = 10;
+constexpr Duration outsider_pause = milliseconds(100);
 
 bool has_member_for(MembershipView const& membership, GrainType const& type)
 {
@@ -34,7 +37,7 @@ PolledTask<Location> Lookup::run(NodeId hint)
 {
     StoreRetry retry(context_.grain, StoreAccess::read);
     bool is_store_away = context_.grain.is_store_away(StoreAccess::read);
-    for (int attempt = 1; context_.is_needed(); ++attempt) {
+    for (int attempt = 1, waits_for_outsider = 0; context_.is_needed(); ++attempt) {
         if (attempt > max_quick_attempts) {
             Countdown const pause(context_.cell(), attempt_pause);
             co_await until_end_of(pause);
@@ -56,6 +59,11 @@ PolledTask<Location> Lookup::run(NodeId hint)
         }
         if (owned && is_transient(*owned)) {
             asking.emplace(recover(retry, owned->failure, std::exchange(is_store_away, false)));
+        } else if (owned && owned->owner_process != 0 &&
+                   ++waits_for_outsider <= max_waits_for_outsider) {
+            Countdown const pause(context_.cell(), outsider_pause);
+            co_await until_end_of(pause);
+            continue;
         } else if (owned) {
             LoadResult& row = *owned;
             if (row.status != StoreStatus::done || row.row.owner == 0) {

@@ -43,7 +43,7 @@ public:
     }
 
     NodeId const owner; // this node's member id when it took the row
-    std::uint64_t const epoch;
+    std::uint64_t epoch;
     std::vector<Subscriber> subscribers;
     Option<ExitReason> recent_end; // see Hosting::recent_end
     Duration rebalanced_from;      // rebalancing leaves the grain alone before this time

@@ -291,7 +291,7 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         }
         return;
     case GrainControl::deactivate_and_hand_over:
-        grain().request_deactivation(DeactivationReason::requested);
+        interrupt(grain());
         return hosting.request_handover(command.node);
     case GrainControl::migrate:
         if (command.is_probe) {

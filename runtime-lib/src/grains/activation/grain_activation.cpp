@@ -12,6 +12,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/rows/row_handover.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "commit/grain_metrics.hpp"
@@ -116,6 +117,12 @@ GrainActivation::Step GrainActivation::try_activate()
     GrainRoute::Place place = GrainRoute::Place::here;
     if (route() != nullptr) {
         place = route()->locate(is_activation_requested_);
+    } else if (handover_) {
+        if ((handover_->has_begun() || !handover_->is_late()) && !handover_->poll()) {
+            place = GrainRoute::Place::unknown;
+        } else {
+            handover_.reset();
+        }
     } else if (type().persist != Persist::never && is_store_away(StoreAccess::read)) {
         refuse_new_asks(cell());
     } else {
@@ -422,10 +429,12 @@ void GrainActivation::request_deactivation(DeactivationReason reason)
     }
 }
 
-void GrainActivation::deactivate_if_idle(Duration time)
+void GrainActivation::request_handover(std::uint64_t tool)
 {
-    if (incarnation_ && !has_message(cell()) && time >= incarnation_->idle().timeout_at()) {
-        request_deactivation(DeactivationReason::idle);
+    JANUS_ASSERT(route() == nullptr);
+    if (!handover_ || !handover_->has_begun()) {
+        interrupt(*this);
+        handover_ = std::make_unique<RowHandover>(*this, host().store().owner(), tool);
     }
 }
 
@@ -484,6 +493,22 @@ void GrainActivation::refuse_messages(AskError const& error)
         listeners.notify(ListenerEvent::unavailable);
     }
     refuse_all_messages(*this, error);
+}
+
+void interrupt(GrainActivation& grain)
+{
+    if (grain.is_active()) {
+        grain.request_deactivation(DeactivationReason::requested);
+        grain.incarnation().idle().interrupt();
+    }
+}
+
+void deactivate_if_idle(GrainActivation& grain, Duration time)
+{
+    if (grain.is_active() && !has_message(grain.cell()) &&
+        time >= grain.incarnation().idle().timeout_at()) {
+        grain.request_deactivation(DeactivationReason::idle);
+    }
 }
 
 GrainActivation& activation_of(Cell& cell) noexcept

@@ -20,6 +20,7 @@ namespace janus::detail {
 class ActivationAlarm;
 class CommitQueue;
 class Incarnation;
+class RowHandover;
 struct Hibernation;
 struct PendingAlarm;
 
@@ -62,9 +63,8 @@ public:
     void request_reactivation() { is_activation_requested_ = true; }
     /// Deactivates the grain, if it is active, once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
-    /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at
-    /// `time`, which is a time of `now()`.
-    void deactivate_if_idle(Duration time);
+    /// Interrupts the grain and lends its row to a tool. In a cluster, the route does that.
+    void request_handover(std::uint64_t tool);
     /// Deactivates the grain for its supervisor. The grain's monitors fire even if it is inactive,
     /// which tells a supervisor on another node that the grain has stopped.
     void halt();
@@ -107,12 +107,19 @@ private:
     std::unique_ptr<ActivationAlarm> alarm_;
     std::unique_ptr<Incarnation> incarnation_;
     std::shared_ptr<CommitQueue> former_commits_; // what the last incarnation left in flight
+    std::unique_ptr<RowHandover> handover_;
     GrainTurnMetrics turn_metrics_;
     std::uint32_t const former_generation_;
     bool is_activation_requested_ = false;
     bool has_expiry_hook_failed_ = false; // in the last incarnation
     StorePermit store_permit_;
 };
+
+/// Deactivates the grain, if it is active, before its next message.
+void interrupt(GrainActivation& grain);
+/// Requests deactivation if the mailbox is empty and the idle timeout will have expired at `time`,
+/// which is a time of `now()`.
+void deactivate_if_idle(GrainActivation& grain, Duration time);
 
 /// The cell must belong to a grain.
 GrainActivation& activation_of(Cell& cell) noexcept;

@@ -32,6 +32,9 @@ public:
     /// Makes the grain deactivate once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
     bool is_deactivation_requested() const { return is_deactivation_requested_; }
+    /// Makes the grain deactivate before its next message, which then waits in the mailbox.
+    void interrupt() { is_interrupted_ = true; }
+    bool is_interrupted() const { return is_interrupted_; }
     /// Sets the reason for a deactivation that begins now, or that is in progress.
     void set_reason(DeactivationReason reason) { reason_ = reason; }
     DeactivationReason reason() const { return reason_; }
@@ -53,6 +56,7 @@ private:
     Duration hibernates_at_; // applies only under memory pressure
     bool has_taken_message_ = false;
     bool is_deactivation_requested_ = false;
+    bool is_interrupted_ = false;
     DeactivationReason reason_ = DeactivationReason::requested;
 };
 

@@ -98,6 +98,9 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
         if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
             return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
         }
+        if (idle_.is_interrupted() && may_leave() && !grain_.parts.need(PartNeed::to_finish)) {
+            return is_committing ? Step::wait : Step::sleep;
+        }
         for (auto const& part : grain_.parts) {
             if (Step const step = part->next_step(is_committing); step != Step::proceed) {
                 turn_owner_ = part.object.get();

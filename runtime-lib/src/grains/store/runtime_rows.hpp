@@ -9,9 +9,12 @@ namespace janus::detail {
 inline constexpr std::string_view schema_type = "@schema";
 // The type name of the rows that say where the copies of a session are.
 inline constexpr std::string_view session_row_type = "@session";
+// The type name of the rows with which `janusc state` asks a program without a cluster for the row
+// of a grain. Such a row belongs to the tool and is overdue, so the scan for reminders finds it.
+inline constexpr std::string_view handover_row_type = "@handover";
 
-// The key of a session's row is the type of its grain, a space, and the grain's key. Returns where
-// the latter begins, or 0 if the key has another form. The name of a generic type may contain
+// The key of these two kinds of rows is the grain's type, a space, and the grain's key. Returns
+// where the latter begins, or 0 if the key has another form. The name of a generic type may contain
 // spaces, but an encoded key begins with the byte 10.
 inline std::size_t grain_key_position(std::string_view session_key)
 {

@@ -8,6 +8,7 @@
 #include "activation/due/dormant_rows.hpp"
 #include "activation/due/due_pacing.hpp"
 #include "activation/due/scan_cursor.hpp"
+#include "activation/grain_activation.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/part_calls.hpp"
 #include "activation/part_kind.hpp"
@@ -15,9 +16,11 @@
 #include "commit/grain_bugs.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
+#include "message/signal.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
+#include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include <fmt/format.h>
 #include <map>
@@ -45,6 +48,26 @@ ScanNeed scan_need_of(GrainType const* type)
         need = std::max(need, kind->scan_need(*type));
     }
     return type->persist == Persist::never ? ScanNeed::none : need;
+}
+
+// Lets the grain that `request` names lend its row to the tool that has written the request.
+Task<> hand_over_if_wanted(GrainHost& host, Store& store, StoreKey request)
+{
+    constexpr Duration max_request_age = seconds(10); // a tool that is killed leaves its request
+    auto reading = call_store<LoadResult>([&](auto done) { store.read(request, done); });
+    LoadResult const found = co_await reading;
+    std::size_t const position = grain_key_position(request.key);
+    if (found.status != StoreStatus::done || !found.row.has_state || position == 0 ||
+        wall_milliseconds(current_cell()) - found.row.stored_at > max_request_age.millis()) {
+        co_return;
+    }
+    Address const grain =
+        host.find(request.key.substr(0, position - 1), request.key.substr(position), {});
+    if (grain.cell != nullptr) {
+        post_call(grain, make_call([tool = found.row.owner](Cell& cell) {
+                      activation_of(cell).request_handover(tool);
+                  }));
+    }
 }
 
 // Each shard of the store has its own scan, so that a slow or dead server delays no other shard.
@@ -216,6 +239,10 @@ private:
         std::map<std::string, std::vector<StoreKey>> rows_by_name;
         for (StoreKey const& row : page) {
             rows_by_name[row.type].push_back(row);
+            if (row.type == handover_row_type && host_.routes == nullptr) {
+                Task<> handing = hand_over_if_wanted(host_, store, row);
+                co_await handing;
+            }
         }
         for (auto const& group : rows_by_name) {
             GrainType const* const type = find_grain_type(host_, group.first);

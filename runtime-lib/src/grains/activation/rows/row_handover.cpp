@@ -1,0 +1,73 @@
+#include "activation/rows/row_handover.hpp"
+
+#include <fmt/format.h>
+
+#include "activation/grain_host.hpp"
+#include "commit/store_retry.hpp"
+#include "task/completion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A tool that still waits has repeated its request by then.
+constexpr Duration handover_request_lifetime = seconds(3);
+// A tool needs a fraction of this time for one row, and an ask waits for longer.
+constexpr Duration max_loan_time = seconds(3);
+constexpr Duration loan_poll_interval = milliseconds(20);
+
+} // namespace
+
+RowHandover::RowHandover(GrainContext const& grain, std::uint64_t owner, std::uint64_t tool)
+    : grain_(grain), owner_(owner), tool_(tool), deadline_(grain.now() + handover_request_lifetime)
+{}
+
+bool RowHandover::poll()
+{
+    if (!task_) {
+        task_.emplace(run());
+    }
+    return task_->poll();
+}
+
+// A claim whose outcome is unknown could still succeed during the next activation, so it is
+// repeated until the row has another epoch.
+PolledTask<std::optional<StoreRow>> RowHandover::run()
+{
+    Store& store = grain_.host().store();
+    StoreRetry retry(grain_, StoreAccess::read);
+    std::optional<std::uint64_t> lent_epoch;
+    for (Duration loan_end = grain_.now() + max_loan_time;;) {
+        Completion<LoadResult> reading(grain_.cell());
+        store.locate(row_of(grain_), reading.callback());
+        LoadResult result = co_await reading;
+        bool const is_read = result.status == StoreStatus::done;
+        if (is_read && result.row.owner == owner_) {
+            if (lent_epoch && *lent_epoch != result.row.epoch) {
+                co_return std::move(result.row);
+            }
+            if (!std::exchange(lent_epoch, result.row.epoch)) {
+                grain_.runtime().log().write(
+                    LogLevel::warning,
+                    fmt::format("`janusc state` takes the row of {}", grain_.text()));
+            }
+            Completion<LoadResult> claiming(grain_.cell());
+            store.claim({row_of(grain_), owner_, *lent_epoch, tool_}, claiming.callback());
+            result = co_await claiming;
+            loan_end = grain_.now() + max_loan_time;
+        } else if (is_read && (result.row.owner != tool_ || grain_.now() > loan_end)) {
+            co_return std::nullopt;
+        }
+        if (is_transient(result)) {
+            retry.back_off(result.failure);
+            co_await until([&] { return retry.is_due(); });
+        } else if (result.failure.is_row_specific) {
+            co_return std::nullopt;
+        } else {
+            Countdown const pause(grain_.cell(), loan_poll_interval);
+            co_await until_end_of(pause);
+        }
+    }
+}
+
+} // namespace janus::detail

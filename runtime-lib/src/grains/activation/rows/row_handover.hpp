@@ -1,0 +1,42 @@
+#pragma once
+// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
+// the program runs. That happens between two activations, and so no activation ever has a state
+// that the tool has replaced. Messages wait in the mailbox until the tool gives the row back. Use
+// it only in the grain's turns.
+
+#include <optional>
+
+#include <janus/store.hpp>
+
+#include "commit/grain_context.hpp"
+#include "task/polled_task.hpp"
+
+namespace janus::detail {
+
+class RowHandover {
+public:
+    /// `owner` is the owner number of this process, and `tool` that of the tool.
+    RowHandover(GrainContext const& grain, std::uint64_t owner, std::uint64_t tool);
+    RowHandover(RowHandover const&) = delete;
+    RowHandover& operator=(RowHandover const&) = delete;
+
+    bool has_begun() const { return task_.has_value(); }
+    /// Returns whether the grain has stayed active for so long that the tool no longer waits.
+    bool is_late() const { return grain_.now() > deadline_; }
+    /// Begins or continues the handover, and returns true when it has ended. The grain must stay
+    /// inactive from the first call on.
+    bool poll();
+    /// Returns the row if the tool has given it back in time. Call it once, after the end.
+    std::optional<StoreRow> take_returned_row() { return task_->take(); }
+
+private:
+    PolledTask<std::optional<StoreRow>> run();
+
+    GrainContext const& grain_;
+    std::uint64_t const owner_;
+    std::uint64_t const tool_;
+    Duration const deadline_;
+    std::optional<PolledTask<std::optional<StoreRow>>> task_;
+};
+
+} // namespace janus::detail
