@@ -2,6 +2,7 @@
 
 #include <janus/detail/wire/error_codec.hpp>
 
+#include "message/observation/request_trace.hpp"
 #include "passwords/argon2_hash.hpp"
 #include "passwords/hash_queue.hpp"
 #include "seams/blocking_pool.hpp"
@@ -62,6 +63,8 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
         co_await working;
         co_return hash.tag_of(password);
     }
+    Span span = begin_wait_span(SpanKind::internal);
+    span.set_name("hash password");
     Completion<Option<Bytes>> const computed;
     auto const done = computed.callback();
     auto const job = std::make_shared<HashQueue::Job>([hash, password, done] {
@@ -77,6 +80,7 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
     }
     auto waiting = computed.wait(no_deadline, WaitsFor::work);
     co_await waiting;
+    end_wait_span(span, computed.result() ? "" : "Overloaded");
     if (!computed.result()) {
         Runtime& runtime = *current_cell().runtime;
         runtime.metrics.refused_asks.increment("passwords");

@@ -54,6 +54,13 @@ tests({
     await expectTree(await site.traced("/keyed"), withError, ["GET", "  ask ShopMsg.Reserve", "    handle ShopMsg.Reserve",
       "      commit Shop", "      post ShopMsg.Ship", "        handle ShopMsg.Ship", "          commit Shop"]);
   },
+  async "queries, SQL and password hashes have spans"() {
+    const id = await site.traced("/waits");
+    await spansOf(id, 8);
+    assert.deepEqual(tree(sink.trace(id), withError).sort(), ["GET", "  hash password", "  query Shop.by_shipped", "  query Shop.all",
+      "  sql BEGIN", "  sql SELECT", "  sql DROP ! Rejected", "  sql ROLLBACK"].sort());
+    assert.equal(sink.trace(id).find((span) => span.name === "sql SELECT").has["db.query.text"], "SELECT $1");
+  },
   async "refusals, timeouts and crashes are errors"() {
     await expectTree(await site.traced("/refuse"), withError, ["GET", "  ask ShopMsg.Refuse ! SoldOut", "    handle ShopMsg.Refuse ! SoldOut"]);
     await expectTree(await site.traced("/timeout"), withError, ["GET ! 500", "  ask ShopMsg.Ignore ! Timeout", "    handle ShopMsg.Ignore"]);

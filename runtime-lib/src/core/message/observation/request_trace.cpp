@@ -366,6 +366,24 @@ std::optional<SpanContext> latest_span()
     return span;
 }
 
+Span begin_wait_span(SpanKind kind)
+{
+    std::optional<SpanContext> context = current_span();
+    Span span = context ? this_thread().spans->begin(*context, kind) : Span();
+    span.fail("Cancelled");
+    return span;
+}
+
+void end_wait_span(Span& span, std::string_view error_name)
+{
+    if (error_name.empty()) {
+        span.clear_failure();
+    } else {
+        span.fail(error_name);
+    }
+    span.end();
+}
+
 // The mark is an open link of the call chain, so that deadlocks are still detected through it.
 TraceScope::TraceScope(SpanContext context) : cell_(current_cell()), outer_request_(cell_.request)
 {

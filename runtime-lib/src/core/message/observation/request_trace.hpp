@@ -12,6 +12,7 @@
 
 #include "observe/span_context.hpp"
 #include "scheduler/this_thread.hpp"
+#include "spans/span.hpp"
 
 namespace janus::detail {
 
@@ -72,6 +73,12 @@ void abort_turn_span(std::uintptr_t request, std::string_view error_name) noexce
 
 /// Returns the current span, or else that of a grain's sampled turn whose handler has just ended.
 std::optional<SpanContext> latest_span();
+
+/// Begins a child of the current span, for a wait that is no message, such as a query. The result
+/// is empty outside a sampled trace. It has the error `Cancelled` until `end_wait_span` ends it.
+Span begin_wait_span(SpanKind kind);
+/// Ends such a span with an error, or as a success if `error_name` is empty.
+void end_wait_span(Span& span, std::string_view error_name = {});
 
 /// Makes a span the current one of the running task while this object exists.
 class TraceScope {

@@ -9,6 +9,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/rows/row_visibility.hpp"
 #include "message/node_directory.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/store_call.hpp"
@@ -129,8 +130,14 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                    std::move(after),
                    limit,
                    fits};
+    Span span = begin_wait_span(SpanKind::client);
+    if (span) {
+        span.set_name(fmt::format("query {}.all", shown_name(type.view())));
+    }
     auto adding = add_keys(query);
     co_await adding;
+    span.set("db.response.returned_rows", query.keys.len());
+    end_wait_span(span, query.failure ? "StorageFailed" : "");
     if (query.failure) {
         host.outage().report_permanent(type.to_std() + ".all", *query.failure);
         co_return AskError{AskError::StorageFailed{false}};
