@@ -20,8 +20,6 @@ namespace janus {
 
 /// The largest `limit` of a query.
 inline constexpr std::int64_t max_query_limit = 10'000;
-/// The length in bytes of the longest text that a query can search for.
-inline constexpr std::size_t max_query_text = 250;
 
 /// Selects one page of the grains whose indexed field, of type `V`, has certain values. If the
 /// field is an `Option<X>`, then so is `V`. Without `equals`, the query never finds `none` or a
@@ -112,8 +110,8 @@ Task<Result<List<Row>, Error>> query_as(GrainType const& type, std::size_t colum
 ///
 /// The task fails with one of these errors:
 /// - `NotReady`: after three seconds, some stored grains have still not been indexed by this field.
-/// - `InvalidQuery`: `limit` is negative or above `max_query_limit`, a text is longer than
-///   `max_query_text`, a float is not finite, a bound is `none`, or `equals` has a bound too.
+/// - `InvalidQuery`: `limit` is negative or above `max_query_limit`, a float is not finite, a
+///   bound is `none`, or `equals` has a bound too.
 /// - `Overloaded`: too many queries of this node are waiting for the store.
 /// - `Timeout`: the store has taken longer than five seconds for the page.
 /// - `StorageFailed`: the store was unavailable for five seconds, or a row has a key or a value

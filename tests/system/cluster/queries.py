@@ -24,7 +24,7 @@ real pla Spot { x: 1, y: 2 }
 small odd pla,lon
 tier odd odd
 seen lon
-InvalidQuery"""
+long lon lon lon 000"""
 
 
 def program(version):

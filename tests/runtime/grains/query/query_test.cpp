@@ -114,9 +114,6 @@ TEST_CASE("a query refuses values that no index holds", "[query]")
         });
         return found.is_ok() ? std::string() : found.error().name().to_std();
     };
-    CHECK(error_for(std::string(janus::max_query_text, 'x')) == "");
-    CHECK(error_for(std::string(janus::max_query_text + 1, 'x')) == "InvalidQuery");
-    CHECK(error_for(std::string(100, '\0')) == "InvalidQuery"); // each takes three bytes
     CHECK(error_for(std::nan("")) == "InvalidQuery");
     CHECK(error_for(ColumnValue()) == "InvalidQuery");
 }

@@ -11,6 +11,7 @@
 #include "activation/rows/row_visibility.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/node_directory.hpp"
+#include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
 #include "seams/backoff.hpp"
@@ -26,9 +27,9 @@ constexpr Duration readiness_timeout = seconds(3);
 constexpr Duration min_query_backoff = milliseconds(10);
 constexpr Duration max_query_backoff = milliseconds(500);
 
-// A text that is cut ends up to three bytes early, at the start of a character. It must be longer
-// than any text that a query compares it with.
-static_assert(max_query_text < max_indexed_text - 3);
+// A text that is cut for its index ends up to three bytes early, at the start of a character. The
+// index alone can therefore compare it only with texts of up to this length.
+constexpr std::size_t max_decisive_text = max_indexed_text - 4;
 
 using UntypedQuery = Query<ColumnValue, ViewRow>;
 
@@ -49,30 +50,55 @@ std::string problem_of(UntypedQuery const& query)
         return "the bounds of a query cannot be `none`";
     }
     for (std::optional<ColumnValue> const* const given : {&query.equals, &query.from, &query.to}) {
-        ColumnValue const value = as_indexed(given->value_or(ColumnValue()));
-        if (auto const* const text = std::get_if<std::string>(&value);
-            text != nullptr && text->size() > max_query_text) {
-            return fmt::format("a query cannot search for a text of more than {} bytes",
-                               max_query_text);
-        }
-        if (*given && value.index() != (*given)->index()) {
+        if (*given && as_storable(**given).index() != (*given)->index()) {
             return "a query cannot search for a number that is not finite";
         }
     }
     return {};
 }
 
+/// The condition of a query that has a text which is too long for the index to decide.
+struct WholeTextRange {
+    std::optional<ColumnValue> min;
+    std::optional<ColumnValue> max;
+
+    bool contains(ColumnValue const& value) const
+    {
+        return (!min || *min <= value) && (!max || value <= *max);
+    }
+};
+
+bool is_long_text(std::optional<ColumnValue> const& value)
+{
+    auto const* const text = value ? std::get_if<std::string>(&*value) : nullptr;
+    return text != nullptr && text->size() > max_decisive_text;
+}
+
+std::optional<ColumnValue> storable(std::optional<ColumnValue> const& value)
+{
+    return value ? std::optional(as_storable(*value)) : std::nullopt;
+}
+
+std::optional<WholeTextRange> whole_text_range_of(UntypedQuery const& query)
+{
+    WholeTextRange range{storable(query.equals ? query.equals : query.from),
+                         storable(query.equals ? query.equals : query.to)};
+    return is_long_text(range.min) || is_long_text(range.max) ? std::optional(std::move(range))
+                                                              : std::nullopt;
+}
+
+// With a long text, the page may select too many rows, but never too few.
 SelectPage page_of(std::size_t column, UntypedQuery const& query)
 {
-    auto const indexed = [](std::optional<ColumnValue> const& value) {
-        return value ? std::optional(as_indexed(*value)) : std::nullopt;
-    };
     SelectPage page{column,
-                    indexed(query.equals),
-                    indexed(query.from),
-                    indexed(query.to),
+                    query.equals ? std::optional(as_indexed(*query.equals)) : std::nullopt,
+                    storable(query.from),
+                    storable(query.to),
                     query.descending,
                     static_cast<std::size_t>(query.limit)};
+    if (is_long_text(page.from)) {
+        cut_text(std::get<std::string>(*page.from), max_decisive_text);
+    }
     if (query.after.is_some()) {
         page.after = {as_indexed((*query.after).values[column]), (*query.after).key};
     }
@@ -112,16 +138,20 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
 }
 
 // Expired rows stay in the index until the scan has erased them, so further pages fill their
-// places. A grain that is written between two pages can be in both, and is returned once.
+// places, and those of the rows outside `range`. A grain that is written between two pages can be
+// in both, and is returned once.
 Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView const& view,
-                                SelectPage page)
+                                SelectPage page, std::optional<WholeTextRange> const& range)
 {
     std::size_t const wanted = page.limit;
+    auto const value_in = [&view, column = page.column](ViewResult::Row const& row) {
+        return decode_columns(view, row.columns)[column].value_or(ColumnValue());
+    };
     ViewResult visible{StoreStatus::done};
     for (std::set<std::string> earlier_keys;;) {
         auto selecting = call_view(store, {view, page});
         ViewResult found = co_await selecting;
-        if (found.status != StoreStatus::done || type.expiry == Duration()) {
+        if (found.status != StoreStatus::done || (type.expiry == Duration() && !range)) {
             co_return found;
         }
         std::vector<TimedRow> rows;
@@ -134,7 +164,9 @@ Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView c
             co_return ViewResult{.failure = *checked.failure};
         }
         for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted; ++i) {
-            if (checked.is_visible[i] && earlier_keys.insert(found.rows[i].key).second) {
+            bool const is_in_range = !range || range->contains(value_in(found.rows[i]));
+            if (checked.is_visible[i] && is_in_range &&
+                earlier_keys.insert(found.rows[i].key).second) {
                 visible.rows.push_back(found.rows[i]);
             }
         }
@@ -142,17 +174,17 @@ Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView c
             co_return visible;
         }
         ViewResult::Row const& last = found.rows.back();
-        auto const value = decode_columns(view, last.columns)[page.column];
-        page.after = {as_indexed(value.value_or(ColumnValue())), last.key};
+        page.after = {as_indexed(value_in(last)), last.key};
         page.limit = std::min(page.limit * 2, static_cast<std::size_t>(max_query_limit));
     }
 }
 
 // A node without a lease may have missed a failover, and may be connected to the former primary.
-Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page,
+                             std::optional<WholeTextRange> const& range)
 {
     GrainView const& view = type.exposed->view;
-    auto selecting = select_visible(host.store(), type, view, page);
+    auto selecting = select_visible(host.store(), type, view, page, range);
     ViewResult result = co_await selecting;
     if (result.refusal == ViewResult::Refusal::not_ready &&
         host.runtime().should_inject(bugs::ignores_incomplete_index)) {
@@ -230,15 +262,25 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     GrainHost& host = host_of(current_runtime());
     auto const now = [&] { return nanoseconds(host.runtime().clock().boot_nanoseconds()); };
     SelectPage const page = page_of(column, query);
+    std::optional<WholeTextRange> const range = whole_text_range_of(query);
+    Span span = begin_wait_span(SpanKind::client);
+    if (span) {
+        span.set_name(fmt::format("query {}.by_{}", shown_name(type.name),
+                                  type.exposed->view.columns[column].name));
+    }
     Duration const start = now();
     for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
-        auto selecting = select_once(host, type, page);
+        auto selecting = select_once(host, type, page, range);
         ViewResult result = co_await selecting;
         if (result.status == StoreStatus::done) {
+            span.set("db.response.returned_rows", std::ssize(result.rows));
+            end_wait_span(span);
             co_return decode_rows(type.exposed->view, std::move(result.rows));
         }
         if (now() - start >= retry_period_after(result)) {
-            co_return error_of_query(host, type, column, result);
+            Error error = error_of_query(host, type, column, result);
+            end_wait_span(span, error.name().view());
+            co_return error;
         }
         auto sleeping = sleep(backoff.next(host.runtime().random()));
         co_await sleeping;

@@ -54,12 +54,6 @@ void make_storable(ColumnValue& value)
     }
 }
 
-ColumnValue as_storable(ColumnValue value)
-{
-    make_storable(value);
-    return value;
-}
-
 // Converts the bits of a double to an integer that has the double's order, and back. The bits of a
 // negative double grow with its magnitude, so all of them except the sign are inverted.
 std::int64_t flip_if_negative(std::int64_t bits)
@@ -177,16 +171,27 @@ bool has_failed_backfill(GrainView const& view, StoreColumns const& columns)
     return find_json_member(columns.indexed, completeness_mark(view)) == failed_mark_value;
 }
 
+ColumnValue as_storable(ColumnValue value)
+{
+    make_storable(value);
+    return value;
+}
+
+void cut_text(std::string& text, std::size_t max_bytes)
+{
+    if (text.size() > max_bytes) {
+        while ((text[max_bytes] & 0xC0) == 0x80) {
+            --max_bytes; // a continuation byte of UTF-8
+        }
+        text.resize(max_bytes);
+    }
+}
+
 ColumnValue as_indexed(ColumnValue value)
 {
     make_storable(value);
-    if (auto* const text = std::get_if<std::string>(&value);
-        text != nullptr && text->size() > max_indexed_text) {
-        std::size_t end = max_indexed_text;
-        while (((*text)[end] & 0xC0) == 0x80) {
-            --end; // a continuation byte of UTF-8
-        }
-        text->resize(end);
+    if (auto* const text = std::get_if<std::string>(&value)) {
+        cut_text(*text, max_indexed_text);
     }
     return value;
 }

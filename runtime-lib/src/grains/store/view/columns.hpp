@@ -49,8 +49,12 @@ inline constexpr std::string_view failed_mark_value = "1";
 /// Returns whether the row has nulls in place of columns that the backfill could not compute.
 bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
 
-/// Returns `value` as an index holds it: text is valid UTF-8 without NUL and is cut, and a float
-/// that is not finite is null.
+/// Returns `value` as a row holds it: text is valid UTF-8 without NUL, and a float that is not
+/// finite is null.
+ColumnValue as_storable(ColumnValue value);
+/// Shortens valid UTF-8 to the whole characters in its first `max_bytes`.
+void cut_text(std::string& text, std::size_t max_bytes);
+/// Returns `value` as an index holds it, which is storable and cut.
 ColumnValue as_indexed(ColumnValue value);
 /// Returns the JSON text of a value.
 std::string column_json(ColumnValue const& value);
