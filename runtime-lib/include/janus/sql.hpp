@@ -59,11 +59,17 @@ struct SqlStatement {
     }
     /// Returns the text that `println` shows, which omits the parameters.
     String to_text() const { return code; }
-    friend bool operator==(SqlStatement const&, SqlStatement const&) = default;
+    friend bool operator==(SqlStatement const& a, SqlStatement const& b)
+    {
+        return a.code == b.code && a.values == b.values &&
+               a.transaction_number == b.transaction_number;
+    }
 
     String code;                         ///< The result of `text`.
     List<SqlValue> values = {};          ///< The parameters.
     std::int64_t transaction_number = 0; ///< The result of `transaction`.
+    /// Returns whether the caller reads times or floats. It is null if the caller reads no rows.
+    bool (*reads_formatted_values)() = nullptr;
 
 private:
     [[noreturn]] void refuse_parameter(std::int64_t number, String const& type,
@@ -104,19 +110,22 @@ public:
     /// names, a tuple takes all columns in order, and any other `T` takes the only column.
     template <class T> SqlTask<List<T>> query(SqlText text, List<SqlValue> parameters = {}) const
     {
-        std::source_location const where = text.where;
-        return decode<T, List<T>>(run(*this, std::move(text), std::move(parameters)), where);
+        return decode<T, List<T>>(run(*this, {std::move(text.code), std::move(parameters), 0,
+                                              &detail::has_formatted_sql_column<T>}),
+                                  text.where);
     }
     /// Works like `query`, but yields only the first row, or null if there is none.
     template <class T> SqlTask<Option<T>> first(SqlText text, List<SqlValue> parameters = {}) const
     {
-        std::source_location const where = text.where;
-        return decode<T, Option<T>>(run(*this, std::move(text), std::move(parameters)), where);
+        return decode<T, Option<T>>(run(*this, {std::move(text.code), std::move(parameters), 0,
+                                                &detail::has_formatted_sql_column<T>}),
+                                    text.where);
     }
     /// Runs a statement, and yields the number of rows that it has changed or selected.
     SqlTask<std::int64_t> execute(SqlText text, List<SqlValue> parameters = {}) const;
     /// Calls `body` with a new transaction, or with a savepoint if this value is a transaction.
     /// Commits if `body` and all its statements succeed, and rolls back in every other case.
+    /// Meanwhile `body` and its tasks can use the database only through that transaction.
     template <class T>
     Task<Result<T, Error>> transaction(
         Function<Task<Result<T, Error>>(SqlDatabase)> body,
@@ -144,7 +153,7 @@ private:
     };
 
     // These three throw SqlError.
-    static Task<SqlRows> run(SqlDatabase database, SqlText text, List<SqlValue> parameters);
+    static Task<SqlRows> run(SqlDatabase database, SqlStatement statement);
     Task<SqlDatabase> begin_transaction() const;
     Task<> end_transaction(bool should_commit) const;
 

@@ -4,9 +4,11 @@
 
 #include <fmt/format.h>
 
+#include "message/observation/request_trace.hpp"
 #include "message/observation/send_observer.hpp"
 #include "sql/errors.hpp"
 #include "sql/node_databases.hpp"
+#include "sql/sql_scope.hpp"
 #include "sql/statement_rules.hpp"
 #include "sql/transaction.hpp"
 #include "store/store_call.hpp"
@@ -50,6 +52,43 @@ Task<SqlRows> run_before_views_exist(SqlSession& session, SqlStatement statement
     co_return rows;
 }
 
+// Runs a statement outside a transaction. The target must outlive the task.
+Task<SqlRows> run_alone(detail::SqlTarget const& target, SqlStatement statement)
+{
+    NodeDatabases& node = NodeDatabases::of_caller();
+    std::shared_ptr<detail::SqlSource> const source = node.source_of(target);
+    auto acquiring = source->acquire(target.options);
+    std::unique_ptr<SqlSession> const session = co_await acquiring;
+    Task<SqlRows> running =
+        !target.address && node.may_lack_views()
+            ? run_before_views_exist(*session, std::move(statement), target.options.timeout)
+            : session->run(std::move(statement));
+    SqlRows rows = co_await running;
+    co_return rows;
+}
+
+// The attributes follow OpenTelemetry's semantic conventions for databases. The text is a literal
+// of the program, and so holds none of its data.
+detail::Span begin_sql_span(std::string_view code)
+{
+    detail::Span span = detail::begin_wait_span(detail::SpanKind::client);
+    if (span) {
+        String const operation = detail::first_sql_keyword(code);
+        span.set_name(operation.is_empty() ? "sql" : "sql " + operation.to_std());
+        span.set("db.operation.name", operation.view());
+        span.set("db.query.text", code);
+    }
+    return span;
+}
+
+void end_sql_span(detail::Span& span, SqlError const& error)
+{
+    if (String const code = error.sqlstate(); !code.is_empty()) {
+        span.set("db.response.status_code", code.view());
+    }
+    detail::end_wait_span(span, case_name(error));
+}
+
 // Returns a string that differs for different parameters, and is not meant to be read.
 std::string comparable_text(SqlValue const& parameter)
 {
@@ -61,6 +100,8 @@ std::string comparable_text(SqlValue const& parameter)
                 return fmt::format("{}", value);
             } else if constexpr (std::is_same_v<T, SqlValue::Decimal>) {
                 return value.digits.to_std();
+            } else if constexpr (std::is_same_v<T, SqlValue::Json>) {
+                return value.text.to_std();
             } else if constexpr (std::is_same_v<T, Timestamp>) {
                 return std::to_string(value.millis());
             } else if constexpr (std::is_same_v<T, SqlValue::Elements>) {
@@ -101,42 +142,36 @@ bool SqlDatabase::operator==(SqlDatabase const& other) const
     return target().key() == other.target().key() && transaction_ == other.transaction_;
 }
 
-Task<SqlRows> SqlDatabase::run(SqlDatabase database, SqlText text, List<SqlValue> parameters)
+Task<SqlRows> SqlDatabase::run(SqlDatabase database, SqlStatement statement)
 {
     detail::SqlTarget const& target = database.target();
+    detail::Span span = begin_sql_span(statement.code.view());
     try {
-        detail::check_sql_statement(text.code.view(), target.options.read_only);
+        detail::check_sql_statement(statement.code.view(), target.options.read_only);
+        if (database.transaction_ == nullptr) {
+            detail::SqlScope::require_outside(target.address);
+        }
+        auto storing = until_earlier_turns_are_stored();
+        co_await storing;
+        report_to_observer(statement);
+        Task<SqlRows> running = database.transaction_ != nullptr
+                                    ? database.transaction_->run(std::move(statement))
+                                    : run_alone(target, std::move(statement));
+        SqlRows rows = co_await running;
+        detail::end_wait_span(span);
+        co_return rows;
     } catch (SqlError const& error) {
         if (database.transaction_ != nullptr) {
             database.transaction_->fail(error);
         }
+        end_sql_span(span, error);
         throw;
     }
-    auto storing = until_earlier_turns_are_stored();
-    co_await storing;
-    SqlStatement statement{std::move(text.code), std::move(parameters)};
-    report_to_observer(statement);
-    if (database.transaction_ != nullptr) {
-        Task<SqlRows> running = database.transaction_->run(std::move(statement));
-        SqlRows rows = co_await running;
-        co_return rows;
-    }
-    NodeDatabases& node = NodeDatabases::of_caller();
-    std::shared_ptr<detail::SqlSource> const source = node.source_of(target);
-    auto acquiring = source->acquire(target.options);
-    std::unique_ptr<SqlSession> const session = co_await acquiring;
-    Task<SqlRows> running =
-        !target.address && node.may_lack_views()
-            ? run_before_views_exist(*session, std::move(statement), target.options.timeout)
-            : session->run(std::move(statement));
-    SqlRows rows = co_await running;
-    co_return rows;
 }
 
 SqlTask<std::int64_t> SqlDatabase::execute(SqlText text, List<SqlValue> parameters) const
 {
-    std::source_location const where = text.where;
-    return count_changes(run(*this, std::move(text), std::move(parameters)), where);
+    return count_changes(run(*this, {std::move(text.code), std::move(parameters)}), text.where);
 }
 
 SqlTask<std::int64_t> SqlDatabase::count_changes(Task<SqlRows> running, std::source_location where)
@@ -155,27 +190,44 @@ Task<SqlDatabase> SqlDatabase::begin_transaction() const
         throw detail::sql_error<SqlError::Rejected>(
             "a read-only database has no transactions; combine the queries into one statement");
     }
-    auto storing = until_earlier_turns_are_stored();
-    co_await storing;
-    SqlDatabase inner(target_);
-    if (transaction_ != nullptr) {
-        inner.transaction_ = std::make_shared<SqlTransaction>(transaction_);
-    } else {
-        NodeDatabases& node = NodeDatabases::of_caller();
-        std::shared_ptr<detail::SqlSource> const source = node.source_of(target());
-        auto acquiring = source->acquire(target().options);
-        std::unique_ptr<SqlSession> session = co_await acquiring;
-        inner.transaction_ = std::make_shared<SqlTransaction>(
-            std::move(session), node.stand_ins().number_transaction());
+    detail::Span span = begin_sql_span(transaction_ != nullptr ? "SAVEPOINT" : "BEGIN");
+    try {
+        auto storing = until_earlier_turns_are_stored();
+        co_await storing;
+        SqlDatabase inner(target_);
+        if (transaction_ != nullptr) {
+            inner.transaction_ = std::make_shared<SqlTransaction>(transaction_);
+        } else {
+            detail::SqlScope::require_outside(target().address);
+            NodeDatabases& node = NodeDatabases::of_caller();
+            std::shared_ptr<detail::SqlSource> const source = node.source_of(target());
+            auto acquiring = source->acquire(target().options);
+            std::unique_ptr<SqlSession> session = co_await acquiring;
+            inner.transaction_ = std::make_shared<SqlTransaction>(
+                std::move(session), node.stand_ins().number_transaction());
+        }
+        Task<> beginning = inner.transaction_->begin();
+        co_await beginning;
+        detail::SqlScope::enter(target().address, inner.transaction_);
+        detail::end_wait_span(span);
+        co_return inner;
+    } catch (SqlError const& error) {
+        end_sql_span(span, error);
+        throw;
     }
-    Task<> beginning = inner.transaction_->begin();
-    co_await beginning;
-    co_return inner;
 }
 
 Task<> SqlDatabase::end_transaction(bool should_commit) const
 {
-    return transaction_->end(should_commit);
+    detail::Span span = begin_sql_span(should_commit ? "COMMIT" : "ROLLBACK");
+    try {
+        Task<> ending = transaction_->end(should_commit);
+        co_await ending;
+        detail::end_wait_span(span);
+    } catch (SqlError const& error) {
+        end_sql_span(span, error);
+        throw;
+    }
 }
 
 SqlDatabase::RollbackGuard::~RollbackGuard()

@@ -13,6 +13,13 @@ String SqlError::message() const
     return text;
 }
 
+String SqlError::sqlstate() const
+{
+    String code;
+    detail::visit_case(*this, [&](auto const& payload) { code = payload.sqlstate; });
+    return code;
+}
+
 String janus_text(SqlError const& error)
 {
     return fmt::format("{}: {}", case_name(error), error.message().view());

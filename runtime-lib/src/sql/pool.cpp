@@ -180,9 +180,8 @@ Task<std::unique_ptr<SqlSession>> SqlPool::acquire(SqlOptions options)
     bool const has_slot = co_await waiting;
     if (!has_slot) {
         throw sql_error<SqlError::Overloaded>(
-            "no connection of the pool, which has {}, became free within {} ms; inside a "
-            "transaction, use the closure's parameter instead of the database",
-            max_connections_, options.timeout.millis());
+            "no connection of the pool, which has {}, became free within {} ms", max_connections_,
+            options.timeout.millis());
     }
     if (!loan->slot.load()->connection().is_open()) {
         Task<> connecting = loan->connect();

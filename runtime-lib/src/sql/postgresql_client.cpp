@@ -29,17 +29,28 @@ struct ClientSetting {
     char const* is_needed; // a condition on a session that has its defaults
 };
 
-// The formats of values must not depend on the defaults of the server or the role, and neither
-// must the warning that a standby may lack a commit.
-constexpr std::array<ClientSetting, 7> client_settings{{
+// A statement must mean what it means for other programs, so the session keeps the defaults of the
+// server and the role, such as the time zone. These settings change no result, and the first one
+// lets the warning through that a standby may lack a commit.
+constexpr std::array<ClientSetting, 3> client_settings{{
     {"SET client_min_messages = warning", "current_setting('client_min_messages') = 'error'"},
     {"SET client_encoding = 'UTF8'", "current_setting('client_encoding') <> 'UTF8'"},
-    {"SET DateStyle = 'ISO'", "current_setting('DateStyle') NOT LIKE 'ISO%'"},
-    {"SET TimeZone = 'UTC'", "true"},
-    {"SET bytea_output = hex", "current_setting('bytea_output') <> 'hex'"},
-    {"SET extra_float_digits = 3", "current_setting('extra_float_digits')::int < 1"},
     {"RESET ROLE", "current_user <> session_user"},
 }};
+
+// Some defaults make the server round floats, or name zones by ambiguous abbreviations. They also
+// affect every cast to text, so they are changed only for a statement whose caller reads such
+// values.
+constexpr char const* has_lossy_formats = R"(
+    SELECT WHERE current_setting('DateStyle') NOT LIKE 'ISO%'
+        OR current_setting('extra_float_digits')::int < 1)";
+constexpr char const* begin_exact_formats = R"(
+    SELECT set_config('janus.date_style', current_setting('DateStyle'), true),
+        set_config('janus.float_digits', current_setting('extra_float_digits'), true),
+        set_config('DateStyle', 'ISO', true), set_config('extra_float_digits', '3', true))";
+constexpr char const* end_exact_formats = R"(
+    SELECT set_config('DateStyle', current_setting('janus.date_style'), true),
+        set_config('extra_float_digits', current_setting('janus.float_digits'), true))";
 
 // These free the locks of a dead machine within half a minute instead of two hours.
 constexpr std::array keepalive_settings{
@@ -149,6 +160,7 @@ private:
     struct Call {
         SqlStatement statement;
         Done done;
+        std::size_t later_results = 0; // of the statements that `send` has put after this one
     };
 
     // The poller must not keep the connection alive.
@@ -165,16 +177,24 @@ private:
 
     void configure(Pipeline& fresh)
     {
-        settings_ = {
-            fmt::format("SET statement_timeout = {}",
-                        std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX))};
+        std::int64_t const timeout_ms =
+            std::min<std::int64_t>(server_->options.timeout.millis(), INT32_MAX);
         fresh.queue("RESET ALL");
+        fresh.queue(has_lossy_formats);
+        fresh.queue("SELECT WHERE current_setting('statement_timeout')::interval"
+                    " BETWEEN interval '1 ms' AND $1::bigint * interval '1 ms'",
+                    {static_cast<std::uint64_t>(timeout_ms)});
         for (ClientSetting const& setting : client_settings) {
             fresh.queue(fmt::format("SELECT WHERE {}", setting.is_needed).c_str());
         }
-        std::vector<Pipeline::Rows> const needs = fresh.run();
+        std::vector<Pipeline::Rows> const found = fresh.run();
+        has_lossy_formats_ = found.at(1).count() != 0;
+        settings_.clear();
+        if (found.at(2).count() == 0) { // A shorter timeout of the role stays.
+            settings_.push_back(fmt::format("SET statement_timeout = {}", timeout_ms));
+        }
         for (std::size_t index = 0; index < client_settings.size(); ++index) {
-            if (needs.at(index + 1).count() != 0) {
+            if (found.at(index + 3).count() != 0) {
                 settings_.emplace_back(client_settings[index].statement);
             }
         }
@@ -272,14 +292,25 @@ private:
         if (is_separate) {
             pipeline().queue("COMMIT");
         }
+        auto const reads_formatted_values = call_->statement.reads_formatted_values;
+        bool const changes_formats =
+            has_lossy_formats_ && reads_formatted_values != nullptr && reads_formatted_values();
+        if (changes_formats) {
+            pipeline().queue(begin_exact_formats);
+        }
         // A statement that stayed prepared would keep the types that its parameters once had, and
         // would silently convert their values after an ALTER TABLE.
         prepare_postgresql_statement(pipeline(), "", call_->statement);
         pipeline().queue_prepared_as_text("", parameters);
+        if (changes_formats && call_->statement.transaction_number != 0) {
+            pipeline().queue(end_exact_formats);
+            call_->later_results = 1;
+        }
         pipeline().send();
         if (server_->options.read_only) { // No setting and no lock outlasts the query.
             pipeline().queue("ROLLBACK");
             pipeline().queue("SELECT pg_advisory_unlock_all()");
+            call_->later_results = 2;
             pipeline().send();
         }
     }
@@ -303,9 +334,8 @@ private:
     {
         if (results) {
             pipeline().require_confirmed_commit();
-            std::size_t const later_results = server_->options.read_only ? 2 : 0; // see `send`
-            complete(
-                {postgresql_rows(std::move(results->at(results->size() - 1 - later_results)))});
+            Pipeline::Rows& rows = results->at(results->size() - 1 - call_->later_results);
+            complete({postgresql_rows(std::move(rows), pipeline().announced("TimeZone"))});
         }
     }
 
@@ -315,9 +345,11 @@ private:
         // The server reports a wrong number of parameters as a violation of the protocol.
         if (error.may_have_committed() && code != "08P01") {
             close();
-            complete(
-                {lost_sql_reply(may_commit(call_->statement, server_->options),
-                                "the connection to the database has ended: " + error.cause())});
+            SqlError lost =
+                lost_sql_reply(may_commit(call_->statement, server_->options),
+                               "the connection to the database has ended: " + error.cause());
+            visit_case(lost, [&](auto& payload) { payload.sqlstate = code; });
+            complete({lost});
             return;
         }
         SqlError const refusal = postgresql_refusal(error, call_->statement.values);
@@ -339,6 +371,7 @@ private:
     int polled_socket_ = -1;
     std::optional<Call> call_;
     std::vector<std::string> settings_; // the statements that have configured the session
+    bool has_lossy_formats_ = false;
 };
 
 } // namespace

@@ -1,7 +1,6 @@
 #include "sql/postgresql_values.hpp"
 
 #include <charconv>
-#include <limits>
 #include <utility>
 
 #include <janus/encoding.hpp>
@@ -12,12 +11,6 @@
 namespace janus::detail {
 
 namespace {
-
-// The numbers of the built-in types in pg_type.
-namespace pg_type {
-constexpr std::uint32_t boolean = 16, bytea = 17, int8 = 20, int2 = 21, int4 = 23, oid = 26,
-                        float4 = 700, float8 = 701, timestamp = 1114, numeric = 1700;
-}
 
 struct PostgresqlText {
     using Text = std::optional<std::string>;
@@ -34,7 +27,11 @@ struct PostgresqlText {
     Text operator()(SqlValue::Decimal const& value) const { return value.digits.to_std(); }
     Text operator()(String const& value) const { return value.to_std(); }
     Text operator()(Bytes const& value) const { return "\\x" + hex_encode(value).to_std(); }
-    Text operator()(Timestamp value) const { return sql_time_text(value) + "+00"; }
+    Text operator()(Timestamp value) const
+    {
+        return sql_time_text(value) + (value < *Timestamp::from_date(1, 1, 1) ? "+00 BC" : "+00");
+    }
+    Text operator()(SqlValue::Json const& value) const { return value.text.to_std(); }
     Text operator()(SqlValue::Elements const& elements) const
     {
         std::string array = "{";
@@ -48,71 +45,6 @@ struct PostgresqlText {
         }
         return array + "}";
     }
-};
-
-class PostgresqlTable final : public SqlTable {
-public:
-    explicit PostgresqlTable(Pipeline::Rows rows) : rows_(std::move(rows))
-    {
-        column_count = static_cast<std::size_t>(rows_.column_count());
-        row_count = static_cast<std::size_t>(rows_.count());
-        changed_rows = rows_.changed_count();
-    }
-
-    std::string_view column_name(std::size_t column) const override
-    {
-        return rows_.column_name(static_cast<int>(column));
-    }
-
-    SqlValue at(std::size_t row, std::size_t column) const override
-    {
-        int const field = static_cast<int>(column);
-        return rows_.is_null(field, static_cast<int>(row))
-                   ? SqlValue()
-                   : parse(rows_.column_type(field), rows_.bytes(field, static_cast<int>(row)));
-    }
-
-private:
-    static SqlValue parse(std::uint32_t type, std::string_view text)
-    {
-        switch (type) {
-        case pg_type::boolean:
-            return {text == "t"};
-        case pg_type::int2:
-        case pg_type::int4:
-        case pg_type::int8:
-        case pg_type::oid: {
-            std::int64_t number = 0;
-            std::from_chars(text.data(), text.data() + text.size(), number);
-            return {number};
-        }
-        case pg_type::float4:
-        case pg_type::float8:
-            return {parse_float(text)};
-        case pg_type::numeric:
-            return {SqlValue::Decimal{text}};
-        case pg_type::timestamp: // see `is_sqlite_default_time`
-            return {String(text) + (text.size() == whole_second_time_bytes ? ".000" : "")};
-        case pg_type::bytea:
-            if (text.starts_with("\\x")) {
-                return {hex_decode(text.substr(2)).unwrap()};
-            }
-            [[fallthrough]];
-        default:
-            return {String(text)};
-        }
-    }
-
-    static double parse_float(std::string_view text)
-    {
-        using Limits = std::numeric_limits<double>;
-        if (text.ends_with("Infinity")) {
-            return text[0] == '-' ? -Limits::infinity() : Limits::infinity();
-        }
-        return String(text).to_float().unwrap_or(Limits::quiet_NaN());
-    }
-
-    Pipeline::Rows rows_;
 };
 
 std::string message_without_values(PostgresError const& error, List<SqlValue> const& parameters)
@@ -138,7 +70,8 @@ char type_requirement(SqlValue const& value)
             }
         }
     }
-    auto const* const text = std::get_if<String>(&value.content);
+    auto const* const json = std::get_if<SqlValue::Json>(&value.content);
+    auto const* const text = json != nullptr ? &json->text : std::get_if<String>(&value.content);
     if (text != nullptr && text->contains("\\")) {
         return 's';
     }
@@ -152,6 +85,10 @@ std::uint32_t declared_type(SqlValue const& value)
 {
     if (auto const* const number = std::get_if<std::int64_t>(&value.content)) {
         return std::in_range<std::int32_t>(*number) ? pg_type::int4 : pg_type::int8;
+    }
+    if (holds_sql_time(value)) {
+        return std::holds_alternative<Timestamp>(value.content) ? pg_type::timestamptz
+                                                                : pg_type::timestamptz_array;
     }
     return std::holds_alternative<SqlValue::Decimal>(value.content) ? pg_type::numeric : 0;
 }
@@ -231,11 +168,6 @@ std::vector<std::optional<std::string>> postgresql_parameters(List<SqlValue> con
     return texts;
 }
 
-SqlRows postgresql_rows(Pipeline::Rows rows)
-{
-    return {std::make_shared<PostgresqlTable>(std::move(rows))};
-}
-
 SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& parameters)
 {
     std::string const& code = error.sqlstate();
@@ -257,21 +189,21 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
     String const message =
         fmt::format("{} (SQLSTATE {})", message_without_values(error, parameters), code);
     if (code == "23505") {
-        return {SqlError::Duplicate{message}};
+        return {SqlError::Duplicate{message, code, error.constraint()}};
     }
     if (code.starts_with("23")) {
-        return {SqlError::Constraint{message}};
+        return {SqlError::Constraint{message, code, error.constraint()}};
     }
     if (code == "57014") {
-        return {SqlError::Timeout{message}};
+        return {SqlError::Timeout{message, code}};
     }
     if (error.kind() == PostgresError::Kind::locked) {
-        return {SqlError::Conflict{message}};
+        return {SqlError::Conflict{message, code}};
     }
     if (error.kind() == PostgresError::Kind::exhausted) {
-        return {SqlError::Unavailable{message}};
+        return {SqlError::Unavailable{message, code}};
     }
-    return {SqlError::Rejected{message}};
+    return {SqlError::Rejected{message, code}};
 }
 
 } // namespace janus::detail

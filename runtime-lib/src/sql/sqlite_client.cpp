@@ -15,6 +15,8 @@
 #include "sql/connection.hpp"
 #include "sql/errors.hpp"
 #include "sql/session.hpp"
+#include "sql/sqlite_constraints.hpp"
+#include "sql/sqlite_times.hpp"
 #include "sql/sqlite_values.hpp"
 #include "sql/statement_rules.hpp"
 #include "sql/value_text.hpp"
@@ -99,6 +101,9 @@ public:
         install_handlers();
         // Otherwise a misspelt name in double quotes is taken for a string.
         sqlite3_db_config(handle(), SQLITE_DBCONFIG_DQS_DML, 0, nullptr);
+        add_time_collation(handle());
+        is_store_ = file_->update != nullptr ||
+                    connection_->number("PRAGMA application_id") == sqlite_application_id;
         if (file_->options.read_only) {
             restrict_to_queries();
         } else {
@@ -208,7 +213,7 @@ private:
 
     void prepare_for_writing()
     {
-        if (connection_->number("PRAGMA application_id") == sqlite_application_id) {
+        if (is_store_) {
             throw SqliteError(SQLITE_PERM, "it is a store of grains, which a writer would stall; "
                                            "use `sql.views()`, or `read_only: true`");
         }
@@ -260,6 +265,7 @@ private:
             throw sql_error<SqlError::Rejected>(
                 "the text has several statements; run each by itself");
         }
+        refuse_numeric_times(handle(), code);
         prepared_.emplace(text, std::move(owned));
         return made;
     }
@@ -279,7 +285,8 @@ private:
         if (file_->options.read_only && !file_->is_simulated) {
             let_log_restart();
         }
-        Prepared const running = use(statement_.code);
+        // The views of a store show times in the form of a parameter, and so can use their indexes.
+        Prepared const running = use(is_store_ ? statement_.code : with_time_collation(statement_));
         if (user_options.read_only && !file_->options.read_only &&
             sqlite3_stmt_readonly(running.get()) == 0 &&
             sqlite3_stmt_isexplain(running.get()) == 0) {
@@ -339,9 +346,7 @@ private:
         String const message = sqlite3_errmsg(handle());
         switch (code & 0xFF) {
         case SQLITE_CONSTRAINT:
-            return code == SQLITE_CONSTRAINT_UNIQUE || code == SQLITE_CONSTRAINT_PRIMARYKEY
-                       ? SqlError{SqlError::Duplicate{message}}
-                       : SqlError{SqlError::Constraint{message}};
+            return sqlite_violation(handle());
         case SQLITE_INTERRUPT:
             return sql_error<SqlError::Timeout>("the statement has taken more than {} ms",
                                                 user_options.timeout.millis());
@@ -367,6 +372,7 @@ private:
     Duration deadline_;
     Duration counted_time_;
     bool is_committing_ = false;
+    bool is_store_ = false;
     std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
     std::optional<SqliteConnection> connection_;
     std::unordered_map<String, Prepared>

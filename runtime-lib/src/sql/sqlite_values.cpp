@@ -13,6 +13,14 @@ namespace janus::detail {
 
 namespace {
 
+String sqlite_time_text(Timestamp time)
+{
+    if (time < *Timestamp::from_date(1, 1, 1) || time >= *Timestamp::from_date(10'000, 1, 1)) {
+        throw sql_error<SqlError::Rejected>("SQLite has times only in the years 1 to 9999");
+    }
+    return sql_time_text(time);
+}
+
 struct SqliteJson {
     String operator()(std::monostate) const { return "null"; }
     String operator()(bool value) const { return value ? "true" : "false"; }
@@ -22,7 +30,8 @@ struct SqliteJson {
         return std::isfinite(value) ? json_stringify(value) : refuse();
     }
     String operator()(SqlValue::Decimal const& value) const { return (*this)(value.digits); }
-    String operator()(Timestamp value) const { return (*this)(String(sql_time_text(value))); }
+    String operator()(Timestamp value) const { return (*this)(sqlite_time_text(value)); }
+    String operator()(SqlValue::Json const& value) const { return value.text; }
     String operator()(Bytes const&) const { return refuse(); }
     String operator()(String const& value) const
     {
@@ -72,7 +81,8 @@ struct SqliteBinder {
         return sqlite3_bind_blob64(statement, index, value.is_empty() ? "" : value.view().data(),
                                    value.view().size(), SQLITE_TRANSIENT);
     }
-    int operator()(Timestamp value) const { return (*this)(String(sql_time_text(value))); }
+    int operator()(Timestamp value) const { return (*this)(sqlite_time_text(value)); }
+    int operator()(SqlValue::Json const& value) const { return (*this)(value.text); }
     int operator()(SqlValue::Elements const& list) const { return (*this)(SqliteJson()(list)); }
 
     sqlite3_stmt* statement;

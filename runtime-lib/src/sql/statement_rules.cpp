@@ -40,6 +40,11 @@ std::string_view skip_sql_spaces(std::string_view text)
     }
 }
 
+String first_sql_keyword(std::string_view text)
+{
+    return take_sql_keyword(text);
+}
+
 bool is_sql_data_statement(std::string_view text)
 {
     return is_keyword_among(take_sql_keyword(text),

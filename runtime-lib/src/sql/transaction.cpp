@@ -105,6 +105,12 @@ void SqlTransaction::abandon()
     session = std::move(session_);
 }
 
+bool SqlTransaction::has_ended()
+{
+    LockGuard const guard(lock_);
+    return has_ended_;
+}
+
 std::unique_ptr<SqlSession> SqlTransaction::take_session()
 {
     LockGuard const guard(lock_);

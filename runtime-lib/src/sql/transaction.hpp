@@ -30,6 +30,7 @@ public:
     Task<> end(bool should_commit);
     /// Ends the transaction, if it is still open, and has it rolled back in the background.
     void abandon();
+    bool has_ended();
 
 private:
     std::unique_ptr<SqlSession> take_session();

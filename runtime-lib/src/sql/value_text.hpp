@@ -1,18 +1,30 @@
 #pragma once
 // The text forms of values that both engines share.
 
+#include <optional>
 #include <string>
 
 #include <janus/detail/sql/sql_value.hpp>
 
 namespace janus::detail {
 
-/// The length of a time such as `2026-12-25 10:30:00`.
-inline constexpr std::size_t whole_second_time_bytes = 19;
-
 /// Formats a time in UTC like `2026-12-25 10:30:00.250`, as the views of an SQLite store do.
 /// It has six decimals only if it needs them, so that it can equal a result of SQLite's `strftime`.
+/// A year before 1 is counted backwards, as in `0001-12-31 10:30:00.000` for the year 0.
 std::string sql_time_text(Timestamp time);
+
+/// A time as a database has written it.
+struct SqlTime {
+    Timestamp time;                ///< A text without an offset counts as UTC.
+    std::string_view finer_digits; ///< The decimals after the sixth, without trailing zeros.
+    bool has_offset = false;
+};
+
+/// Reads the dates and times of PostgreSQL's style ISO, and those of SQLite's date functions.
+std::optional<SqlTime> parse_sql_time(std::string_view text);
+
+/// Returns whether the value is a `Timestamp`, or a list with one.
+bool holds_sql_time(SqlValue const& value);
 
 /// Replaces each text parameter in a message of the database with its name, such as `$1`. A
 /// function or a trigger may quote a parameter, which may be a password.

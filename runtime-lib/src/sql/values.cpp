@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-#include <janus/encoding.hpp>
+#include <janus/json.hpp>
 #include <janus/sql.hpp>
 
 #include "sql/errors.hpp"
@@ -37,81 +37,109 @@ template <class T> bool try_copy_sql(SqlValue const& from, T& into)
 std::string_view kind_of_sql_value(SqlValue const& value)
 {
     constexpr std::array kinds{"NULL", "a boolean",   "an integer", "a float", "a decimal number",
-                               "text", "binary data", "a time",     "a list"};
+                               "text", "binary data", "a time",     "JSON",    "a list"};
     static_assert(kinds.size() == std::variant_size_v<decltype(value.content)>);
     return kinds[value.content.index()];
 }
 
-// A time that was cut off would no longer equal its column, so a query that continues after it
-// would repeat or skip rows.
-bool has_fraction_of_microsecond(SqlValue const& time)
+// Returns why a text cannot be read as a `Timestamp`, or nothing if it can. A time that was cut off
+// would no longer equal its column, so a query that continues after it would repeat or skip rows.
+std::optional<std::string_view> problem_of_time(std::optional<SqlTime> const& read, bool is_in_utc)
 {
-    auto const* const text = std::get_if<String>(&time.content);
-    std::size_t const point = text != nullptr ? text->view().find('.') : std::string_view::npos;
-    if (point == std::string_view::npos) {
-        return false;
+    if (!read) {
+        return "it is not a time such as 2026-12-25 10:30:00";
     }
-    std::string_view const rest = text->view().substr(point + 1);
-    return rest.find_first_not_of('0', 6) <
-           std::min(rest.find_first_not_of("0123456789"), rest.size());
-}
-
-// SQLite compares times as text. One from its CURRENT_TIMESTAMP would come back with a fraction,
-// and so be later than itself.
-bool is_sqlite_default_time(SqlValue const& time)
-{
-    auto const* const text = std::get_if<String>(&time.content);
-    return text != nullptr && text->view().size() == whole_second_time_bytes;
-}
-
-std::string_view remedy_for(SqlValue const& value, String const& type)
-{
-    if (type.contains("Timestamp") && has_fraction_of_microsecond(value)) {
+    if (!read->finer_digits.empty()) {
         return "a `Timestamp` has only microseconds, so read the column as a `String`";
     }
-    if (type.contains("Timestamp") && is_sqlite_default_time(value)) {
-        return "without milliseconds it would not equal the same `Timestamp` in SQLite, so store "
-               "or read it as strftime('%Y-%m-%d %H:%M:%f', …)";
+    if (!read->has_offset && !is_in_utc) {
+        return "it has no time zone, and that of the session is not UTC; write CAST(… AS "
+               "timestamptz) for a local time, or … AT TIME ZONE 'UTC'";
+    }
+    return std::nullopt;
+}
+
+std::string_view remedy_for(SqlValue const& value, SqlShape shape, bool is_in_utc)
+{
+    if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
+        auto const unread = std::ranges::find_if(*elements, [&](SqlValue const& element) {
+            return element == SqlValue() ||
+                   (shape.element == SqlShape::time && !holds_sql_time(element));
+        });
+        if (unread != elements->end()) {
+            return remedy_for(*unread, {shape.element}, is_in_utc);
+        }
+    }
+    auto const* const text = std::get_if<String>(&value.content);
+    if (text != nullptr && shape.element == SqlShape::time && !shape.is_list) {
+        return problem_of_time(parse_sql_time(text->view()), is_in_utc).value_or("");
     }
     return value == SqlValue() ? "use an option" : "change the type, or use CAST";
 }
 
-using NumberedTexts = std::vector<std::pair<String, std::int64_t>>;
-
-void collect_sql_texts(NumberedTexts& texts, SqlValue const& value, std::int64_t number)
+// SQLite may store a document that is a number as that number.
+SqlValue as_sql_json(SqlValue value)
 {
-    constexpr std::int64_t min_length = 6; // shorter values would match the message's own words
-    if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
-        for (SqlValue const& element : *elements) {
-            collect_sql_texts(texts, element, number);
-        }
-    } else if (String text; try_copy_sql(value, text) && text.len() >= min_length) {
-        texts.emplace_back(text, number);
+    String text;
+    if (auto const* const integer = std::get_if<std::int64_t>(&value.content)) {
+        text = json_stringify(*integer);
+    } else if (auto const* const real = std::get_if<double>(&value.content);
+               real != nullptr && std::isfinite(*real)) {
+        text = json_stringify(*real);
+    } else if (!try_read_sql(value, text)) {
+        return value;
     }
+    return {SqlValue::Json{text}};
+}
+
+SqlValue as_sql_element(SqlValue value, SqlShape::Element wanted, bool is_in_utc)
+{
+    auto const* const text = std::get_if<String>(&value.content);
+    if (wanted == SqlShape::time && text != nullptr) {
+        std::optional<SqlTime> const read = parse_sql_time(text->view());
+        return problem_of_time(read, is_in_utc) ? value : SqlValue{read->time};
+    }
+    if (wanted == SqlShape::json) {
+        return as_sql_json(std::move(value));
+    }
+    return value;
+}
+
+SqlValue sql_value_of_json(JsonValue const& json)
+{
+    String const text = json.to_text();
+    if (json.kind() == "number") {
+        bool const is_integer = text.view().find_first_of(".eE") == std::string_view::npos;
+        return is_integer && json.as_int().is_some() ? SqlValue{*json.as_int()}
+               : is_integer                          ? SqlValue{SqlValue::Decimal{text}}
+                                                     : SqlValue{*json.as_number()};
+    }
+    return json.is_null()               ? SqlValue()
+           : json.as_bool().is_some()   ? SqlValue{*json.as_bool()}
+           : json.as_string().is_some() ? SqlValue{*json.as_string()}
+                                        : SqlValue{SqlValue::Json{text}};
+}
+
+// Returns nothing unless the value is a list, or the text of a JSON array.
+std::optional<SqlValue::Elements> sql_elements_of(SqlValue const& value, SqlShape::Element wanted)
+{
+    if (auto const* const elements = std::get_if<SqlValue::Elements>(&value.content)) {
+        return *elements;
+    }
+    JsonValue document;
+    if (!try_read_sql(as_sql_json(value), document) || document.kind() != "array") {
+        return std::nullopt;
+    }
+    SqlValue::Elements elements;
+    for (std::int64_t at = 0; at < document.len(); ++at) {
+        JsonValue const element = *document.at(at);
+        elements.push_back(wanted == SqlShape::json ? sql_value(element)
+                                                    : sql_value_of_json(element));
+    }
+    return elements;
 }
 
 } // namespace
-
-String without_sql_parameters(String message, List<SqlValue> const& parameters)
-{
-    NumberedTexts texts;
-    for (std::int64_t number = 0; SqlValue const& value : parameters) {
-        collect_sql_texts(texts, value, ++number);
-    }
-    // The longest comes first, because a password may contain a user's name.
-    std::ranges::stable_sort(texts, {}, [](auto const& entry) { return -entry.first.len(); });
-    for (auto const& [text, number] : texts) {
-        message = message.replace(text, fmt::format("${}", number));
-    }
-    return message;
-}
-
-std::string sql_time_text(Timestamp time)
-{
-    std::string text = date_to_iso(time).replace("T", " ").to_std();
-    text.pop_back(); // the offset `Z`
-    return text;
-}
 
 // SQLite has no booleans, and uses 0 and 1.
 bool try_read_sql(SqlValue const& from, bool& into)
@@ -177,20 +205,38 @@ bool try_read_sql(SqlValue const& from, Bytes& into)
     return try_copy_sql(from, into);
 }
 
-// The databases differ from RFC 3339 in that they omit the offset, or only its minutes.
 bool try_read_sql(SqlValue const& from, Timestamp& into)
 {
-    auto const* const text = std::get_if<String>(&from.content);
-    if (text == nullptr) {
-        return try_copy_sql(from, into);
+    return try_copy_sql(from, into);
+}
+
+bool try_read_sql(SqlValue const& from, JsonValue& into)
+{
+    auto const* const json = std::get_if<SqlValue::Json>(&from.content);
+    if (json == nullptr) {
+        return false;
     }
-    for (char const* const ending : {":00", "Z", ""}) {
-        if (auto const time = date_parse(text->replace(" ", "T") + ending)) {
-            into = *time;
-            return !has_fraction_of_microsecond(from) && !is_sqlite_default_time(from);
-        }
+    auto const parsed = JsonValue::parse(json->text.view());
+    into = parsed.unwrap_or(JsonValue());
+    return parsed.is_ok();
+}
+
+SqlValue SqlTable::read(std::size_t row, std::size_t column, SqlShape shape) const
+{
+    if (!shape.is_list) {
+        return as_sql_element(at(row, column), shape.element, is_in_utc);
     }
-    return false;
+    std::optional<SqlValue::Elements> elements = array_at(row, column);
+    if (!elements) {
+        elements = sql_elements_of(at(row, column), shape.element);
+    }
+    if (!elements) {
+        return at(row, column);
+    }
+    for (SqlValue& element : *elements) {
+        element = as_sql_element(std::move(element), shape.element, is_in_utc);
+    }
+    return {*std::move(elements)};
 }
 
 std::string_view SqlValueTable::column_name(std::size_t column) const
@@ -237,13 +283,14 @@ void SqlRowReader::require_all_columns() const
     }
 }
 
-void SqlRowReader::refuse_value(std::size_t row, std::size_t column, String const& type) const
+void SqlRowReader::refuse_value(std::size_t row, std::size_t column, SqlShape shape,
+                                String const& type) const
 {
-    SqlValue const value = table_.at(row, column);
+    SqlValue const value = table_.read(row, column, shape);
     throw sql_error<SqlError::Mismatch>(
         "column {} ('{}') of row {} is {} and does not fit into `{}`; {}", column + 1,
-        table_.column_name(column), row + 1, kind_of_sql_value(value), type.view(),
-        remedy_for(value, type));
+        table_.column_name(column), row + 1, kind_of_sql_value(table_.at(row, column)), type.view(),
+        remedy_for(value, shape, table_.is_in_utc));
 }
 
 } // namespace janus::detail

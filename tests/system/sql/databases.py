@@ -2,10 +2,13 @@
 
 import shutil
 import sys
+import time
 from pathlib import Path
+from random import Random
 
-from postgresql import Server
-from processes import Process, expect, expect_equal, expect_output
+import random_values
+from postgresql import UNPRIVILEGED, Server
+from processes import Process, Skip, expect, expect_equal, expect_output, run
 
 TEST = ["janusc", "test", Path(__file__).with_suffix(".jan"), "--filter"]
 
@@ -28,6 +31,35 @@ def check_views_everywhere():
     expect_output("the upgrade and the rollback passed", *test, "--upgrade-from", "old")
 
 
+def compare_values(server=None):
+    seed, count = (int(time.time()), 300) if "long" in sys.argv else (1, 20)
+    print(f"the values have the seed {seed}")
+    random_values.compare(Random(seed), count, lambda address: check("values", address), server)
+
+
+def check_pooler(server, round_robin):
+    """A pooler that rotates its connections would pass a check with one round."""
+    Path("pooler.ini").write_text(
+        "[databases]\n"
+        f"session = host={server.host} dbname=postgres user=janus pool_mode=session\n"
+        f"transaction = host={server.host} dbname=postgres user=janus pool_mode=transaction\n"
+        f"[pgbouncer]\nunix_socket_dir = {server.host}\nauth_type = any\n"
+        f"server_round_robin = {round_robin}\n"
+    )
+    pooler = Process([*UNPRIVILEGED, "pgbouncer", "pooler.ini"], f"pooler_{round_robin}.log")
+    pooler.await_log("process up")
+    url = f"postgresql:///MODE?host={server.host}&port=6432"
+    psql = [*server.psql()[:-1], url.replace("MODE", "transaction")]
+    # The second connection of the pool opens because the first one is in a transaction.
+    run(*psql, "-c", "BEGIN", "-c", f"\\! psql '{psql[-1]}' -c 'SELECT 1'", "-c", "COMMIT")
+    check("pooler", url)
+    expect_equal(run(*psql, *["-c", "SHOW statement_timeout"] * 4).split(), ["0"] * 4)
+    pooler.kill()
+
+
+if not shutil.which("sqlite3") or not shutil.which("pgbouncer"):
+    raise Skip("sqlite3 or pgbouncer is not installed")
+compare_values()
 for group in "any", "real", "sqlite", "stand-in":
     check(group, "shop.db")
 check("views", "store.db", "--store", "store.db")
@@ -45,10 +77,14 @@ with open(server.data / "postgresql.conf", "a") as settings:
     # Only a transaction that asks for it waits for the standby, which does not exist.
     settings.write("synchronous_standby_names = 'absent'\nsynchronous_commit = local\n")
     settings.write("DateStyle = 'German'\nTimeZone = 'Asia/Kolkata'\nbytea_output = escape\n")
+    settings.write("extra_float_digits = 0\n")
 url = server.start().url() + "&password=hunter2"
 check("views", url, "--store", url)
 for group in "any", "real", "postgresql":
     check(group, url)
+compare_values(server)
+for round_robin in 0, 1:
+    check_pooler(server, round_robin)
 
 program = Process([*TEST, "outage:"], "outage.log", env={"DATABASE": url}, reads_input=True)
 for step in "freeze", "resume", "kill", "start":

@@ -9,13 +9,16 @@ namespace janus::semantics {
 
 namespace {
 
-bool fits_sql_column(TypeRef type, bool is_optional = false)
+bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = false)
 {
     if (type->kind == TypeKind::option) {
-        return !is_optional && fits_sql_column(type->arguments[0], true);
+        return !is_optional && fits_sql_column(type->arguments[0], true, is_element);
     }
     if (type->kind == TypeKind::unique) {
-        return fits_sql_column(type->arguments[0], is_optional);
+        return fits_sql_column(type->arguments[0], is_optional, is_element);
+    }
+    if (is_library_type(type, {"List"})) {
+        return !is_element && fits_sql_column(type->arguments[0], false, true);
     }
     if (type->kind == TypeKind::variants) {
         return type->variants->payload_free && type->variants->kind != VariantsKind::flags;
@@ -23,13 +26,13 @@ bool fits_sql_column(TypeRef type, bool is_optional = false)
     return (is_integer(type) && integer_bits(type) <= 64) || is_float(type) ||
            type->kind == TypeKind::boolean || type->kind == TypeKind::parameter ||
            type->kind == TypeKind::error ||
-           is_library_type(type, {"Bytes", "SqlValue", "String", "Timestamp"});
+           is_library_type(type, {"Bytes", "JsonValue", "SqlValue", "String", "Timestamp"});
 }
 
 std::string sql_column_problem(TypeRef type)
 {
     return fmt::format("a column cannot hold `{}`; use a number, `bool`, `String`, `Bytes`, "
-                       "`Timestamp` or an enum, or an option of those",
+                       "`Timestamp`, `JsonValue` or an enum, or an option or a list of those",
                        to_string(type));
 }
 
@@ -42,7 +45,7 @@ std::optional<std::string> why_not_sql_value(TypeRef type)
     if (column->kind == TypeKind::result) {
         return "it may be an error; handle the error first, with `?`, `catch` or `match`";
     }
-    return fits_sql_column(column) ? std::nullopt : std::optional(sql_column_problem(column));
+    return fits_sql_column(type) ? std::nullopt : std::optional(sql_column_problem(type));
 }
 
 std::optional<std::string> why_not_sql_row(TypeTable& types, TypeRef type)

@@ -108,6 +108,9 @@ struct ColdState : Pooled {
     std::unique_ptr<CrashRecord> crashes;
     std::int64_t crash_window = 30'000; // milliseconds
 
+    // The SQL transactions that this cell or the spawner of its task has begun; see `SqlScope`.
+    std::shared_ptr<void const> sql_transactions;
+
     std::shared_ptr<Scope> loose_tasks; // the tasks spawned outside any nursery
     Address acts_for;                   // for a task, the actor that spawned it
 

@@ -144,6 +144,7 @@ void inherit(Cell& cell, Cell& spawner, ReplySlot* link, bool shares)
     RequestShare(link).give_to(cell);
     if (spawner.cold_state != nullptr) {
         cold_state.task_effects = effects_for_task(*spawner.cold_state);
+        cold_state.sql_transactions = spawner.cold_state->sql_transactions;
     }
     if (shares) {
         cold_state.strand = StrandRef(&own_strand(spawner));

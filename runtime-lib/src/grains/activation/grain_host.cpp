@@ -427,7 +427,7 @@ void GrainHost::inspect(std::uint32_t generation,
 void GrainHost::sweep(std::int64_t elapsed_milliseconds)
 {
     auto const sweep = make_call([=](Cell& cell) {
-        activation_of(cell).deactivate_if_idle(milliseconds(elapsed_milliseconds));
+        deactivate_if_idle(activation_of(cell), milliseconds(elapsed_milliseconds));
     });
     for_each_cell([&](Cell& cell) { post_call(address_of(cell), sweep); });
     for (std::uint32_t const generation : hibernating()) {

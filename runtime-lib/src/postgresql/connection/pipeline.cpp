@@ -353,7 +353,8 @@ void Pipeline::add_result(pg_result* result)
         char const* const text = pq().resultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
         char const* const sqlstate = pq().resultErrorField(result, PG_DIAG_SQLSTATE);
         check(text != nullptr && sqlstate != nullptr);
-        first_error_.emplace(text, sqlstate);
+        char const* const constraint = pq().resultErrorField(result, PG_DIAG_CONSTRAINT_NAME);
+        first_error_.emplace(text, sqlstate, constraint != nullptr ? constraint : "");
         results_before_error_ = std::exchange(results_, {});
     }
     // A statement stays prepared after a rollback, but an earlier error skips its preparation.

@@ -94,7 +94,7 @@ public:
     void connect();
     /// Returns the backend's process id as it was announced at login.
     std::uint64_t announced_backend() const;
-    /// Returns a parameter that was announced at login, or an empty string.
+    /// Returns a parameter as the server has last announced it, or an empty string.
     std::string_view announced(char const* parameter) const;
 
     /// `types` has the OIDs of the first parameters. The server infers the others, and each 0.

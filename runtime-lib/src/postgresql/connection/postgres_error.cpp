@@ -41,8 +41,9 @@ PostgresError::Kind kind_of_sqlstate(std::string_view sqlstate)
 
 } // namespace
 
-PostgresError::PostgresError(std::string const& text, std::string sqlstate)
-    : std::runtime_error(text), sqlstate_(std::move(sqlstate)), kind_(kind_of_sqlstate(sqlstate_))
+PostgresError::PostgresError(std::string const& text, std::string sqlstate, std::string constraint)
+    : std::runtime_error(text), sqlstate_(std::move(sqlstate)), kind_(kind_of_sqlstate(sqlstate_)),
+      constraint_(std::move(constraint))
 {}
 
 PostgresError PostgresError::as(Kind kind, std::string const& prefix) const

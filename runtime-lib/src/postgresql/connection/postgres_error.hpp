@@ -26,7 +26,7 @@ public:
     };
 
     /// Describes an error that the server has reported with the code `sqlstate`.
-    PostgresError(std::string const& text, std::string sqlstate);
+    PostgresError(std::string const& text, std::string sqlstate, std::string constraint = {});
     /// Describes an error that the client has found. `hint` replaces the usual advice.
     PostgresError(std::string const& text, Kind kind, std::string hint = {})
         : std::runtime_error(text), kind_(kind), hint_(std::move(hint))
@@ -35,6 +35,8 @@ public:
     Kind kind() const { return kind_; }
     /// Returns the server's error code, or an empty string if the client has found the error.
     std::string const& sqlstate() const { return sqlstate_; }
+    /// Returns the name of the violated constraint, or an empty string.
+    std::string const& constraint() const { return constraint_; }
     bool is_damaged_page() const { return sqlstate_.starts_with("XX"); }
     bool ends_session() const { return kind_ >= Kind::read_only; }
     bool may_have_committed() const { return kind_ >= Kind::disconnected; }
@@ -51,6 +53,7 @@ private:
     std::string sqlstate_;
     Kind kind_;
     std::string hint_;
+    std::string constraint_;
 };
 
 /// Returns one line for the log, with the URL, the cause and a hint.

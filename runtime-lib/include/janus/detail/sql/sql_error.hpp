@@ -19,11 +19,26 @@ struct SqlError {
 #define JANUS_SQL_CASE(Name)                                                \
     struct Name {                                                           \
         String message;                                                     \
+        String sqlstate = {};                                               \
         friend bool operator==(Name const&, Name const&) = default;         \
         template <class Archive> void serialize(Archive& archive, unsigned) \
         {                                                                   \
             archive& boost::serialization::make_nvp("message", message);    \
+            archive& boost::serialization::make_nvp("sqlstate", sqlstate);  \
         }                                                                   \
+    }
+#define JANUS_SQL_VIOLATION(Name)                                              \
+    struct Name {                                                              \
+        String message;                                                        \
+        String sqlstate = {};                                                  \
+        String constraint = {};                                                \
+        friend bool operator==(Name const&, Name const&) = default;            \
+        template <class Archive> void serialize(Archive& archive, unsigned)    \
+        {                                                                      \
+            archive& boost::serialization::make_nvp("message", message);       \
+            archive& boost::serialization::make_nvp("sqlstate", sqlstate);     \
+            archive& boost::serialization::make_nvp("constraint", constraint); \
+        }                                                                      \
     }
     /// The database cannot be reached, or the connection was lost before a commit.
     JANUS_SQL_CASE(Unavailable);
@@ -36,14 +51,15 @@ struct SqlError {
     /// The work has collided with another transaction, and may succeed if it is repeated.
     JANUS_SQL_CASE(Conflict);
     /// A primary key or a unique index already has the value.
-    JANUS_SQL_CASE(Duplicate);
+    JANUS_SQL_VIOLATION(Duplicate);
     /// Another constraint is violated.
-    JANUS_SQL_CASE(Constraint);
+    JANUS_SQL_VIOLATION(Constraint);
     /// The statement has run, but its rows do not fit the requested type.
     JANUS_SQL_CASE(Mismatch);
     /// The statement, a parameter or the address of the database is invalid.
     JANUS_SQL_CASE(Rejected);
 #undef JANUS_SQL_CASE
+#undef JANUS_SQL_VIOLATION
     /// Names the cases, in the order of the alternatives of `value`.
     enum class Case : std::uint8_t {
         Unavailable,
@@ -64,6 +80,8 @@ struct SqlError {
 
     /// Returns what has failed and where.
     String message() const;
+    /// Returns the database's code for the error, such as `23505`, or an empty string.
+    String sqlstate() const;
     /// Returns the text that `println` shows, which has the name of the case and the message.
     friend String janus_text(SqlError const& error);
     friend bool operator==(SqlError const&, SqlError const&) = default;

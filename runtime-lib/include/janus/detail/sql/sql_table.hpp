@@ -2,6 +2,7 @@
 // The result of a statement, and how its rows become structs, tuples or single values.
 
 #include <algorithm>
+#include <optional>
 #include <tuple>
 #include <vector>
 
@@ -15,10 +16,18 @@ public:
     virtual ~SqlTable() = default;
     virtual std::string_view column_name(std::size_t column) const = 0;
     virtual SqlValue at(std::size_t row, std::size_t column) const = 0;
+    /// Returns the elements if the value is an array of the database.
+    virtual std::optional<SqlValue::Elements> array_at(std::size_t, std::size_t) const
+    {
+        return std::nullopt;
+    }
+    /// Returns the value in the form that `shape` asks for. A part without that form is unchanged.
+    SqlValue read(std::size_t row, std::size_t column, SqlShape shape) const;
 
     std::size_t column_count = 0;
     std::size_t row_count = 0;
     std::int64_t changed_rows = 0;
+    bool is_in_utc = true; ///< Whether the session takes a time without an offset for UTC.
 };
 
 /// A table that holds its values itself.
@@ -31,7 +40,8 @@ struct SqlValueTable final : SqlTable {
 };
 
 template <class T>
-concept SqlStruct = Record<T> && HasTypeInfo<T> && !std::is_same_v<T, Timestamp>;
+concept SqlStruct = Record<T> && HasTypeInfo<T> && !ListShape<T> && !std::is_same_v<T, Timestamp> &&
+                    !std::is_same_v<T, JsonValue>;
 
 /// Calls `visit(name, part)` for each part of a row. Only the fields of a struct have names.
 template <class T, class Visit> void for_each_sql_column(T& row, Visit visit)
@@ -43,6 +53,18 @@ template <class T, class Visit> void for_each_sql_column(T& row, Visit visit)
     } else {
         visit(std::string_view(), row);
     }
+}
+
+/// Returns whether a row has a time or a float, whose text depends on the settings of a session.
+template <class T> bool has_formatted_sql_column()
+{
+    bool has_any = false;
+    T row{};
+    for_each_sql_column(row, [&]<class Part>(std::string_view, Part&) {
+        constexpr SqlShape::Element element = sql_shape_of<Part>().element;
+        has_any = has_any || element == SqlShape::time || element == SqlShape::real;
+    });
+    return has_any;
 }
 
 /// Reads the rows of a table as values of one type. Its methods throw `SqlError::Mismatch`, in an
@@ -58,10 +80,11 @@ public:
             find_columns(made);
         }
         std::size_t part = 0;
-        for_each_sql_column(made, [&](std::string_view, auto& field) {
+        for_each_sql_column(made, [&]<class Part>(std::string_view, Part& field) {
             std::size_t const column = columns_[part++];
-            if (column != absent && !detail::try_read_sql(table_.at(row, column), field)) {
-                refuse_value(row, column, detail::sql_type_name(field));
+            constexpr SqlShape shape = sql_shape_of<Part>();
+            if (column != absent && !detail::try_read_sql(table_.read(row, column, shape), field)) {
+                refuse_value(row, column, shape, detail::sql_type_name(field));
             }
         });
         return made;
@@ -90,7 +113,8 @@ private:
 
     void add_field(std::string_view type, std::string_view name, bool has_default);
     void require_all_columns() const;
-    [[noreturn]] void refuse_value(std::size_t row, std::size_t column, String const& type) const;
+    [[noreturn]] void refuse_value(std::size_t row, std::size_t column, SqlShape shape,
+                                   String const& type) const;
 
     SqlTable const& table_;
     std::vector<std::size_t> columns_; // the column of each part of a row, or `absent`

@@ -16,6 +16,8 @@
 
 namespace janus {
 
+class JsonValue;
+
 /// A parameter of a statement, or a value in a row. Any thread may use it.
 struct SqlValue {
     /// An exact number that need not fit into 64 bits.
@@ -23,12 +25,17 @@ struct SqlValue {
         String digits; ///< The number in decimal notation.
         friend bool operator==(Decimal const&, Decimal const&) = default;
     };
+    /// A JSON document.
+    struct Json {
+        String text; ///< The document, which a database need not have checked.
+        friend bool operator==(Json const&, Json const&) = default;
+    };
     /// The elements of a list.
     using Elements = std::vector<SqlValue>;
 
     /// Holds the value. The first alternative is NULL.
     std::variant<std::monostate, bool, std::int64_t, double, Decimal, String, Bytes, Timestamp,
-                 Elements>
+                 Json, Elements>
         content;
 
     /// Returns the text that `println` shows. It omits the value, which may be secret.
@@ -36,12 +43,14 @@ struct SqlValue {
     bool operator==(SqlValue const& other) const;
 };
 
-/// Converts a number, `bool`, `String`, `Bytes`, `Timestamp` or enum, or an option, a list or a
-/// `unique` type of those. An enum becomes the stored name of its case.
+/// Converts a number, `bool`, `String`, `Bytes`, `Timestamp`, `JsonValue` or enum, or an option, a
+/// list or a `unique` type of those. An enum becomes the stored name of its case.
 template <class T> SqlValue sql_value(T const& value)
 {
     if constexpr (std::is_same_v<T, SqlValue>) {
         return value;
+    } else if constexpr (std::is_same_v<T, JsonValue>) {
+        return {SqlValue::Json{value.to_text()}};
     } else if constexpr (detail::OptionShape<T>) {
         return value.is_some() ? janus::sql_value(*value) : SqlValue();
     } else if constexpr (detail::UniqueShape<T>) {
@@ -81,6 +90,31 @@ bool try_read_sql(SqlValue const& from, float& into);
 bool try_read_sql(SqlValue const& from, String& into);
 bool try_read_sql(SqlValue const& from, Bytes& into);
 bool try_read_sql(SqlValue const& from, Timestamp& into);
+bool try_read_sql(SqlValue const& from, JsonValue& into);
+
+/// What a column is read as. The same text may be a `String`, a time, a document or a list.
+struct SqlShape {
+    enum Element : std::uint8_t { plain, real, time, json };
+    Element element = plain;
+    bool is_list = false;
+};
+
+template <class T> constexpr SqlShape sql_shape_of()
+{
+    if constexpr (OptionShape<T>) {
+        return sql_shape_of<typename T::value_type>();
+    } else if constexpr (UniqueShape<T>) {
+        return sql_shape_of<std::remove_cvref_t<decltype(std::declval<T>().value())>>();
+    } else if constexpr (ListShape<T>) {
+        using Element = std::remove_cvref_t<decltype(*std::declval<T const&>().begin())>;
+        return {sql_shape_of<Element>().element, true};
+    } else {
+        return {std::is_floating_point_v<T>    ? SqlShape::real
+                : std::is_same_v<T, Timestamp> ? SqlShape::time
+                : std::is_same_v<T, JsonValue> ? SqlShape::json
+                                               : SqlShape::plain};
+    }
+}
 
 template <class T> bool try_read_sql(SqlValue const& from, T& into)
 {
@@ -98,6 +132,7 @@ template <class T> bool try_read_sql(SqlValue const& from, T& into)
         return detail::try_read_sql(from, into.value());
     } else if constexpr (ListShape<T>) {
         auto const* const elements = std::get_if<SqlValue::Elements>(&from.content);
+        into.clear();
         for (std::size_t i = 0; elements != nullptr && i < elements->size(); ++i) {
             std::remove_cvref_t<decltype(*into.begin())> element{};
             if (!detail::try_read_sql((*elements)[i], element)) {
@@ -141,9 +176,10 @@ template <class T> String sql_type_name(T const& value)
         String const letter = std::is_floating_point_v<T> ? "f" : std::is_signed_v<T> ? "i" : "u";
         return letter + janus::to_text(std::int64_t{sizeof(T) * 8});
     } else {
-        return std::is_same_v<T, String>  ? "String"
-               : std::is_same_v<T, Bytes> ? "Bytes"
-                                          : "Timestamp";
+        return std::is_same_v<T, String>      ? "String"
+               : std::is_same_v<T, Bytes>     ? "Bytes"
+               : std::is_same_v<T, JsonValue> ? "JsonValue"
+                                              : "Timestamp";
     }
 }
 
