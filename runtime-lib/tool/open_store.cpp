@@ -311,8 +311,8 @@ void OpenStore::ask_single_program(StoreKey const& key)
     StoreRow& row = succeeded(owned).row;
     row.has_state = true;
     row.revision = 1;
-    row.stored_at = clock_->wall_time().millis();
-    row.next_reminder = row.stored_at - seconds(1).millis();
+    row.stored_at = RowTime(clock_->wall_time());
+    row.next_reminder = row.stored_at - seconds(1);
     write({&request, 1}, {&row, 1});
     for (int polls = 0; polls < max_polls && is_any_elsewhere(try_to_own({&key, 1})); ++polls) {
         detail::EventCount().sleep_for(0, poll_interval_us);

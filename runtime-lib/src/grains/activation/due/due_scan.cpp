@@ -58,7 +58,7 @@ Task<> hand_over_if_wanted(GrainHost& host, Store& store, StoreKey request)
     LoadResult const found = co_await reading;
     std::size_t const position = grain_key_position(request.key);
     if (found.status != StoreStatus::done || !found.row.has_state || position == 0 ||
-        wall_milliseconds(current_cell()) - found.row.stored_at > max_request_age.millis()) {
+        found.row.stored_at < RowTime(wall_milliseconds(current_cell())) - max_request_age) {
         co_return;
     }
     Address const grain =
