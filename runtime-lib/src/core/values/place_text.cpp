@@ -56,10 +56,15 @@ std::string place_text(std::source_location where)
 
 std::string place_text(std::string_view file, int line)
 {
+    // The longest name wins, because the path of `shop/cart` also ends with that of `cart`.
+    KnownHeader const* found = nullptr;
     for (KnownHeader const& known : known_headers()) {
-        if (int const source = known.is(file) ? known.source_line(line) : 0; source != 0) {
-            return std::string(known.source) + ':' + std::to_string(source);
+        if (known.is(file) && (found == nullptr || known.header.size() > found->header.size())) {
+            found = &known;
         }
+    }
+    if (int const source = found == nullptr ? 0 : found->source_line(line); source != 0) {
+        return std::string(found->source) + ':' + std::to_string(source);
     }
     return std::string(file) + ':' + std::to_string(line);
 }
