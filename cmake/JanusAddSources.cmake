@@ -49,7 +49,7 @@ endfunction()
 # half of a module's compile time. The call is deferred to the end of the directory, when the
 # target's other sources are known and can be excluded. A target with its own precompiled header is
 # left alone.
-function(janus_precompile_for_generated target)
+function(janus_precompile_for_generated target header)
   get_target_property(own "${target}" PRECOMPILE_HEADERS)
   get_target_property(reused "${target}" PRECOMPILE_HEADERS_REUSE_FROM)
   get_target_property(disabled "${target}" DISABLE_PRECOMPILE_HEADERS)
@@ -60,7 +60,7 @@ function(janus_precompile_for_generated target)
   list(FILTER others EXCLUDE REGEX "\\.jan(\\.cpp|\\.stamp)?$|[<>]")
   set_property(SOURCE ${others} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
   target_precompile_headers("${target}" PRIVATE
-    "$<$<COMPILE_LANGUAGE:CXX>:<janus/actor.hpp$<ANGLE-R>>")
+    "$<$<COMPILE_LANGUAGE:CXX>:<janus/${header}$<ANGLE-R>>")
   # g++ 12 silently optimises a file with the options of its precompiled header.
   janus_inline_small_functions(
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
@@ -263,8 +263,13 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     endif()
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS ${maps})
   else() # Only here, because a precompiled header would embed its absolute path.
+    # The larger header has the optional components too.
+    set(header actor.hpp)
+    if(arg_COMPONENTS STREQUAL "runtime")
+      set(header precompiled.hpp)
+    endif()
     cmake_language(EVAL CODE
-      "cmake_language(DEFER CALL janus_precompile_for_generated [[${target}]])")
+      "cmake_language(DEFER CALL janus_precompile_for_generated [[${target}]] ${header})")
     # g++ 12 ignores the pragmas of a precompiled header; see janus/values/variant.hpp.
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
       $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
