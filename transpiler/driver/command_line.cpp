@@ -407,7 +407,7 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
     bool const runs_tests = line.command == Command::test || words.tests;
     options.load.emit_imports = line.command == Command::run || line.command == Command::test ||
                                 line.command == Command::build;
-    options.separate_tables = options.load.emit_imports && line.mode == BuildMode::quick;
+    options.is_incremental = options.load.emit_imports && line.mode == BuildMode::quick;
     options.analyze.separate_modules = line.command == Command::compile;
     // `check` also checks the `test` blocks.
     options.analyze.tests = runs_tests || line.command == Command::check;

@@ -32,7 +32,7 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
     chosen.lowering.wrap = options.analyze.wrap;
     chosen.lowering.main = !options.load.no_main;
     chosen.lowering.tests = options.analyze.tests && options.test_main;
-    chosen.separate_tables = options.separate_tables;
+    chosen.is_incremental = options.is_incremental;
     chosen.tool_version = JANUS_VERSION;
     chosen.source_path = [&](source::SourceFile const& source) {
         return source_path(source, loaded, options);
@@ -44,6 +44,15 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
         };
     }
     return chosen;
+}
+
+std::vector<GeneratedFile> header_files(std::vector<emit::ReducedHeader> const& headers)
+{
+    std::vector<GeneratedFile> files;
+    for (emit::ReducedHeader const& header : headers) {
+        files.push_back({header.module_path + ".jan.hpp", header.text});
+    }
+    return files;
 }
 
 } // namespace
@@ -71,10 +80,12 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
          generate(*result->program, result->loaded.sources,
                   generate_options(result->loaded, options), result->diagnostics)) {
         result->generated.push_back({module.module_path + ".jan.hpp", std::move(module.header)});
-        result->generated.push_back({module.module_path + ".jan.cpp", std::move(module.source)});
+        result->generated.push_back({module.module_path + ".jan.cpp", std::move(module.source),
+                                     header_files(module.headers_of_source)});
         if (!module.tables.empty()) {
-            result->generated.push_back(
-                {module.module_path + ".jan.tables.cpp", std::move(module.tables)});
+            result->generated.push_back({module.module_path + ".jan.tables.cpp",
+                                         std::move(module.tables),
+                                         header_files(module.headers_of_tables)});
         }
     }
     return result;

@@ -6,6 +6,30 @@
 
 namespace janus::driver {
 
+namespace {
+
+/// What the source files of a module see.
+struct SourceScope {
+    std::string name_space;
+    std::vector<std::string> includes; // the paths of modules
+};
+
+void reduce_headers(std::vector<GeneratedModule>& modules, std::vector<SourceScope> const& scopes,
+                    std::vector<emit::ModuleHeader> const& headers)
+{
+    emit::HeaderReducer const reducer(headers);
+    for (std::size_t at = 0; at < modules.size(); ++at) {
+        GeneratedModule& module = modules[at];
+        auto const& [name_space, includes] = scopes[at];
+        module.headers_of_source = reducer.reduce(module.source, name_space, includes);
+        if (!module.tables.empty()) {
+            module.headers_of_tables = reducer.reduce(module.tables, name_space, includes);
+        }
+    }
+}
+
+} // namespace
+
 std::vector<GeneratedModule> generate(semantics::Program const& program,
                                       source::SourceSet const& sources,
                                       GenerateOptions const& options,
@@ -13,6 +37,8 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
 {
     lowering::EntityNames const names(program);
     std::vector<GeneratedModule> generated;
+    std::vector<emit::ModuleHeader> headers;
+    std::vector<SourceScope> scopes;
     for (semantics::Module const* module : program.modules) {
         if (!module->to_emit) {
             continue;
@@ -28,9 +54,15 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
                                                  : module->path + ".jan.cpp";
         emit::UnitText text =
             emit::emit(unit, sources, lines, options.tool_version,
-                       options.separate_tables ? emit::Tables::apart : emit::Tables::in_source);
-        generated.push_back(
-            {module->path, std::move(text.header), std::move(text.source), std::move(text.tables)});
+                       options.is_incremental ? emit::Build::incremental : emit::Build::whole);
+        generated.push_back({module->path, std::move(text.header.text), std::move(text.source),
+                             std::move(text.tables)});
+        headers.push_back(std::move(text.header.parts));
+        scopes.push_back({unit.name_space, unit.source_includes});
+        scopes.back().includes.push_back(module->path);
+    }
+    if (options.is_incremental) {
+        reduce_headers(generated, scopes, headers);
     }
     return generated;
 }

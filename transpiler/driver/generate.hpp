@@ -4,6 +4,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "emit/header_parts.hpp"
 #include "lowering/lower_module.hpp"
 #include "semantics/program/program.hpp"
 #include "source/source_file.hpp"
@@ -16,8 +17,8 @@ namespace janus::driver {
 
 struct GenerateOptions {
     lowering::LowerOptions lowering;
-    bool line_directives = true;  // false with --no-line
-    bool separate_tables = false; // see emit::Tables
+    bool line_directives = true; // false with --no-line
+    bool is_incremental = false; // see emit::Build
     std::string tool_version;
     /// Returns the path that `#line` uses for a source file. If unset, the path is used as given.
     std::function<std::string(source::SourceFile const&)> source_path;
@@ -30,7 +31,10 @@ struct GeneratedModule {
     std::string module_path; // "chat/room"
     std::string header;
     std::string source;
-    std::string tables; // empty unless `separate_tables` is set
+    // The rest is empty unless `is_incremental` is set.
+    std::string tables;
+    std::vector<emit::ReducedHeader> headers_of_source = {};
+    std::vector<emit::ReducedHeader> headers_of_tables = {};
 };
 
 std::vector<GeneratedModule> generate(semantics::Program const& program,

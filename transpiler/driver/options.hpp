@@ -29,10 +29,10 @@ struct Options {
     semantics::AnalyzeOptions analyze;
     diagnostics::Policy policy;
     Goal goal = Goal::check;
-    std::string out_folder;       // where the C++ will be written; empty if unknown
-    bool line_directives = true;  // false with --no-line
-    bool test_main = false;       // the program runs its tests
-    bool separate_tables = false; // see emit::Tables
+    std::string out_folder;      // where the C++ will be written; empty if unknown
+    bool line_directives = true; // false with --no-line
+    bool test_main = false;      // the program runs its tests
+    bool is_incremental = false; // see emit::Build
     LinePaths line_paths = LinePaths::as_given;
     std::optional<ComponentChoice> chosen; // if set, using any other component is an error
 };

@@ -45,7 +45,7 @@ std::string constructor_text(std::string const& name, std::vector<cpp::Parameter
 }
 
 std::string members_text(std::vector<cpp::Field> const& constants,
-                         std::vector<cpp::Field> const& state)
+                         std::vector<cpp::Field> const& state, FieldComments comments)
 {
     std::string text;
     for (cpp::Field const& member : constants) {
@@ -53,16 +53,16 @@ std::string members_text(std::vector<cpp::Field> const& constants,
     }
     for (cpp::Field const& member : state) {
         text +=
-            lines_text(member.doc) +
+            (comments == FieldComments::shown ? lines_text(member.doc) : "") +
             member_text(member.type, member.name, member.initial ? &*member.initial : nullptr, 4);
     }
     return text;
 }
 
-std::string class_text(cpp::Lines const& doc, std::string const& name, std::string const& base,
-                       std::string const& open, std::string const& hidden)
+std::string class_text(std::string const& name, std::string const& base, std::string const& open,
+                       std::string const& hidden)
 {
-    Fields fields{{"doc", lines_text(doc)}, {"name", name}, {"base", base}, {"public", open}};
+    Fields fields{{"name", name}, {"base", base}, {"public", open}};
     if (hidden.empty()) {
         return render("class_public.hpp.in", fields);
     }
@@ -91,8 +91,26 @@ std::string names_text(std::string const& name, std::vector<std::string> const& 
 /// Returns the declaration of an alias in a class.
 std::string alias_text(std::string const& name, std::string const& type)
 {
-    bool const fits = fmt::formatted_size("using {} = {};", name, type) <= 96;
-    return fmt::format("using {} ={}{};\n", name, fits ? " " : "\n    ", type);
+    constexpr std::size_t max_columns = 96;
+    if (fmt::formatted_size("using {} = {};", name, type) <= max_columns) {
+        return fmt::format("using {} = {};\n", name, type);
+    }
+    std::size_t const opening = type.find('<');
+    if (fmt::formatted_size("    {};", type) <= max_columns || !type.ends_with('>')) {
+        return fmt::format("using {} =\n    {};\n", name, type);
+    }
+    std::vector<std::string> arguments(1);
+    int depth = 0;
+    for (char const c : type.substr(opening + 1, type.size() - opening - 2)) {
+        depth += c == '<' || c == '(' ? 1 : c == '>' || c == ')' ? -1 : 0;
+        if (c == ',' && depth == 0) {
+            arguments.emplace_back();
+        } else if (c != ' ' || !arguments.back().empty()) {
+            arguments.back() += c;
+        }
+    }
+    return list_text(fmt::format("using {} = {}", name, type.substr(0, opening + 1)), arguments,
+                     ">;", 4);
 }
 
 /// Returns a literal like `"shop.Cart"`. A generic grain adds its type arguments.
@@ -104,20 +122,34 @@ std::string stored_name_text(cpp::Actor const& actor)
                                              : fmt::format("\"{}\"", actor.stored_name);
 }
 
-/// Returns the traits that `janus::spawn_on` and `janus::child_on` need.
-std::string signature_traits(cpp::Actor const& actor)
+std::string capabilities_trait(cpp::Actor const& actor)
 {
-    if (actor.signature.empty()) {
-        return {};
+    return actor.capabilities.empty() ? ""
+                                      : names_text("requires_capabilities", actor.capabilities);
+}
+
+/// Returns the traits that the users of the class need.
+std::string interface_traits(cpp::Actor const& actor)
+{
+    std::string facts =
+        alias_text("message", actor.traits_message) +
+        fmt::format("static constexpr std::string_view name = {};\n", stored_name_text(actor));
+    std::string const parameters = fmt::format("std::tuple<{}>", actor.parameter_types);
+    if (actor.grain) {
+        return facts + alias_text("key", parameters);
     }
-    std::string const signature =
-        actor.template_arguments.empty()
-            ? fmt::format("\"{}\"", actor.signature)
-            : fmt::format("janus::generic_name<\"{}\", {}", actor.signature,
-                          actor.template_arguments.substr(1));
-    return fmt::format("using parameters = std::tuple<{}>;\n"
-                       "static constexpr std::string_view signature = {};\n",
-                       actor.parameter_types, signature);
+    if (actor.is_opaque() || !actor.signature.empty()) {
+        facts += alias_text("parameters", parameters);
+    }
+    if (!actor.signature.empty()) {
+        std::string const signature =
+            actor.template_arguments.empty()
+                ? fmt::format("\"{}\"", actor.signature)
+                : fmt::format("janus::generic_name<\"{}\", {}", actor.signature,
+                              actor.template_arguments.substr(1));
+        facts += fmt::format("static constexpr std::string_view signature = {};\n", signature);
+    }
+    return facts + capabilities_trait(actor);
 }
 
 std::string grain_traits(cpp::Actor const& actor)
@@ -131,7 +163,7 @@ std::string grain_traits(cpp::Actor const& actor)
         facts += "static constexpr bool grain = true;\n";
         facts += "static constexpr bool hibernates = true;\n";
     }
-    facts += fmt::format("using key = std::tuple<{}>;\n", actor.parameter_types);
+    facts += capabilities_trait(actor);
     if (!actor.secret_key.empty()) {
         facts += list_text("static constexpr bool secret_key[]{", actor.secret_key, "};", 4);
     }
@@ -284,9 +316,29 @@ std::string base_text(std::string const& head, std::string const& base)
     return (fits ? " : " : "\n    : ") + base;
 }
 
+/// Returns the specialisation of `janus::actor_traits` that has these members.
+std::string traits_text(cpp::Actor const& actor, std::string const& facts)
+{
+    std::string const head =
+        fmt::format("{} struct janus::actor_traits<{}{}>",
+                    actor.template_head.empty() ? "template <>" : actor.template_head,
+                    actor.qualified, actor.template_arguments);
+    std::vector<std::string> bases;
+    if (actor.is_opaque()) {
+        bases.push_back(fmt::format("janus::actor_interface<{}>", actor.qualified));
+    }
+    if (!actor.workflow.empty()) {
+        bases.emplace_back("janus::WorkflowTraits");
+    }
+    std::string const base = base_text(head, fmt::format("{}", fmt::join(bases, ", ")));
+    return facts.empty()
+               ? fmt::format("{}{} {{}};\n", head, base)
+               : render("actor_traits.hpp.in", {{"head", head}, {"base", base}, {"facts", facts}});
+}
+
 } // namespace
 
-std::string actor_class_text(cpp::Actor const& actor)
+std::string actor_class_text(cpp::Actor const& actor, FieldComments comments)
 {
     std::string open;
     if (!actor.aliased_message.empty()) {
@@ -319,11 +371,11 @@ std::string actor_class_text(cpp::Actor const& actor)
         }
         functions += signature_text(function, false, ";", 4);
     }
-    std::string const members = members_text(actor.constants, actor.state);
+    std::string const members = members_text(actor.constants, actor.state, comments);
     std::string const head = actor.template_head.empty() ? "" : actor.template_head + "\n";
     std::string const base =
         base_text("class " + actor.name, actor.base.empty() ? "" : "public " + actor.base);
-    return head + class_text(actor.doc, actor.name, base, open, joined_groups(functions, members));
+    return head + class_text(actor.name, base, open, joined_groups(functions, members));
 }
 
 std::string step_table_text(cpp::Actor const& actor)
@@ -351,21 +403,21 @@ std::string step_table_text(cpp::Actor const& actor)
            (line.size() <= 101 ? line : filled_list_text(head, table.positions, "};", 0));
 }
 
-std::string grain_type_text(cpp::Actor const& actor, std::string_view prefix)
+std::string actor_table_text(cpp::Actor const& actor)
 {
-    if (!actor.grain || !actor.template_head.empty()) {
-        return {};
-    }
-    auto const table = [&](std::string_view name) {
-        return fmt::format("{}template struct janus::{}<{}>;\n", prefix, name, actor.qualified);
-    };
-    return table("grain_table") + (actor.api ? table("api_table") : "");
+    return fmt::format("template struct janus::{}_table<{}>;\n", actor.grain ? "grain" : "actor",
+                       actor.qualified);
+}
+
+std::string api_table_text(cpp::Actor const& actor)
+{
+    return actor.api ? fmt::format("template struct janus::api_table<{}>;\n", actor.qualified) : "";
 }
 
 std::string actor_traits_text(cpp::Actor const& actor)
 {
-    std::string facts = grain_traits(actor);
-    facts += post_traits(actor) + view_traits(actor) + api_traits(actor) + signature_traits(actor);
+    std::string facts = actor.is_opaque() ? "" : interface_traits(actor);
+    facts += grain_traits(actor) + post_traits(actor) + view_traits(actor) + api_traits(actor);
     if (!actor.mailbox.empty()) {
         facts +=
             list_text("static constexpr janus::MailboxOptions mailbox{", actor.mailbox, "};", 4);
@@ -381,9 +433,6 @@ std::string actor_traits_text(cpp::Actor const& actor)
     }
     if (!actor.reentrant.empty()) {
         facts += names_text("reentrant", actor.reentrant);
-    }
-    if (!actor.capabilities.empty()) {
-        facts += names_text("requires_capabilities", actor.capabilities);
     }
     if (actor.has_transient_state) {
         facts += "static constexpr bool has_transient_state = true;\n";
@@ -410,16 +459,16 @@ std::string actor_traits_text(cpp::Actor const& actor)
     if (!actor.expiry_ms.empty()) {
         facts += fmt::format("static constexpr std::int64_t expiry_ms = {};\n", actor.expiry_ms);
     }
-    std::string const head = actor.template_head.empty() ? "template <>" : actor.template_head;
-    std::string const base =
-        base_text(fmt::format("{} struct janus::actor_traits<{}>", head, actor.qualified),
-                  actor.workflow.empty() ? "" : "janus::WorkflowTraits");
-    return render("actor_traits.hpp.in", {{"template", head},
-                                          {"base", base},
-                                          {"type", actor.qualified + actor.template_arguments},
-                                          {"message", actor.traits_message},
-                                          {"name", stored_name_text(actor)},
-                                          {"facts", facts}});
+    return traits_text(actor, facts);
+}
+
+std::string actor_interface_text(cpp::Actor const& actor)
+{
+    return render(
+        "actor_traits.hpp.in",
+        {{"head", fmt::format("template <> struct janus::actor_interface<{}>", actor.qualified)},
+         {"base", ""},
+         {"facts", interface_traits(actor)}});
 }
 
 std::string actor_run_text(cpp::Actor const& actor)
@@ -458,8 +507,8 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
         }
         functions += signature_text(function, false, ";", 4);
     }
-    std::string const members = members_text(supervisor.constants, {});
-    return class_text(supervisor.doc, supervisor.name, " final : public janus::Supervisor", open,
+    std::string const members = members_text(supervisor.constants, {}, FieldComments::omitted);
+    return class_text(supervisor.name, " final : public janus::Supervisor", open,
                       joined_groups(functions, members));
 }
 

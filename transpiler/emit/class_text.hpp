@@ -8,8 +8,16 @@
 
 namespace janus::emit {
 
-std::string actor_class_text(lowering::cpp::Actor const& actor);
+enum class FieldComments { shown, omitted };
+
+std::string actor_class_text(lowering::cpp::Actor const& actor, FieldComments comments);
 std::string actor_traits_text(lowering::cpp::Actor const& actor);
+/// Returns the traits that the header has for an opaque class.
+std::string actor_interface_text(lowering::cpp::Actor const& actor);
+/// Returns the explicit instantiation through which the users of an opaque class reach its code.
+std::string actor_table_text(lowering::cpp::Actor const& actor);
+/// Returns the explicit instantiation for an opaque grain's exposed cases, or an empty string.
+std::string api_table_text(lowering::cpp::Actor const& actor);
 /// Returns the definition of `run`.
 std::string actor_run_text(lowering::cpp::Actor const& actor);
 /// Returns the definitions of a workflow's `janus_steps` and of the enum of its positions.
@@ -19,8 +27,5 @@ std::string supervisor_class_text(lowering::cpp::Supervisor const& supervisor);
 std::string supervisor_traits_text(lowering::cpp::Supervisor const& supervisor);
 /// Returns the definition of `children`.
 std::string supervisor_children_text(lowering::cpp::Supervisor const& supervisor);
-/// Returns the explicit instantiation for a grain, so that its users need not compile its tables.
-/// Returns an empty string for other actors.
-std::string grain_type_text(lowering::cpp::Actor const& actor, std::string_view prefix = "");
 
 } // namespace janus::emit

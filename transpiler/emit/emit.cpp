@@ -7,12 +7,13 @@
 namespace janus::emit {
 
 UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-              LineNames const& lines, std::string_view version, Tables tables)
+              LineNames const& lines, std::string_view version, Build build)
 {
-    HeaderText header = header_text(unit, sources, lines, version);
-    std::string source = source_text(unit, sources, lines, header, version, tables);
-    std::string apart = tables == Tables::apart ? tables_source_text(unit, header, version) : "";
-    return {std::move(header.text), std::move(source), std::move(apart)};
+    HeaderText header = header_text(unit, sources, lines, version, build);
+    std::string source = source_text(unit, sources, lines, header, version, build);
+    std::string apart =
+        build == Build::incremental ? tables_source_text(unit, header, version) : "";
+    return {std::move(header), std::move(source), std::move(apart)};
 }
 
 } // namespace janus::emit

@@ -13,14 +13,14 @@
 namespace janus::emit {
 
 struct UnitText {
-    std::string header;
+    HeaderText header;
     std::string source;
-    std::string tables; // a second source file, if there are tables and `Tables::apart` is given
+    std::string tables; // a second source file, if there are tables and the build is incremental
 };
 
 /// Prints the unit. `version` is the version of janusc, which appears in the first line of each
 /// file.
 UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-              LineNames const& lines, std::string_view version, Tables tables = Tables::in_source);
+              LineNames const& lines, std::string_view version, Build build);
 
 } // namespace janus::emit

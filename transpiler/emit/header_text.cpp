@@ -12,6 +12,8 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <iterator>
+#include <map>
 #include <utility>
 
 namespace janus::emit {
@@ -19,151 +21,6 @@ namespace janus::emit {
 namespace cpp = lowering::cpp;
 
 namespace {
-
-/// Wraps `content` in the namespace. Returns an empty string if there is no content.
-std::string in_namespace(std::string const& name_space, std::string const& content)
-{
-    if (content.empty()) {
-        return {};
-    }
-    return fmt::format("namespace {} {{\n\n{}\n}}  // namespace {}\n", name_space, content,
-                       name_space);
-}
-
-void append(std::string& text, std::string const& more)
-{
-    if (more.empty()) {
-        return;
-    }
-    text += (text.empty() ? "" : "\n") + more;
-}
-
-/// Each definition has a guard, because every module that uses an anonymous struct defines it.
-std::string anonymous_structs_text(cpp::Unit const& unit)
-{
-    std::string text;
-    for (cpp::DataType const& type : unit.anonymous_structs) {
-        append(text,
-               fmt::format("#ifndef JANUS_{0}\n#define JANUS_{0}\n{1}\n{2}#endif\n", type.name,
-                           in_namespace(type.name_space, type_text(type)), type_facts_text(type)));
-    }
-    return text;
-}
-
-std::string types_text(cpp::Unit const& unit)
-{
-    std::string all;
-    std::string text;
-    std::string name_space = unit.name_space;
-    bool previous_short = false;
-    for (cpp::DataType const& type : unit.types) {
-        if (type.foreign) {
-            continue;
-        }
-        if (type.name_space != name_space) {
-            append(all, in_namespace(name_space, std::exchange(text, {})));
-            name_space = type.name_space;
-        }
-        std::string const one = type_text(type);
-        bool const is_short = type.kind == cpp::DataKind::forward;
-        if (is_short && previous_short) {
-            text += one;
-        } else {
-            append(text, one);
-        }
-        previous_short = is_short;
-    }
-    append(all, in_namespace(name_space, text));
-    return all;
-}
-
-std::string prototypes_text(cpp::Unit const& unit)
-{
-    std::string text;
-    for (cpp::Function const& function : unit.functions) {
-        if (!function.declared) {
-            continue;
-        }
-        text += lines_text(function.doc);
-        if (!function.template_head.empty()) {
-            text += function.template_head + "\n";
-        }
-        text += signature_text(function, false, ";", 0);
-    }
-    return text;
-}
-
-std::string globals_text(cpp::Unit const& unit)
-{
-    std::string text;
-    for (cpp::Global const& global : unit.globals) {
-        text += lines_text(global.doc) +
-                member_text((global.constant ? "inline constexpr " : "inline ") + global.type,
-                            global.name, &global.value, 0);
-    }
-    return text;
-}
-
-std::string classes_text(cpp::Unit const& unit)
-{
-    std::string text;
-    for (cpp::Actor const& actor : unit.actors) {
-        append(text, actor_class_text(actor));
-    }
-    for (cpp::Supervisor const& supervisor : unit.supervisors) {
-        append(text, supervisor_class_text(supervisor));
-    }
-    return text;
-}
-
-void template_bodies(Writer& writer, cpp::Unit const& unit)
-{
-    auto const separate = [&writer] {
-        if (!writer.is_empty()) {
-            writer.blank();
-        }
-    };
-    for (cpp::DataType const& type : unit.types) {
-        if (type.kind != cpp::DataKind::trait || type.name_space != unit.name_space) {
-            continue;
-        }
-        separate();
-        writer.text(trait_object_text(type));
-    }
-    for (cpp::Actor const& actor : unit.actors) {
-        if (actor.template_head.empty()) {
-            define_templates(writer, actor);
-        } else {
-            define_actor(writer, actor);
-        }
-    }
-    for (cpp::Function const& function : unit.functions) {
-        if (!function.in_header || function.maps_lines) {
-            continue;
-        }
-        separate();
-        writer.function(
-            fmt::format("{}\n{}", function.template_head, signature_text(function, true, "", 0)),
-            function.body, function.written);
-    }
-}
-
-/// Returns the functions that have `#line` directives. They come last in the header, so that the
-/// other lines keep their numbers.
-std::string mapped_bodies(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines)
-{
-    lines.header = false;
-    lines.generated.clear();
-    Writer writer(sources, lines);
-    for (cpp::Function const& function : unit.functions) {
-        if (function.maps_lines) {
-            writer.text(
-                fmt::format("{}{}\n", writer.is_empty() ? "" : "\n", function.template_head));
-            writer.function(signature_text(function, true, "", 0), function.body, function.written);
-        }
-    }
-    return in_namespace(unit.name_space, writer.take());
-}
 
 /// If the first include of a header includes that header in turn, the inner copy must be the one
 /// that counts. `#pragma once` would skip it.
@@ -179,73 +36,272 @@ std::string guard_text(cpp::Unit const& unit)
         unit.includes.front(), name);
 }
 
-} // namespace
+/// The line of the first body in an incremental build. No header has that many other lines.
+constexpr std::uint32_t first_body_line = 1'000'001;
 
-HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines,
-                       std::string_view version)
-{
-    lines.header = true;
-    std::string types;
-    std::string facts;
-    if (!unit.types_elsewhere) {
-        types = types_text(unit);
-        for (cpp::DataType const& type : unit.types) {
-            facts += type_facts_text(type);
+class HeaderPrinter {
+public:
+    HeaderPrinter(cpp::Unit const& unit, source::SourceSet const& sources, LineNames lines,
+                  Build build)
+        : unit_(unit), sources_(sources), lines_(std::move(lines)), build_(build)
+    {
+        lines_.header = true;
+    }
+
+    HeaderText run(std::string_view version)
+    {
+        if (!unit_.types_elsewhere) {
+            types();
+        }
+        declarations();
+        traits();
+        for (std::string const& include : unit_.late_includes) {
+            add_outside(fmt::format("#include <{}.jan.hpp>\n", include), {});
+        }
+        template_bodies();
+        mapped_bodies();
+        std::size_t const anonymous_count = anonymous_structs();
+
+        HeaderText made;
+        made.parts = {unit_.module_path, unit_.includes, head(version), std::move(parts_),
+                      unit_.is_reentered ? "\n#endif\n" : ""};
+        std::ranges::copy(unit_.late_includes, std::back_inserter(made.parts.includes));
+        std::vector<std::size_t> first_lines;
+        made.text =
+            joined_parts(made.parts, std::vector(made.parts.parts.size(), true), &first_lines);
+        for (auto const& [part, marks] : marks_) {
+            std::size_t const lines_before =
+                build_ == Build::whole ? first_lines[anonymous_count + part] - 1 : 0;
+            for (MarkedLine const& mark : marks) {
+                made.lines.push_back(
+                    {mark.header + static_cast<std::uint32_t>(lines_before), mark.source});
+            }
+        }
+        return made;
+    }
+
+private:
+    using Run = HeaderPart::Run;
+
+    HeaderPart& add(std::string text, std::string name)
+    {
+        return parts_.emplace_back(HeaderPart{std::move(text), unit_.name_space, std::move(name)});
+    }
+
+    HeaderPart& add_outside(std::string text, std::string name)
+    {
+        HeaderPart& part = add(std::move(text), std::move(name));
+        part.is_enclosed = false;
+        return part;
+    }
+
+    /// Says which code needs the latest part, which declares or defines the function.
+    void attribute_to(cpp::Function const& function)
+    {
+        HeaderPart& part = parts_.back();
+        if (function.is_operation) {
+            part.subject = signature_text(function, false, ";", 0);
+        } else {
+            part.name = function.owner.empty()
+                            ? function.name
+                            : function.owner.substr(0, function.owner.find_first_of("<:"));
         }
     }
-    std::string traits;
-    for (cpp::Actor const& actor : unit.actors) {
-        append(traits, actor_traits_text(actor) + grain_type_text(actor, "extern "));
-    }
-    for (cpp::Supervisor const& supervisor : unit.supervisors) {
-        append(traits, supervisor_traits_text(supervisor));
-    }
-    for (cpp::Impl const& impl : unit.impls) {
-        append(traits, impl_text(impl));
-    }
-    std::string declarations = prototypes_text(unit);
-    append(declarations, globals_text(unit));
-    append(declarations, classes_text(unit));
-    std::string body = anonymous_structs_text(unit);
-    append(body, types);
-    append(body, facts);
-    append(body, in_namespace(unit.name_space, declarations));
-    append(body, traits);
-    for (std::string const& include : unit.late_includes) {
-        append(body, fmt::format("#include <{}.jan.hpp>\n", include));
+
+    void types()
+    {
+        for (cpp::DataType const& type : unit_.types) {
+            if (!type.foreign && !type.is_frame) {
+                HeaderPart& part = add(type_text(type), type.name);
+                part.name_space = type.name_space;
+                part.run = type.kind == cpp::DataKind::forward ? Run::names : Run::none;
+                part.is_type = true;
+            }
+        }
+        for (cpp::DataType const& type : unit_.types) {
+            if (std::string facts = type_facts_text(type); !facts.empty() && !type.is_frame) {
+                // Generated code calls a foreign type by its C++ name.
+                HeaderPart& part = add_outside(std::move(facts), type.foreign ? "" : type.name);
+                part.name_space = type.name_space;
+                part.run = Run::facts;
+            }
+        }
     }
 
-    Writer writer(sources, lines);
-    template_bodies(writer, unit);
-    std::string const bodies = writer.take();
-    append(body, in_namespace(unit.name_space, bodies));
-    append(body, mapped_bodies(unit, sources, lines));
-    std::string includes = runtime_includes(unit, body);
-    if (!unit.foreign_declarations.empty()) {
-        includes += fmt::format("\n{}\n", lines_text(unit.foreign_declarations));
-    }
-    for (std::string const& include : unit.includes) {
-        includes += fmt::format("#include <{}.jan.hpp>\n", include);
-    }
-    for (std::string const& include : unit.foreign_headers) {
-        includes += fmt::format("#include \"{}\"\n", include);
+    void declarations()
+    {
+        for (cpp::Function const& function : unit_.functions) {
+            if (function.declared) {
+                std::string const& head = function.template_head;
+                add(head + (head.empty() ? "" : "\n") + signature_text(function, false, ";", 0), {})
+                    .run = Run::prototypes;
+                attribute_to(function);
+            }
+        }
+        // Each source file initialises the variables of its imports before its own, even if it does
+        // not name them, because its initial values may call functions that do.
+        for (cpp::Global const& global : unit_.globals) {
+            add(member_text((global.constant ? "inline constexpr " : "inline ") + global.type,
+                            global.name, &global.value, 0),
+                global.constant ? global.name : "")
+                .run = Run::variables;
+        }
+        for (cpp::Actor const& actor : unit_.actors) {
+            if (actor.is_opaque()) {
+                add(fmt::format("class {};\n", actor.name), actor.name).run = Run::names;
+            }
+        }
+        for (cpp::Actor const& actor : unit_.actors) {
+            if (!actor.is_opaque()) {
+                add(actor_class_text(actor, FieldComments::omitted), actor.name);
+            }
+        }
+        for (cpp::Supervisor const& supervisor : unit_.supervisors) {
+            add(supervisor_class_text(supervisor), supervisor.name);
+        }
     }
 
-    HeaderText made;
-    made.text = render("header.hpp.in", {{"version", std::string(version)},
-                                         {"source", unit.module_path + ".jan"},
-                                         {"doc", lines_text(unit.doc)},
-                                         {"guard", guard_text(unit)},
-                                         {"includes", includes},
-                                         {"body", unit.is_reentered ? body + "\n#endif\n" : body}});
-    made.lines = writer.take_marked();
-    auto const before = made.text.begin() + static_cast<std::ptrdiff_t>(made.text.rfind(bodies));
-    auto const lines_before =
-        static_cast<std::uint32_t>(std::count(made.text.begin(), before, '\n'));
-    for (MarkedLine& line : made.lines) {
-        line.header += lines_before;
+    void traits()
+    {
+        for (cpp::Actor const& actor : unit_.actors) {
+            if (!actor.is_opaque()) {
+                add_outside(actor_traits_text(actor), actor.name);
+                continue;
+            }
+            add_outside(actor_interface_text(actor) + "extern " + actor_table_text(actor),
+                        actor.name)
+                .is_interface = true;
+            if (actor.api) {
+                add_outside("extern " + api_table_text(actor), actor.name);
+            }
+        }
+        for (cpp::Supervisor const& supervisor : unit_.supervisors) {
+            add_outside(supervisor_traits_text(supervisor), supervisor.name);
+        }
+        for (cpp::Impl const& impl : unit_.impls) {
+            add_outside(impl_text(impl), {}).subject = impl.specialisation;
+        }
     }
-    return made;
+
+    /// Adds the text of `writer`, and keeps its marks.
+    void add_body(Writer& writer, std::string name)
+    {
+        std::string text = writer.take();
+        std::uint32_t const blank_lines = text.starts_with('\n') ? 1 : 0;
+        text.erase(0, blank_lines);
+        std::uint32_t first_line = 1;
+        if (build_ == Build::incremental) {
+            first_line = next_body_line_;
+            next_body_line_ += static_cast<std::uint32_t>(std::ranges::count(text, '\n'));
+            text.insert(0, fmt::format("#line {}\n", first_line));
+        }
+        for (MarkedLine& mark : marks_[parts_.size()] = writer.take_marked()) {
+            mark.header += first_line - 1 - blank_lines;
+        }
+        add(std::move(text), std::move(name));
+    }
+
+    void template_bodies()
+    {
+        for (cpp::DataType const& type : unit_.types) {
+            if (type.kind == cpp::DataKind::trait && type.name_space == unit_.name_space) {
+                add(trait_object_text(type), type.name);
+            }
+        }
+        for (cpp::Actor const& actor : unit_.actors) {
+            if (!actor.is_opaque()) {
+                Writer writer(sources_, lines_);
+                define_members(writer, actor);
+                add_body(writer, actor.name);
+            }
+        }
+        for (cpp::Function const& function : unit_.functions) {
+            if (function.in_header && !function.maps_lines) {
+                Writer writer(sources_, lines_);
+                writer.function(fmt::format("{}\n{}", function.template_head,
+                                            signature_text(function, true, "", 0)),
+                                function.body, function.written);
+                add_body(writer, {});
+                attribute_to(function);
+            }
+        }
+    }
+
+    /// Adds the functions that have `#line` directives. They come last in the header, so that the
+    /// other lines keep their numbers.
+    void mapped_bodies()
+    {
+        LineNames lines = lines_;
+        lines.header = false;
+        lines.generated.clear();
+        for (cpp::Function const& function : unit_.functions) {
+            if (function.maps_lines) {
+                Writer writer(sources_, lines);
+                writer.text(function.template_head + "\n");
+                writer.function(signature_text(function, true, "", 0), function.body,
+                                function.written);
+                add(writer.take(), function.name);
+            }
+        }
+    }
+
+    /// Inserts the anonymous structs that the other parts name before those, and returns how many.
+    std::size_t anonymous_structs()
+    {
+        std::vector<HeaderPart> named;
+        for (cpp::DataType const& type : unit_.anonymous_structs) {
+            if (std::ranges::any_of(parts_, [&](HeaderPart const& part) {
+                    return part.text.find(type.name) != std::string::npos;
+                })) {
+                named.push_back({.text = anonymous_struct_text(type),
+                                 .name_space = type.name_space,
+                                 .name = type.name,
+                                 .is_enclosed = false,
+                                 .is_type = true});
+            }
+        }
+        parts_.insert(parts_.begin(), named.begin(), named.end());
+        return named.size();
+    }
+
+    std::string head(std::string_view version) const
+    {
+        std::string body;
+        for (HeaderPart const& part : parts_) {
+            body += part.text;
+        }
+        std::string includes = runtime_includes(unit_, body);
+        if (!unit_.foreign_declarations.empty()) {
+            includes += fmt::format("\n{}\n", lines_text(unit_.foreign_declarations));
+        }
+        for (std::string const& include : unit_.includes) {
+            includes += fmt::format("#include <{}.jan.hpp>\n", include);
+        }
+        for (std::string const& include : unit_.foreign_headers) {
+            includes += fmt::format("#include \"{}\"\n", include);
+        }
+        return render("header.hpp.in", {{"version", std::string(version)},
+                                        {"source", unit_.module_path + ".jan"},
+                                        {"guard", guard_text(unit_)},
+                                        {"includes", includes}});
+    }
+
+    cpp::Unit const& unit_;
+    source::SourceSet const& sources_;
+    LineNames lines_;
+    Build const build_;
+    std::vector<HeaderPart> parts_;
+    // By the index of the part. In a whole build, line 1 is the first line of the part.
+    std::map<std::size_t, std::vector<MarkedLine>> marks_;
+    std::uint32_t next_body_line_ = first_body_line;
+};
+
+} // namespace
+
+HeaderText header_text(cpp::Unit const& unit, source::SourceSet const& sources,
+                       LineNames const& lines, std::string_view version, Build build)
+{
+    return HeaderPrinter(unit, sources, lines, build).run(version);
 }
 
 } // namespace janus::emit

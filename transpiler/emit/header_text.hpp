@@ -1,7 +1,10 @@
-//! Prints the header of a module: its types, prototypes, classes and the bodies of templates. The
-//! text does not depend on other bodies, so editing those recompiles no other module.
+//! Prints the header of a module, which has only what importers need: types, prototypes, the
+//! interfaces of actors, and templates. It has none of the program's comments or line numbers, and
+//! does not depend on other bodies or on the fields of actors, so editing those recompiles no other
+//! module.
 #pragma once
 
+#include "emit/header_parts.hpp"
 #include "emit/writer.hpp"
 #include "lowering/cpp_unit.hpp"
 #include "source/source_file.hpp"
@@ -12,12 +15,22 @@
 
 namespace janus::emit {
 
+/// Says how the files will be compiled.
+enum class Build {
+    whole, ///< One source file, with whole headers.
+    /// For quick builds. The tables that describe messages and actors to the runtime get a source
+    /// file of their own, because they are slow to compile and depend on no body. The bodies in the
+    /// header have line numbers that stay the same if `HeaderReducer` drops other parts.
+    incremental,
+};
+
 struct HeaderText {
     std::string text;
+    ModuleHeader parts;
     std::vector<MarkedLine> lines; // the source lines of the template bodies
 };
 
 HeaderText header_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-                       LineNames lines, std::string_view version);
+                       LineNames const& lines, std::string_view version, Build build);
 
 } // namespace janus::emit

@@ -2,11 +2,14 @@
 
 #include "emit/class_text.hpp"
 #include "emit/declaration_text.hpp"
+#include "emit/header_comments.hpp"
 #include "emit/runtime_headers.hpp"
 #include "emit/template_engine.hpp"
 #include "emit/type_text.hpp"
 #include "lowering/values/literals.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -70,7 +73,7 @@ std::string wrap_json(std::string json)
 void define(Writer& writer, cpp::Function const& function)
 {
     writer.blank();
-    writer.text(lines_text(function.comments));
+    writer.text(lines_text(function.comments) + lines_text(function.doc));
     std::string head;
     for (std::string const* line : {&function.class_head, &function.template_head}) {
         if (!line->empty()) {
@@ -82,15 +85,19 @@ void define(Writer& writer, cpp::Function const& function)
 
 void define(Writer& writer, cpp::Actor const& actor)
 {
-    if (actor.template_head.empty()) {
-        define_actor(writer, actor);
+    if (actor.is_opaque()) {
+        writer.text(fmt::format("\n// {}\n{}{}{}", actor.section, lines_text(actor.comments),
+                                lines_text(actor.doc),
+                                actor_class_text(actor, FieldComments::shown)));
+        define_members(writer, actor);
     }
 }
 
 void define(Writer& writer, cpp::Supervisor const& supervisor)
 {
     writer.blank();
-    writer.text(fmt::format("// {}\n{}", supervisor.section, lines_text(supervisor.comments)));
+    writer.text(fmt::format("// {}\n{}{}", supervisor.section, lines_text(supervisor.comments),
+                            lines_text(supervisor.doc)));
     writer.text(supervisor_children_text(supervisor));
     for (cpp::Function const& function : supervisor.functions) {
         define(writer, function);
@@ -140,7 +147,7 @@ std::string module_variables_text(cpp::Unit const& unit)
                                       {{"namespace", unit.name_space}, {"variables", variables}});
 }
 
-/// Returns the tables with which the runtime serialises messages, and creates and stores grains.
+/// Returns the tables with which the runtime serialises messages, creates actors and stores grains.
 std::string tables_text(cpp::Unit const& unit)
 {
     std::string text;
@@ -158,7 +165,10 @@ std::string tables_text(cpp::Unit const& unit)
                                   {"schema", wrap_json(join_json_rows(grain.schema))}});
     };
     for (cpp::Actor const& actor : unit.actors) {
-        instances += grain_type_text(actor);
+        if (actor.is_opaque()) {
+            instances += (instances.empty() ? "" : "\n") + actor_traits_text(actor) +
+                         actor_table_text(actor) + api_table_text(actor);
+        }
         if (!actor.schema.empty()) {
             add_schema(actor);
         }
@@ -171,6 +181,28 @@ std::string tables_text(cpp::Unit const& unit)
                             text.empty() ? "" : "\n", unit.name_space, schemas);
     }
     return text;
+}
+
+/// Returns the workflows' frames, and the anonymous structs that the header lacks. If `code` is
+/// given, it or a frame must name them. Each type begins with a blank line.
+std::string private_types_text(cpp::Unit const& unit, HeaderText const& header,
+                               std::optional<std::string_view> code)
+{
+    std::string frames;
+    for (cpp::DataType const& type : unit.types) {
+        if (type.is_frame && type.name_space == unit.name_space) {
+            frames += "\n" + standalone_type_text(type);
+        }
+    }
+    std::string text;
+    for (cpp::DataType const& type : unit.anonymous_structs) {
+        bool const is_named =
+            !code || code->find(type.name) != code->npos || frames.find(type.name) != frames.npos;
+        if (is_named && std::ranges::count(header.parts.parts, type.name, &HeaderPart::name) == 0) {
+            text += "\n" + anonymous_struct_text(type);
+        }
+    }
+    return text + frames;
 }
 
 std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
@@ -207,34 +239,19 @@ std::string header_lines_text(cpp::Unit const& unit, std::string const& source_n
 
 } // namespace
 
-void define_actor(Writer& writer, cpp::Actor const& actor)
+void define_members(Writer& writer, cpp::Actor const& actor)
 {
-    writer.blank();
-    if (actor.template_head.empty()) {
-        writer.text(fmt::format("// {}\n{}", actor.section, lines_text(actor.comments)));
-    }
     if (actor.step_table) {
-        writer.text(step_table_text(actor) + (actor.loop.empty() ? "" : "\n"));
+        writer.text("\n" + step_table_text(actor));
     }
     if (!actor.loop.empty()) {
-        writer.text(actor_run_text(actor));
+        writer.text("\n" + actor_run_text(actor));
     }
     for (cpp::Function const& hook : actor.hooks) {
         define(writer, hook);
     }
     for (cpp::Function const& function : actor.functions) {
-        if (!function.in_header || !actor.template_head.empty()) {
-            define(writer, function);
-        }
-    }
-}
-
-void define_templates(Writer& writer, cpp::Actor const& actor)
-{
-    for (cpp::Function const& function : actor.functions) {
-        if (function.in_header) {
-            define(writer, function);
-        }
+        define(writer, function);
     }
 }
 
@@ -242,15 +259,16 @@ namespace {
 
 std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
                              source::SourceSet const& sources, LineNames const& lines,
-                             std::vector<MarkedLine> const& header_lines, std::string_view version,
+                             HeaderText const& header, std::string_view version,
                              std::string const& tables)
 {
     std::string const source_name = lines.enabled ? lines.source : unit.module_path + ".jan";
     Writer writer(sources, lines);
     writer.text(source_head(includes, unit, version));
-    if (!unit.opening_comments.empty()) {
-        writer.text("\n" + lines_text(unit.opening_comments));
+    for (cpp::Lines const* const comments : {&unit.doc, &unit.opening_comments}) {
+        writer.text(comments->empty() ? "" : "\n" + lines_text(*comments));
     }
+    writer.text(header_comments_text(unit) + private_types_text(unit, header, std::nullopt));
     writer.text("\nnamespace " + unit.name_space + " {\n");
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
@@ -276,8 +294,8 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
     if (!module_variables.empty()) {
         writer.text("\n" + module_variables);
     }
-    if (!header_lines.empty()) {
-        writer.text("\n" + header_lines_text(unit, source_name, header_lines));
+    if (!header.lines.empty()) {
+        writer.text("\n" + header_lines_text(unit, source_name, header.lines));
     }
     if (!unit.not_simulable.empty()) {
         writer.text("\n" + not_simulable_text(unit));
@@ -305,27 +323,32 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
 
 std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
                         LineNames const& lines, HeaderText const& header, std::string_view version,
-                        Tables tables)
+                        Build build)
 {
-    std::string const own_tables = tables == Tables::in_source ? tables_text(unit) : "";
-    std::string text =
-        source_text_with("", unit, sources, lines, header.lines, version, own_tables);
+    std::string const own_tables = build == Build::whole ? tables_text(unit) : "";
+    std::string text = source_text_with("", unit, sources, lines, header, version, own_tables);
     // Inserting the includes would shift the `#line` directives, so the file is printed again.
     std::string const includes = runtime_includes(unit, text, header.text);
-    return includes.empty() ? text
-                            : source_text_with(includes, unit, sources, lines, header.lines,
-                                               version, own_tables);
+    return includes.empty()
+               ? text
+               : source_text_with(includes, unit, sources, lines, header, version, own_tables);
 }
 
 std::string tables_source_text(cpp::Unit const& unit, HeaderText const& header,
                                std::string_view version)
 {
-    std::string const tables = tables_text(unit);
-    return tables.empty() ? tables
-                          : fmt::format("{}\n{}",
-                                        source_head(runtime_includes(unit, tables, header.text),
-                                                    unit, version),
-                                        tables);
+    std::string text = tables_text(unit);
+    if (text.empty()) {
+        return text;
+    }
+    std::string classes;
+    for (cpp::Actor const& actor : unit.actors) {
+        classes += actor.is_opaque() ? "\n" + actor_class_text(actor, FieldComments::omitted) : "";
+    }
+    text = fmt::format("\nnamespace {0} {{\n{1}\n}}  // namespace {0}\n\n{2}", unit.name_space,
+                       classes, text);
+    text.insert(0, private_types_text(unit, header, text));
+    return source_head(runtime_includes(unit, text, header.text), unit, version) + text;
 }
 
 } // namespace janus::emit

@@ -1,4 +1,5 @@
-//! Prints the source file of a module, with all bodies in the order of the Janus file.
+//! Prints the source file of a module, with the classes of its actors and all bodies, in the order
+//! of the Janus file.
 #pragma once
 
 #include "emit/header_text.hpp"
@@ -12,18 +13,11 @@
 namespace janus::emit {
 
 /// Writes the member functions of an actor. For a generic actor, `writer` is that of the header.
-void define_actor(Writer& writer, lowering::cpp::Actor const& actor);
-/// Writes the generic functions of a non-generic actor, which belong in the header.
-void define_templates(Writer& writer, lowering::cpp::Actor const& actor);
-
-/// Says where the tables go that describe a module's messages and grains to the runtime. They are
-/// slow to compile and depend on no body, so `janusc run` keeps them in a separate source file,
-/// which edits seldom change.
-enum class Tables { in_source, apart };
+void define_members(Writer& writer, lowering::cpp::Actor const& actor);
 
 std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
                         LineNames const& lines, HeaderText const& header, std::string_view version,
-                        Tables tables);
+                        Build build);
 /// Returns the separate source file for the tables, or an empty string if the module has none.
 std::string tables_source_text(lowering::cpp::Unit const& unit, HeaderText const& header,
                                std::string_view version);

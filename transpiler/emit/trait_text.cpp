@@ -39,7 +39,7 @@ cpp::Function member_of(cpp::Function const& method)
 std::string trait_text(cpp::DataType const& trait)
 {
     std::string const head = trait.template_head.empty() ? "" : trait.template_head + "\n";
-    std::string text = lines_text(trait.doc) + head;
+    std::string text = head;
     text += fmt::format(
         "struct {} {{\n    template <class {}> struct Of;\n\n    virtual ~{}() = default;\n",
         trait.name, trait.held, trait.name);

@@ -22,8 +22,7 @@ std::string fields_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
     for (cpp::Field const& field : fields) {
-        text += lines_text(field.doc) +
-                member_text(field.type, field.name, field.initial ? &*field.initial : nullptr, 8);
+        text += member_text(field.type, field.name, field.initial ? &*field.initial : nullptr, 8);
     }
     return text;
 }
@@ -111,14 +110,13 @@ std::string recursion_marker(bool is_recursive)
 }
 
 /// `indent` is the column of the members.
-std::string record_text(std::string const& name, std::string const& head, cpp::Lines const& doc,
+std::string record_text(std::string const& name, std::string const& head,
                         std::vector<cpp::Field> const& fields, std::string equality,
                         std::string const& more, std::size_t indent)
 {
     std::string const stored = stored_text(fields);
     return render(stored.empty() ? "struct_empty.hpp.in" : "struct.hpp.in",
-                  {{"doc", lines_text(doc)},
-                   {"template", head},
+                  {{"template", head},
                    {"name", name},
                    {"fields", fields_text(fields) + more},
                    {"equality", recursion_marker(has_recursive_field(fields)) +
@@ -195,7 +193,7 @@ std::string sum_text(cpp::DataType const& type)
     bool comparable = true;
     bool is_recursive = false;
     for (cpp::Case const& one : type.cases) {
-        cases += record_text(one.name, {}, one.doc, one.fields,
+        cases += record_text(one.name, {}, one.fields,
                              equality_text(one.name, one.fields, type.defers_equality),
                              reply_member(one), 8);
         comparable = comparable && is_comparable(one.fields);
@@ -205,8 +203,7 @@ std::string sum_text(cpp::DataType const& type)
                                                           : equality_text(type.name, comparable);
     return render(
         "sum.hpp.in",
-        {{"doc", lines_text(type.doc)},
-         {"template", type.template_head},
+        {{"template", type.template_head},
          {"name", type.name},
          {"cases", cases},
          {"enumeration", enumerators_text("enum class Case : std::uint8_t", case_names(type), 4)},
@@ -224,19 +221,7 @@ std::string enum_text(cpp::DataType const& type)
         wide = wide || one.number.size() > 9;
     }
     std::string const number = wide ? "std::int64_t" : "std::int32_t";
-    if (std::ranges::any_of(type.cases, [](cpp::Case const& one) { return !one.doc.empty(); })) {
-        std::string body;
-        for (std::size_t at = 0; at < items.size(); ++at) {
-            for (std::string const& line : type.cases[at].doc) {
-                body += line.empty() ? "\n" : fmt::format("    {}\n", line);
-            }
-            body += fmt::format("    {},\n", items[at]);
-        }
-        return fmt::format("{}enum class {} : {} {{\n{}}};\n", lines_text(type.doc), type.name,
-                           number, body);
-    }
-    return lines_text(type.doc) +
-           enumerators_text(fmt::format("enum class {} : {}", type.name, number), items, 0);
+    return enumerators_text(fmt::format("enum class {} : {}", type.name, number), items, 0);
 }
 
 std::string quoted_name(std::string const& name)
@@ -429,7 +414,7 @@ std::string type_text(cpp::DataType const& type)
 {
     switch (type.kind) {
     case cpp::DataKind::structure:
-        return record_text(type.name, type.template_head, type.doc, type.fields,
+        return record_text(type.name, type.template_head, type.fields,
                            type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
                                : equality_text(type.name, type.fields, type.defers_equality),
@@ -442,9 +427,9 @@ std::string type_text(cpp::DataType const& type)
         std::string const head = type.template_head.empty() ? "" : type.template_head + "\n";
         std::string const tag = type.name + "_tag";
         return fmt::format("{}struct {} {{\n    static constexpr std::string_view name = "
-                           "{};\n}};\n{}{}using {} = janus::Unique<{}, {}{}>;\n",
-                           head, tag, quoted_name(type.stored_name), lines_text(type.doc), head,
-                           type.name, type.fields[0].type, tag, type.template_arguments);
+                           "{};\n}};\n{}using {} = janus::Unique<{}, {}{}>;\n",
+                           head, tag, quoted_name(type.stored_name), head, type.name,
+                           type.fields[0].type, tag, type.template_arguments);
     }
     case cpp::DataKind::forward:
         return fmt::format("{}struct {};\n",
@@ -467,6 +452,18 @@ std::string type_facts_text(cpp::DataType const& type)
                                        {"type", type.qualified + type.template_arguments},
                                        {"name", type.stored_name},
                                        {"facts", facts_of(type)}});
+}
+
+std::string standalone_type_text(cpp::DataType const& type)
+{
+    return fmt::format("namespace {0} {{\n\n{1}\n}}  // namespace {0}\n\n{2}", type.name_space,
+                       type_text(type), type_facts_text(type));
+}
+
+std::string anonymous_struct_text(cpp::DataType const& type)
+{
+    return fmt::format("#ifndef JANUS_{0}\n#define JANUS_{0}\n{1}#endif\n", type.name,
+                       standalone_type_text(type));
 }
 
 std::string settings_text(cpp::DataType const& type)

@@ -27,5 +27,9 @@ std::string stored_text(std::vector<lowering::cpp::Field> const& fields);
 
 /// Returns `serialize` with these statements, for a class whose members are at column `indent`.
 std::string serialize_text(std::string const& statements, std::size_t indent);
+/// Returns a type in its namespace, followed by its facts.
+std::string standalone_type_text(lowering::cpp::DataType const& type);
+/// Returns the same within a guard, because every module that uses an anonymous struct defines it.
+std::string anonymous_struct_text(lowering::cpp::DataType const& type);
 
 } // namespace janus::emit

@@ -42,9 +42,10 @@ struct Function {
     std::vector<Parameter> parameters;
     std::string suffix; // " const", " const override"
     bool is_static = false;
-    bool in_header = false;  // the body goes into the header, as for templates
-    bool maps_lines = false; // has `#line` even in the header, because C++ reports mistakes in it
-    bool declared = true;    // has a declaration before its definition
+    bool in_header = false;    // the body goes into the header, as for templates
+    bool maps_lines = false;   // has `#line` even in the header, because C++ reports mistakes in it
+    bool is_operation = false; // C++ finds it through the types of its parameters, not by name
+    bool declared = true;      // has a declaration before its definition
     std::vector<Stmt> body;
     std::uint32_t place = 0; // the offset in the Janus file, which orders the definitions
     source::Span written;    // from the head to `end`; empty for a generated function
@@ -103,6 +104,7 @@ struct DataType {
     bool defers_equality = false;     // its fields can only be compared once all types are known
     bool is_plain = false;            // holds no resource unless a type argument does
     bool is_row = false;              // queries fill in its fields through `janus_fields`
+    bool is_frame = false; // holds the variables of a workflow, so only the source defines it
     std::optional<std::vector<Setting>> settings; // for `@settings`, one for each field
 };
 
@@ -206,6 +208,9 @@ struct Actor {
     std::string stored_name;
     std::optional<View> view;
     std::optional<Api> api;
+
+    /// Returns whether the header only names the class, which the source file then defines.
+    [[nodiscard]] bool is_opaque() const { return template_head.empty(); }
 };
 
 /// One entry of a supervisor's list, with its comments.

@@ -229,7 +229,7 @@ private:
         unit_.definitions.push_back({kind, index});
     }
 
-    /// Defines the functions of a type, and puts its remaining comments above it in the header.
+    /// Defines the functions of a type, and keeps its remaining comments.
     template <class Type> void type(Type const& entity)
     {
         cpp::Lines comments = leading(entity);
@@ -246,7 +246,8 @@ private:
     /// Defines the functions that compute the field defaults of a struct or an enum.
     template <class Type> void defaults(Type const& declared)
     {
-        for (cpp::Function& made : default_functions(module_, declared)) {
+        auto const lower = [&] { return default_functions(module_, declared); };
+        for (cpp::Function& made : module_.comments.shown_if(declared.generics.empty(), lower)) {
             define(std::move(made));
         }
     }
@@ -275,6 +276,7 @@ private:
     {
         if (is_built_in(*impl.trait)) {
             for (cpp::Function& operation : lower_operations(module_, impl)) {
+                operation.is_operation = true;
                 unit_.functions.push_back(std::move(operation));
             }
         } else if (!impl.methods.empty()) {
@@ -299,7 +301,10 @@ private:
             own = std::exchange(module_.comments, Comments(nullptr, nullptr));
             module_.file = nullptr;
         }
-        cpp::Function made = lower_function(module_, declared);
+        // The body of a template goes into the header, which has no comments.
+        cpp::Function made = module_.comments.shown_if(template_parameters(declared).empty(), [&] {
+            return lower_function(module_, declared);
+        });
         if (own) {
             module_.comments = std::move(*own);
         }
@@ -339,15 +344,17 @@ private:
     void actor(Actor& declared)
     {
         cpp::Lines comments = leading(declared);
-        cpp::Actor made = lower_actor(module_, declared);
+        cpp::Actor made = module_.comments.shown_if(declared.generics.empty(),
+                                                    [&] { return lower_actor(module_, declared); });
         made.doc = doc(declared);
         made.comments = std::move(comments);
         cpp::Lines inside =
             module_.comments.take(declared.declaration.begin, declared.declaration.end);
         made.comments.insert(made.comments.end(), inside.begin(), inside.end());
-        // A generic actor has no code in the source file, so its comments go to the header.
-        if (!made.template_head.empty()) {
-            made.doc.insert(made.doc.begin(), made.comments.begin(), made.comments.end());
+        if (!made.is_opaque()) {
+            std::ranges::move(
+                module_.comments.doc(declared.declaration.begin, declared.declaration.end),
+                std::back_inserter(made.comments));
         }
         std::size_t const index = unit_.actors.size();
         unit_.actors.push_back(std::move(made));

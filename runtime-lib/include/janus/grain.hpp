@@ -56,11 +56,11 @@ Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after, std::
 }
 
 template <class T, class... Parts>
-ActorRef<typename actor_traits<T>::message> grain_in(Runtime& runtime, Parts&&... parts)
+ActorRef<MessageOf<T>> grain_in(Runtime& runtime, Parts&&... parts)
 {
-    using Key = typename actor_traits<T>::key;
+    using Key = typename InterfaceOf<T>::key;
     Key const key(std::forward<Parts>(parts)...);
-    return ActorRef<typename actor_traits<T>::message>(
+    return ActorRef<MessageOf<T>>(
         find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key))));
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -119,7 +120,7 @@ Task<Result<List<Row>, Error>> query_as(GrainType const& type, std::size_t colum
 template <class T, class V, class Row>
 Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> const& query)
 {
-    using Key = typename actor_traits<T>::key;
+    using Key = typename detail::InterfaceOf<T>::key;
     auto const erased = [](std::optional<V> const& value) {
         return value ? std::optional(detail::to_column(*value)) : std::nullopt;
     };
@@ -135,7 +136,8 @@ Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> con
 template <class T, class V, class Row>
 Task<Result<List<Row>, Error>> grain_query(std::string_view column, Query<V, Row> const& query)
 {
-    auto const columns = actor_traits<T>::view.columns;
+    auto const* const exposed = detail::grain_type<T>().exposed;
+    auto const columns = exposed ? exposed->view.columns : std::span<ViewColumn const>();
     for (std::size_t position = 0; position < columns.size(); ++position) {
         if (columns[position].name == column) {
             return janus::grain_query<T>(position, query);

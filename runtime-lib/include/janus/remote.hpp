@@ -58,10 +58,9 @@ template <class M> Task<ActorRef<M>> typed_reference(Task<Address> spawning)
 /// lost or does not respond within ten seconds, or if the arguments cannot be sent. Throws
 /// `Cancelled` if the caller is cancelled. Call it from an actor, a task or `main`.
 template <ActorClass T, class... Arguments>
-Task<ActorRef<typename actor_traits<T>::message>> spawn_on(NodeChoice node,
-                                                           Arguments&&... arguments)
+Task<ActorRef<detail::MessageOf<T>>> spawn_on(NodeChoice node, Arguments&&... arguments)
 {
-    return detail::typed_reference<typename actor_traits<T>::message>(
+    return detail::typed_reference<detail::MessageOf<T>>(
         detail::spawn_remote(std::move(node), detail::actor_type<T>(),
                              detail::actor_arguments<T>(std::forward<Arguments>(arguments)...)));
 }
@@ -87,10 +86,10 @@ template <ActorClass T> ChildSpec pool_on(NodeChoice node, String id)
 
 /// Works like `SupervisorRef::start_child`, for a pool that `pool_on` has declared.
 template <ActorClass T, class... Arguments>
-StartingChild<typename actor_traits<T>::message> start_child_on(SupervisorRef const& supervisor,
-                                                                String id, Arguments&&... arguments)
+StartingChild<detail::MessageOf<T>> start_child_on(SupervisorRef const& supervisor, String id,
+                                                   Arguments&&... arguments)
 {
-    return StartingChild<typename actor_traits<T>::message>(
+    return StartingChild<detail::MessageOf<T>>(
         supervisor.address(), std::move(id),
         detail::make_remote_factory(
             NodeChoice::any(), detail::actor_type<T>(),

@@ -44,17 +44,17 @@ private:
 Runtime& current_runtime();
 
 template <class T, class... Arguments>
-ActorRef<typename actor_traits<T>::message> spawn_in(Runtime& runtime, Arguments&&... arguments)
+ActorRef<MessageOf<T>> spawn_in(Runtime& runtime, Arguments&&... arguments)
 {
     Spawning spawning(runtime);
     Body* body = nullptr;
     std::exception_ptr failure;
     try {
-        body = new ActorBody<T>(spawning.cell(), std::forward<Arguments>(arguments)...);
+        body = new_actor_body<T>(spawning.cell(), std::forward<Arguments>(arguments)...);
     } catch (...) {
         failure = std::current_exception();
     }
-    return ActorRef<typename actor_traits<T>::message>(spawning.start(body, std::move(failure)));
+    return ActorRef<MessageOf<T>>(spawning.start(body, std::move(failure)));
 }
 
 Address own_address();
@@ -72,9 +72,9 @@ template <ActorClass T, class... Arguments> auto spawn(Arguments&&... arguments)
 
 /// Returns a reference to the running actor, whose class must be `T`. In a task, returns the actor
 /// that spawned the task.
-template <ActorClass T> ActorRef<typename actor_traits<T>::message> self()
+template <ActorClass T> ActorRef<detail::MessageOf<T>> self()
 {
-    return ActorRef<typename actor_traits<T>::message>(detail::own_address());
+    return ActorRef<detail::MessageOf<T>>(detail::own_address());
 }
 
 /// Stops the running actor after it has handled the messages that are already in its mailbox.

@@ -210,11 +210,10 @@ public:
 private:
     template <class T> auto started(String id, std::shared_ptr<detail::Factory const> factory) const
     {
-        if constexpr (std::is_base_of_v<Supervisor, T>) {
+        if constexpr (!ActorClass<T>) {
             return StartingNestedSupervisor(address_, table_, std::move(id), std::move(factory));
         } else {
-            return StartingChild<typename actor_traits<T>::message>(address_, std::move(id),
-                                                                    std::move(factory));
+            return StartingChild<detail::MessageOf<T>>(address_, std::move(id), std::move(factory));
         }
     }
     detail::Address find(String const& id) const;

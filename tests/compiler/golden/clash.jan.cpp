@@ -10,6 +10,32 @@
 namespace clash {
 
 // actor clash
+class clash {
+public:
+    clash(std::int64_t clash_2, janus::String name_)
+        : clash_(clash_2), name(std::move(name_)) {}
+
+    janus::Behaviour run(janus::Mailbox<Clash>& inbox_2);
+
+private:
+    std::int64_t run_();
+    std::int64_t serialize_(std::int64_t archive);
+    janus::Task<> handle(Clash& message_2);
+    void on_Message(::clash::Message m, janus::Reply<::clash::Message> reply);
+    void on_Case(std::int64_t value_2);
+    void on_value(std::int64_t item0);
+    void on_clash(Clash2 c);
+    janus::Task<> on_Clash3(janus::List<Clash2> xs, janus::HashMap<janus::String, Clash2> m);
+
+    std::int64_t const clash_;
+    janus::String const name;
+    janus::String Message = name;
+    std::int64_t message = clash_;
+    std::int64_t inbox = 1;
+    std::int64_t handle_ = 2;
+    std::int64_t count = 0;
+};
+
 janus::Behaviour clash::run(janus::Mailbox<Clash>& inbox_2)
 {
     for (;;) {
@@ -194,6 +220,9 @@ janus::WireMessage const janus::type_info<clash::Clash>::wire =
     janus::wire_message<clash::Clash>();
 janus::ErrorCodec const janus::type_info<clash::Err>::codec =
     janus::error_codec<clash::Err>("clash.Err");
+
+template <> struct janus::actor_traits<clash::clash> : janus::actor_interface<clash::clash> {};
+template struct janus::actor_table<clash::clash>;
 
 int main(int argc, char** argv)
 {

@@ -141,38 +141,16 @@ std::int64_t value();
 std::int64_t item(std::int64_t result, std::int64_t answer);
 std::int64_t shadow(std::int64_t x);
 
-class clash {
-public:
-    clash(std::int64_t clash_2, janus::String name_)
-        : clash_(clash_2), name(std::move(name_)) {}
-
-    janus::Behaviour run(janus::Mailbox<Clash>& inbox_2);
-
-private:
-    std::int64_t run_();
-    std::int64_t serialize_(std::int64_t archive);
-    janus::Task<> handle(Clash& message_2);
-    void on_Message(::clash::Message m, janus::Reply<::clash::Message> reply);
-    void on_Case(std::int64_t value_2);
-    void on_value(std::int64_t item0);
-    void on_clash(Clash2 c);
-    janus::Task<> on_Clash3(janus::List<Clash2> xs, janus::HashMap<janus::String, Clash2> m);
-
-    std::int64_t const clash_;
-    janus::String const name;
-    janus::String Message = name;
-    std::int64_t message = clash_;
-    std::int64_t inbox = 1;
-    std::int64_t handle_ = 2;
-    std::int64_t count = 0;
-};
+class clash;
 
 }  // namespace clash
 
-template <> struct janus::actor_traits<clash::clash> {
+template <> struct janus::actor_interface<clash::clash> {
     using message = clash::Clash;
     static constexpr std::string_view name = "clash.clash";
+    using parameters = std::tuple<std::int64_t, janus::String>;
 };
+extern template struct janus::actor_table<clash::clash>;
 
 namespace clash {
 

@@ -2,23 +2,14 @@
 #pragma once
 
 #include <janus/core.hpp>
-#include <janus/detail/codec/stored_field.hpp>
 #include <janus/grain.hpp>
 
 namespace comments {
 
-// Describes Level.
-enum class Level : std::int32_t {
-    // Describes Low.
-    Low = 0,
-    // Describes High.
-    High = 1,
-};
+enum class Level : std::int32_t { Low = 0, High = 1 };
 
 struct Span {
-    // Describes low.
     std::int64_t low = 0;
-    // Describes high.
     std::int64_t high = 0;
 
     friend bool operator==(Span const&, Span const&) = default;
@@ -81,43 +72,15 @@ namespace comments {
 std::int64_t width(Span const& self);
 janus::List<std::int64_t> rate(std::tuple<GaugeMsg, std::int64_t> const& entry);
 
-// Describes limit.
 inline constexpr std::int64_t limit = 3;
 
-class Gauge {
-public:
-    explicit Gauge(janus::String name_) : name(std::move(name_)) {}
-
-    janus::Behaviour run(janus::Mailbox<GaugeMsg>& inbox);
-
-    void serialize(auto& archive, unsigned)
-    {
-        archive & janus::stored_field("total", total, "sum");
-    }
-
-private:
-    void handle(GaugeMsg& message);
-    void on_Set_when_low_0();
-    void on_Set(std::int64_t low, std::int64_t high);
-    void on_Reset_or_Clear();
-
-    janus::String const name;
-    // Describes total.
-    std::int64_t total = 0;
-    // Describes changes.
-    std::int64_t changes = 0;
-};
+class Gauge;
 
 }  // namespace comments
 
-template <> struct janus::actor_traits<comments::Gauge> {
+template <> struct janus::actor_interface<comments::Gauge> {
     using message = comments::GaugeMsg;
     static constexpr std::string_view name = "comments.Gauge";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr bool has_transient_state = true;
-    static constexpr std::array<std::string_view, 3> writing_messages{
-        "GaugeMsg.Set", "GaugeMsg.Reset", "GaugeMsg.Clear"};
 };
 extern template struct janus::grain_table<comments::Gauge>;

@@ -4,10 +4,27 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
+// Comments on the declarations in counter.jan.hpp:
+//
+// CounterMsg
+//   The protocol of a counter.
+
 namespace counter {
 
 // actor Counter
 // Counts.
+class Counter {
+public:
+    janus::Behaviour run(janus::Mailbox<CounterMsg>& inbox);
+
+private:
+    void handle(CounterMsg& message);
+    void on_increment();
+    void on_get(janus::Reply<std::int64_t> reply);
+
+    std::int64_t count = 0;
+};
+
 janus::Behaviour Counter::run(janus::Mailbox<CounterMsg>& inbox)
 {
     for (;;) {
@@ -62,6 +79,10 @@ janus::Task<> main_()
 
 janus::WireMessage const janus::type_info<counter::CounterMsg>::wire =
     janus::wire_message<counter::CounterMsg>();
+
+template <> struct janus::actor_traits<counter::Counter>
+    : janus::actor_interface<counter::Counter> {};
+template struct janus::actor_table<counter::Counter>;
 
 int main(int argc, char** argv)
 {

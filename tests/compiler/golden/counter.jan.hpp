@@ -5,7 +5,6 @@
 
 namespace counter {
 
-// The protocol of a counter.
 struct CounterMsg {
     struct increment {
         friend bool operator==(increment const&, increment const&) = default;
@@ -35,21 +34,13 @@ template <> struct janus::type_info<counter::CounterMsg> {
 
 namespace counter {
 
-class Counter {
-public:
-    janus::Behaviour run(janus::Mailbox<CounterMsg>& inbox);
-
-private:
-    void handle(CounterMsg& message);
-    void on_increment();
-    void on_get(janus::Reply<std::int64_t> reply);
-
-    std::int64_t count = 0;
-};
+class Counter;
 
 }  // namespace counter
 
-template <> struct janus::actor_traits<counter::Counter> {
+template <> struct janus::actor_interface<counter::Counter> {
     using message = counter::CounterMsg;
     static constexpr std::string_view name = "counter.Counter";
+    using parameters = std::tuple<>;
 };
+extern template struct janus::actor_table<counter::Counter>;

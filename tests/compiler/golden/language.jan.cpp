@@ -86,6 +86,24 @@ janus::Function<std::int64_t()> maker(std::int64_t start)
 }
 
 // actor Act
+class Act {
+public:
+    explicit Act(std::int64_t unused_) : unused(unused_) {}
+
+    janus::Behaviour run(janus::Mailbox<M>& inbox);
+
+private:
+    janus::List<janus::String> initial_log_lines();
+    void handle(M& message);
+    void on_Go(std::int64_t n, janus::Reply<std::int64_t> reply);
+    void on_Calc(fields_t f);
+    void on_Bad();
+
+    std::int64_t const unused;
+    std::int64_t total = 0;
+    janus::List<janus::String> log_lines = initial_log_lines();
+};
+
 janus::Behaviour Act::run(janus::Mailbox<M>& inbox)
 {
     for (;;) {
@@ -334,6 +352,9 @@ janus::ErrorCodec const janus::type_info<language::E>::codec =
     janus::error_codec<language::E>("language.E");
 janus::WireMessage const janus::type_info<language::M>::wire =
     janus::wire_message<language::M>();
+
+template <> struct janus::actor_traits<language::Act> : janus::actor_interface<language::Act> {};
+template struct janus::actor_table<language::Act>;
 
 int main(int argc, char** argv)
 {

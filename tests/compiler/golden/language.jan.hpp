@@ -197,30 +197,16 @@ inline constexpr std::int64_t limit = 10;
 inline janus::List<janus::String> const names = janus::first_value(names_initial);
 inline constexpr double ratio = 1.5;
 
-class Act {
-public:
-    explicit Act(std::int64_t unused_) : unused(unused_) {}
-
-    janus::Behaviour run(janus::Mailbox<M>& inbox);
-
-private:
-    janus::List<janus::String> initial_log_lines();
-    void handle(M& message);
-    void on_Go(std::int64_t n, janus::Reply<std::int64_t> reply);
-    void on_Calc(fields_t f);
-    void on_Bad();
-
-    std::int64_t const unused;
-    std::int64_t total = 0;
-    janus::List<janus::String> log_lines = initial_log_lines();
-};
+class Act;
 
 }  // namespace language
 
-template <> struct janus::actor_traits<language::Act> {
+template <> struct janus::actor_interface<language::Act> {
     using message = language::M;
     static constexpr std::string_view name = "language.Act";
+    using parameters = std::tuple<std::int64_t>;
 };
+extern template struct janus::actor_table<language::Act>;
 
 template <class Subtrait> struct janus::Impl<language::Area, janus::Dyn<Subtrait>> {
     static std::int32_t area(janus::Dyn<Subtrait> self)

@@ -4,10 +4,27 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
+// Comments on the declarations in lines_counter.jan.hpp:
+//
+// CounterMsg
+//   The protocol of a counter.
+
 namespace lines_counter {
 
 // actor Counter
 // Counts.
+class Counter {
+public:
+    janus::Behaviour run(janus::Mailbox<CounterMsg>& inbox);
+
+private:
+    void handle(CounterMsg& message);
+    void on_increment();
+    void on_get(janus::Reply<std::int64_t> reply);
+
+    std::int64_t count = 0;
+};
+
 janus::Behaviour Counter::run(janus::Mailbox<CounterMsg>& inbox)
 {
     for (;;) {
@@ -36,7 +53,7 @@ void Counter::on_increment()
 {
     count = janus::add(count, 1);  // checked
 }
-#line 40 "lines_counter.jan.cpp"
+#line 57 "lines_counter.jan.cpp"
 
 // | CounterMsg.get(reply) =>
 #line 13 "lines_counter.jan"
@@ -45,7 +62,7 @@ void Counter::on_get(janus::Reply<std::int64_t> reply)
 {
     reply.send(count);
 }
-#line 49 "lines_counter.jan.cpp"
+#line 66 "lines_counter.jan.cpp"
 
 #line 18 "lines_counter.jan"
 janus::Task<> main_()
@@ -70,12 +87,16 @@ janus::Task<> main_()
     janus::println("count is {n}");
     janus::println("count is ", n);
 }
-#line 74 "lines_counter.jan.cpp"
+#line 91 "lines_counter.jan.cpp"
 
 }  // namespace lines_counter
 
 janus::WireMessage const janus::type_info<lines_counter::CounterMsg>::wire =
     janus::wire_message<lines_counter::CounterMsg>();
+
+template <> struct janus::actor_traits<lines_counter::Counter>
+    : janus::actor_interface<lines_counter::Counter> {};
+template struct janus::actor_table<lines_counter::Counter>;
 
 int main(int argc, char** argv)
 {

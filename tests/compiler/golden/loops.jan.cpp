@@ -26,6 +26,18 @@ std::int64_t weighted(janus::List<std::int64_t> const& xs)
 }
 
 // actor Grid
+class Grid {
+public:
+    janus::Behaviour run(janus::Mailbox<GridMsg>& inbox);
+
+private:
+    janus::Task<> handle(GridMsg& message);
+    janus::Task<> on_Add(janus::List<std::int64_t> row);
+
+    janus::List<janus::List<std::int64_t>> cells = janus::List<janus::List<std::int64_t>>::repeated(
+        janus::List<std::int64_t>::repeated(0, 9), 9);
+};
+
 janus::Behaviour Grid::run(janus::Mailbox<GridMsg>& inbox)
 {
     for (;;) {
@@ -82,3 +94,6 @@ janus::Task<> Grid::on_Add(janus::List<std::int64_t> row)
 
 janus::WireMessage const janus::type_info<loops::GridMsg>::wire =
     janus::wire_message<loops::GridMsg>();
+
+template <> struct janus::actor_traits<loops::Grid> : janus::actor_interface<loops::Grid> {};
+template struct janus::actor_table<loops::Grid>;

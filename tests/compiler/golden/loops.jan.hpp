@@ -32,21 +32,13 @@ namespace loops {
 
 std::int64_t weighted(janus::List<std::int64_t> const& xs);
 
-class Grid {
-public:
-    janus::Behaviour run(janus::Mailbox<GridMsg>& inbox);
-
-private:
-    janus::Task<> handle(GridMsg& message);
-    janus::Task<> on_Add(janus::List<std::int64_t> row);
-
-    janus::List<janus::List<std::int64_t>> cells = janus::List<janus::List<std::int64_t>>::repeated(
-        janus::List<std::int64_t>::repeated(0, 9), 9);
-};
+class Grid;
 
 }  // namespace loops
 
-template <> struct janus::actor_traits<loops::Grid> {
+template <> struct janus::actor_interface<loops::Grid> {
     using message = loops::GridMsg;
     static constexpr std::string_view name = "loops.Grid";
+    using parameters = std::tuple<>;
 };
+extern template struct janus::actor_table<loops::Grid>;

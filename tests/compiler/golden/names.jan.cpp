@@ -4,9 +4,31 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
+// Comments on the declarations in names.jan.hpp:
+//
+// template_
+//   Names that mean something in C++, and names that hide others.
+
 namespace names {
 
 // actor switch
+class switch_ {
+public:
+    explicit switch_(std::int64_t default_2) : default_(default_2) {}
+
+    janus::Behaviour run(janus::Mailbox<delete_>& inbox);
+
+private:
+    void handle(delete_& message_2);
+    void on_new(std::int64_t namespace_);
+    void on_register(janus::Reply<std::int64_t> value_2);
+    void on_EOF();
+
+    std::int64_t const default_;
+    std::int64_t value = default_;
+    janus::String message = "none";
+};
+
 janus::Behaviour switch_::run(janus::Mailbox<delete_>& inbox)
 {
     for (;;) {
@@ -78,6 +100,9 @@ void main_()
 
 janus::WireMessage const janus::type_info<names::delete_>::wire =
     janus::wire_message<names::delete_>();
+
+template <> struct janus::actor_traits<names::switch_> : janus::actor_interface<names::switch_> {};
+template struct janus::actor_table<names::switch_>;
 
 int main(int argc, char** argv)
 {

@@ -5,7 +5,6 @@
 
 namespace names {
 
-// Names that mean something in C++, and names that hide others.
 struct template_ {
     std::int64_t int_ = 0;
     janus::String class_;
@@ -63,26 +62,13 @@ namespace names {
 std::int64_t auto_(std::int64_t default_);
 std::int64_t std_(std::int64_t x, std::int64_t y);
 
-class switch_ {
-public:
-    explicit switch_(std::int64_t default_2) : default_(default_2) {}
-
-    janus::Behaviour run(janus::Mailbox<delete_>& inbox);
-
-private:
-    void handle(delete_& message_2);
-    void on_new(std::int64_t namespace_);
-    void on_register(janus::Reply<std::int64_t> value_2);
-    void on_EOF();
-
-    std::int64_t const default_;
-    std::int64_t value = default_;
-    janus::String message = "none";
-};
+class switch_;
 
 }  // namespace names
 
-template <> struct janus::actor_traits<names::switch_> {
+template <> struct janus::actor_interface<names::switch_> {
     using message = names::delete_;
     static constexpr std::string_view name = "names.switch";
+    using parameters = std::tuple<std::int64_t>;
 };
+extern template struct janus::actor_table<names::switch_>;

@@ -2,11 +2,62 @@
 #define JANUS_GENERATED
 #include <order.jan.hpp>
 #include <janus/detail/grain/make_grain_ref.hpp>
+#include <janus/detail/grain/workflow_grain.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
 namespace order {
 
+struct OrderFrame {
+    janus::Error on_run_return_error;
+    std::int64_t hold = 0;
+    janus::String receipt;
+    std::int64_t for_sent_index = 0;
+    janus::List<Parcel> for_sent_items;
+    Parcel sent;
+    std::int64_t for_parcel_index = 0;
+    janus::List<Parcel> for_parcel_items;
+    Parcel parcel;
+
+    friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
+    void serialize(auto& archive, unsigned)
+    {
+        archive & boost::make_nvp("on_run.return.error", on_run_return_error);
+        archive & boost::make_nvp("hold", hold);
+        archive & boost::make_nvp("receipt", receipt);
+        archive & boost::make_nvp("for.sent.index", for_sent_index);
+        archive & boost::make_nvp("for.sent.items", for_sent_items);
+        archive & boost::make_nvp("sent", sent);
+        archive & boost::make_nvp("for.parcel.index", for_parcel_index);
+        archive & boost::make_nvp("for.parcel.items", for_parcel_items);
+        archive & boost::make_nvp("parcel", parcel);
+    }
+};
+
+}  // namespace order
+
+template <> struct janus::type_info<order::OrderFrame> {
+    static constexpr std::string_view name = "order.OrderFrame";
+};
+
+namespace order {
+
 // grain Stock
+class Stock {
+public:
+    explicit Stock(janus::String item_) : item(std::move(item_)) {}
+
+    janus::Behaviour run(janus::Mailbox<StockMsg>& inbox);
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("held", held); }
+
+private:
+    void handle(StockMsg& message);
+    void on_Reserve(std::int64_t count, janus::Reply<std::int64_t> reply);
+    void on_Release(std::int64_t hold);
+
+    janus::String const item;
+    std::int64_t held = 0;
+};
+
 janus::Behaviour Stock::run(janus::Mailbox<StockMsg>& inbox)
 {
     for (;;) {
@@ -43,6 +94,19 @@ void Stock::on_Release(std::int64_t hold)
 }
 
 // grain Shipment
+class Shipment : public janus::WorkflowGrain<Parcel, janus::Unit> {
+public:
+    Shipment(janus::String order_, std::int64_t number_)
+        : order(std::move(order_)), number(number_) {}
+
+    void janus_resume();
+    static janus::WorkflowTable const janus_steps;
+
+private:
+    janus::String const order;
+    std::int64_t const number;
+};
+
 janus::WorkflowTable const Shipment::janus_steps{.hash = 0xab8f35f661df5d3a,
     .steps = {
         {.name = "transit", .kind = janus::StepKind::sleep,
@@ -75,6 +139,29 @@ void refund_if_paid(janus::String const& order)
 }
 
 // grain Order
+class Order : public janus::WorkflowGrain<Cart, janus::String, OrderFrame> {
+public:
+    using Message = janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>;
+
+    explicit Order(janus::String id_) : id(std::move(id_)) {}
+
+    janus::Behaviour run(janus::Mailbox<Message>& inbox);
+    janus::Task<> janus_resume();
+    static janus::WorkflowTable const janus_steps;
+
+    void serialize(auto& archive, unsigned)
+    {
+        janus_serialize(archive, boost::make_nvp("approved", approved));
+    }
+
+private:
+    void handle(Message& message);
+    void on_Decide(bool yes);
+
+    janus::String const id;
+    janus::Option<bool> approved;
+};
+
 janus::WorkflowTable const Order::janus_steps{.hash = 0xfb85a675e712aa77,
     .steps = {
         {.name = "reserve", .kind = janus::StepKind::ask,
@@ -280,8 +367,37 @@ janus::WireMessage const janus::type_info<order::StockMsg>::wire =
 janus::WireMessage const janus::type_info<order::OrderMsg>::wire =
     janus::wire_message<order::OrderMsg>();
 
+template <> struct janus::actor_traits<order::Stock> : janus::actor_interface<order::Stock> {
+    static constexpr bool grain = true;
+    static constexpr bool hibernates = true;
+    static constexpr std::array<std::string_view, 2> writing_messages{
+        "StockMsg.Reserve", "StockMsg.Release"};
+};
 template struct janus::grain_table<order::Stock>;
+
+template <> struct janus::actor_traits<order::Shipment>
+    : janus::actor_interface<order::Shipment>, janus::WorkflowTraits {
+    using workflow = janus::Workflow<order::Parcel, janus::Unit>;
+    static constexpr janus::ViewColumn columns[]{
+        {"order", janus::ColumnType::text, janus::ColumnRole::key},
+        {"number", janus::ColumnType::integer, janus::ColumnRole::key},
+        status_column, step_column, error_column};
+    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr std::array<std::string_view, 2> writing_messages{
+        "Workflow.Start", "Workflow.Cancel"};
+};
 template struct janus::grain_table<order::Shipment>;
+
+template <> struct janus::actor_traits<order::Order>
+    : janus::actor_interface<order::Order>, janus::WorkflowTraits {
+    using workflow = janus::Workflow<order::Cart, janus::String>;
+    static constexpr janus::ViewColumn columns[]{
+        {"id", janus::ColumnType::text, janus::ColumnRole::key},
+        status_column, step_column, error_column};
+    static constexpr janus::GrainView view{name, "", revision, columns};
+    static constexpr std::array<std::string_view, 3> writing_messages{
+        "OrderMsg.Decide", "Workflow.Start", "Workflow.Cancel"};
+};
 template struct janus::grain_table<order::Order>;
 
 namespace order::janus_schemas {

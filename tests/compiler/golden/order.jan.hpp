@@ -2,7 +2,8 @@
 #pragma once
 
 #include <janus/core.hpp>
-#include <janus/detail/grain/workflow_grain.hpp>
+#include <janus/detail/grain/workflow_protocol.hpp>
+#include <janus/grain.hpp>
 
 namespace order {
 
@@ -69,32 +70,6 @@ struct OrderMsg {
     friend bool operator==(OrderMsg const&, OrderMsg const&) = default;
 };
 
-struct OrderFrame {
-    janus::Error on_run_return_error;
-    std::int64_t hold = 0;
-    janus::String receipt;
-    std::int64_t for_sent_index = 0;
-    janus::List<Parcel> for_sent_items;
-    Parcel sent;
-    std::int64_t for_parcel_index = 0;
-    janus::List<Parcel> for_parcel_items;
-    Parcel parcel;
-
-    friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
-    void serialize(auto& archive, unsigned)
-    {
-        archive & boost::make_nvp("on_run.return.error", on_run_return_error);
-        archive & boost::make_nvp("hold", hold);
-        archive & boost::make_nvp("receipt", receipt);
-        archive & boost::make_nvp("for.sent.index", for_sent_index);
-        archive & boost::make_nvp("for.sent.items", for_sent_items);
-        archive & boost::make_nvp("sent", sent);
-        archive & boost::make_nvp("for.parcel.index", for_parcel_index);
-        archive & boost::make_nvp("for.parcel.items", for_parcel_items);
-        archive & boost::make_nvp("parcel", parcel);
-    }
-};
-
 }  // namespace order
 
 template <> struct janus::type_info<order::Parcel> {
@@ -116,9 +91,6 @@ template <> struct janus::type_info<order::OrderMsg> {
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
 };
-template <> struct janus::type_info<order::OrderFrame> {
-    static constexpr std::string_view name = "order.OrderFrame";
-};
 
 namespace order {
 
@@ -126,96 +98,29 @@ janus::Result<janus::String, janus::Error> charge(
     janus::String const& order, std::int64_t total, janus::String const& key);
 void refund_if_paid(janus::String const& order);
 
-class Stock {
-public:
-    explicit Stock(janus::String item_) : item(std::move(item_)) {}
-
-    janus::Behaviour run(janus::Mailbox<StockMsg>& inbox);
-    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("held", held); }
-
-private:
-    void handle(StockMsg& message);
-    void on_Reserve(std::int64_t count, janus::Reply<std::int64_t> reply);
-    void on_Release(std::int64_t hold);
-
-    janus::String const item;
-    std::int64_t held = 0;
-};
-
-class Shipment : public janus::WorkflowGrain<Parcel, janus::Unit> {
-public:
-    Shipment(janus::String order_, std::int64_t number_)
-        : order(std::move(order_)), number(number_) {}
-
-    void janus_resume();
-    static janus::WorkflowTable const janus_steps;
-
-private:
-    janus::String const order;
-    std::int64_t const number;
-};
-
-class Order : public janus::WorkflowGrain<Cart, janus::String, OrderFrame> {
-public:
-    using Message = janus::OneOf<OrderMsg, janus::Workflow<Cart, janus::String>>;
-
-    explicit Order(janus::String id_) : id(std::move(id_)) {}
-
-    janus::Behaviour run(janus::Mailbox<Message>& inbox);
-    janus::Task<> janus_resume();
-    static janus::WorkflowTable const janus_steps;
-
-    void serialize(auto& archive, unsigned)
-    {
-        janus_serialize(archive, boost::make_nvp("approved", approved));
-    }
-
-private:
-    void handle(Message& message);
-    void on_Decide(bool yes);
-
-    janus::String const id;
-    janus::Option<bool> approved;
-};
+class Stock;
+class Shipment;
+class Order;
 
 }  // namespace order
 
-template <> struct janus::actor_traits<order::Stock> {
+template <> struct janus::actor_interface<order::Stock> {
     using message = order::StockMsg;
     static constexpr std::string_view name = "order.Stock";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::array<std::string_view, 2> writing_messages{
-        "StockMsg.Reserve", "StockMsg.Release"};
 };
 extern template struct janus::grain_table<order::Stock>;
 
-template <> struct janus::actor_traits<order::Shipment> : janus::WorkflowTraits {
+template <> struct janus::actor_interface<order::Shipment> {
     using message = janus::Workflow<order::Parcel, janus::Unit>;
     static constexpr std::string_view name = "order.Shipment";
     using key = std::tuple<janus::String, std::int64_t>;
-    using workflow = janus::Workflow<order::Parcel, janus::Unit>;
-    static constexpr janus::ViewColumn columns[]{
-        {"order", janus::ColumnType::text, janus::ColumnRole::key},
-        {"number", janus::ColumnType::integer, janus::ColumnRole::key},
-        status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
-    static constexpr std::array<std::string_view, 2> writing_messages{
-        "Workflow.Start", "Workflow.Cancel"};
 };
 extern template struct janus::grain_table<order::Shipment>;
 
-template <> struct janus::actor_traits<order::Order> : janus::WorkflowTraits {
-    using message = order::Order::Message;
+template <> struct janus::actor_interface<order::Order> {
+    using message = janus::OneOf<order::OrderMsg, janus::Workflow<order::Cart, janus::String>>;
     static constexpr std::string_view name = "order.Order";
     using key = std::tuple<janus::String>;
-    using workflow = janus::Workflow<order::Cart, janus::String>;
-    static constexpr janus::ViewColumn columns[]{
-        {"id", janus::ColumnType::text, janus::ColumnRole::key},
-        status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
-    static constexpr std::array<std::string_view, 3> writing_messages{
-        "OrderMsg.Decide", "Workflow.Start", "Workflow.Cancel"};
 };
 extern template struct janus::grain_table<order::Order>;

@@ -2,12 +2,48 @@
 #define JANUS_GENERATED
 #include <queries.jan.hpp>
 #include <janus/detail/wire/wire_message.hpp>
+#include <janus/grain_view.hpp>
 #include <janus/program.hpp>
 #include <janus/query.hpp>
 
 namespace queries {
 
 // grain Account
+/// One customer.
+class Account {
+public:
+    Account(std::int32_t bank_, janus::String owner_)
+        : bank(bank_), owner(std::move(owner_)) {}
+
+    janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox);
+    void on_activate();
+
+    void serialize(auto& archive, unsigned)
+    {
+        archive & boost::make_nvp("city", city);
+        archive & boost::make_nvp("balance", balance);
+        archive & boost::make_nvp("tier", tier);
+        archive & boost::make_nvp("visits", visits);
+        archive & boost::make_nvp("notes", notes);
+    }
+
+    auto janus_columns() const { return std::tie(city, balance, tier, visits); }
+
+private:
+    void handle(AccountMsg& message);
+    void on_Visit();
+
+    std::int32_t const bank;
+    janus::String const owner;
+    /// Where the owner lives.
+    janus::Option<janus::String> city;
+    std::int64_t balance = 0;
+    Tier tier = Tier::Free;
+    // in the view, without an index
+    std::uint64_t visits = 0;
+    janus::List<janus::String> notes;
+};
+
 janus::Behaviour Account::run(janus::Mailbox<AccountMsg>& inbox)
 {
     for (;;) {
@@ -94,6 +130,21 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
 janus::WireMessage const janus::type_info<queries::AccountMsg>::wire =
     janus::wire_message<queries::AccountMsg>();
 
+template <> struct janus::actor_traits<queries::Account>
+    : janus::actor_interface<queries::Account> {
+    static constexpr bool grain = true;
+    static constexpr bool hibernates = true;
+    static constexpr std::uint32_t revision = 1;
+    static constexpr janus::ViewColumn columns[]{
+        {"bank", janus::ColumnType::integer, janus::ColumnRole::key},
+        {"owner", janus::ColumnType::text, janus::ColumnRole::key},
+        {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"balance", janus::ColumnType::integer, janus::ColumnRole::indexed},
+        {"tier", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}};
+    static constexpr janus::GrainView view{name, "accounts", revision, columns};
+    static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.Visit"};
+};
 template struct janus::grain_table<queries::Account>;
 
 namespace queries::janus_schemas {

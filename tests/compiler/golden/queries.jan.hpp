@@ -3,7 +3,6 @@
 
 #include <janus/core.hpp>
 #include <janus/grain.hpp>
-#include <janus/grain_view.hpp>
 
 namespace queries {
 
@@ -67,58 +66,13 @@ namespace queries {
 janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest(
     janus::Option<AccountRow> after);
 
-/// One customer.
-class Account {
-public:
-    Account(std::int32_t bank_, janus::String owner_)
-        : bank(bank_), owner(std::move(owner_)) {}
-
-    janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox);
-    void on_activate();
-
-    void serialize(auto& archive, unsigned)
-    {
-        archive & boost::make_nvp("city", city);
-        archive & boost::make_nvp("balance", balance);
-        archive & boost::make_nvp("tier", tier);
-        archive & boost::make_nvp("visits", visits);
-        archive & boost::make_nvp("notes", notes);
-    }
-
-    auto janus_columns() const { return std::tie(city, balance, tier, visits); }
-
-private:
-    void handle(AccountMsg& message);
-    void on_Visit();
-
-    std::int32_t const bank;
-    janus::String const owner;
-    /// Where the owner lives.
-    janus::Option<janus::String> city;
-    std::int64_t balance = 0;
-    Tier tier = Tier::Free;
-    // in the view, without an index
-    std::uint64_t visits = 0;
-    janus::List<janus::String> notes;
-};
+class Account;
 
 }  // namespace queries
 
-template <> struct janus::actor_traits<queries::Account> {
+template <> struct janus::actor_interface<queries::Account> {
     using message = queries::AccountMsg;
     static constexpr std::string_view name = "queries.Account";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<std::int32_t, janus::String>;
-    static constexpr std::uint32_t revision = 1;
-    static constexpr janus::ViewColumn columns[]{
-        {"bank", janus::ColumnType::integer, janus::ColumnRole::key},
-        {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"balance", janus::ColumnType::integer, janus::ColumnRole::indexed},
-        {"tier", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "accounts", revision, columns};
-    static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.Visit"};
 };
 extern template struct janus::grain_table<queries::Account>;

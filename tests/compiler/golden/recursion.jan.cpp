@@ -4,6 +4,11 @@
 #include <janus/detail/actor/recursive_call.hpp>
 #include <janus/program.hpp>
 
+// Comments on the declarations in recursion.jan.hpp:
+//
+// Point
+//   Only the code that can recurse checks the stack.
+
 namespace recursion {
 
 janus::String to_string(Point const& self)

@@ -5,7 +5,6 @@
 
 namespace recursion {
 
-// Only the code that can recurse checks the stack.
 struct Point {
     std::int64_t x = 0;
 
@@ -48,11 +47,6 @@ std::int64_t weight(Point const& point);
 std::int64_t total(Tree const& tree);
 janus::Task<> pause();
 janus::Task<> count_down(std::int64_t n);
-
-}  // namespace recursion
-
-namespace recursion {
-
 
 inline janus::String janus_text(Point const& self)
 {

@@ -4,9 +4,31 @@
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/program.hpp>
 
+//! A shop whose stock outlives the process.
+
+// Comments on the declarations in shop.jan.hpp:
+//
+// StockMsg
+//   What a shop understands.
+// AuditMsg
+//   Watches the shops.
+
 namespace shop {
 
 // actor Audit
+class Audit {
+public:
+    janus::Behaviour run(janus::Mailbox<AuditMsg>& inbox);
+
+private:
+    void handle(AuditMsg& message);
+    void on_Sold(janus::String item);
+    void on_Count(janus::Reply<std::int64_t> reply);
+
+    janus::Set<janus::String> sold;
+    std::int64_t count = 0;
+};
+
 janus::Behaviour Audit::run(janus::Mailbox<AuditMsg>& inbox)
 {
     for (;;) {
@@ -44,6 +66,26 @@ void Audit::on_Count(janus::Reply<std::int64_t> reply)
 
 // grain Shop
 // One shop in every town.
+class Shop {
+public:
+    Shop(janus::String town_, std::int64_t number_)
+        : town(std::move(town_)), number(number_) {}
+
+    janus::Behaviour run(janus::Mailbox<StockMsg>& inbox);
+    void serialize(auto& archive, unsigned) { archive & boost::make_nvp("stock", stock); }
+
+private:
+    void handle(StockMsg& message);
+    void on_Add(janus::String item, std::int64_t count, janus::Reply<janus::Unit> reply);
+    void on_Take(janus::String item, janus::Reply<bool> reply);
+    void on_List(janus::Reply<janus::List<std::tuple<janus::String, std::int64_t>>> reply);
+
+    janus::String const town;
+    std::int64_t const number;
+    janus::HashMap<janus::String, std::int64_t> stock;
+    std::int64_t visits = 0;
+};
+
 janus::Behaviour Shop::run(janus::Mailbox<StockMsg>& inbox)
 {
     for (;;) {
@@ -155,6 +197,18 @@ janus::WireMessage const janus::type_info<shop::StockMsg>::wire =
 janus::WireMessage const janus::type_info<shop::AuditMsg>::wire =
     janus::wire_message<shop::AuditMsg>();
 
+template <> struct janus::actor_traits<shop::Audit> : janus::actor_interface<shop::Audit> {};
+template struct janus::actor_table<shop::Audit>;
+
+template <> struct janus::actor_traits<shop::Shop> : janus::actor_interface<shop::Shop> {
+    static constexpr bool grain = true;
+    static constexpr bool hibernates = true;
+    static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
+    static constexpr bool has_transient_state = true;
+    static constexpr std::array<std::string_view, 2> writing_messages{
+        "StockMsg.Add", "StockMsg.Take"};
+    static constexpr std::int64_t idle_timeout_ms = 30000;
+};
 template struct janus::grain_table<shop::Shop>;
 
 namespace shop::janus_schemas {

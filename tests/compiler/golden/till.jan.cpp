@@ -9,6 +9,18 @@
 namespace till {
 
 // actor Log
+class Log {
+public:
+    janus::Behaviour run(janus::Mailbox<LogMsg>& inbox);
+
+private:
+    void handle(LogMsg& message);
+    void on_Line(janus::String t);
+    void on_Dump(janus::Reply<janus::List<janus::String>> reply);
+
+    janus::List<janus::String> lines;
+};
+
 janus::Behaviour Log::run(janus::Mailbox<LogMsg>& inbox)
 {
     for (;;) {
@@ -44,6 +56,25 @@ void Log::on_Dump(janus::Reply<janus::List<janus::String>> reply)
 }
 
 // actor Till
+class Till {
+public:
+    explicit Till(janus::ActorRef<LogMsg> log_) : log(std::move(log_)) {}
+
+    janus::Behaviour run(janus::Mailbox<TillMsg>& inbox);
+
+private:
+    janus::Result<std::int64_t, PayError> price(std::int64_t n);
+    janus::Task<> handle(TillMsg& message);
+    void on_Pay(std::int64_t amount, janus::Reply<std::int64_t> reply);
+    void on_Reset();
+    janus::Task<> on_Report(janus::ActorRef<LogMsg> to);
+
+    janus::ActorRef<LogMsg> const log;
+    std::int64_t sum = 0;
+    janus::HashMap<janus::String, janus::List<std::int64_t>> by;
+    janus::Option<std::tuple<janus::String, std::int64_t>> last;
+};
+
 janus::Behaviour Till::run(janus::Mailbox<TillMsg>& inbox)
 {
     for (;;) {
@@ -211,6 +242,12 @@ janus::WireMessage const janus::type_info<till::LogMsg>::wire =
     janus::wire_message<till::LogMsg>();
 janus::WireMessage const janus::type_info<till::TillMsg>::wire =
     janus::wire_message<till::TillMsg>();
+
+template <> struct janus::actor_traits<till::Log> : janus::actor_interface<till::Log> {};
+template struct janus::actor_table<till::Log>;
+
+template <> struct janus::actor_traits<till::Till> : janus::actor_interface<till::Till> {};
+template struct janus::actor_table<till::Till>;
 
 int main(int argc, char** argv)
 {

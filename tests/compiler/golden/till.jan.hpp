@@ -105,45 +105,21 @@ janus::Result<std::int64_t, PayError> retry(
     std::int64_t times,
     janus::Function<janus::Result<std::int64_t, PayError>(std::int64_t)> const& f);
 
-class Log {
-public:
-    janus::Behaviour run(janus::Mailbox<LogMsg>& inbox);
-
-private:
-    void handle(LogMsg& message);
-    void on_Line(janus::String t);
-    void on_Dump(janus::Reply<janus::List<janus::String>> reply);
-
-    janus::List<janus::String> lines;
-};
-
-class Till {
-public:
-    explicit Till(janus::ActorRef<LogMsg> log_) : log(std::move(log_)) {}
-
-    janus::Behaviour run(janus::Mailbox<TillMsg>& inbox);
-
-private:
-    janus::Result<std::int64_t, PayError> price(std::int64_t n);
-    janus::Task<> handle(TillMsg& message);
-    void on_Pay(std::int64_t amount, janus::Reply<std::int64_t> reply);
-    void on_Reset();
-    janus::Task<> on_Report(janus::ActorRef<LogMsg> to);
-
-    janus::ActorRef<LogMsg> const log;
-    std::int64_t sum = 0;
-    janus::HashMap<janus::String, janus::List<std::int64_t>> by;
-    janus::Option<std::tuple<janus::String, std::int64_t>> last;
-};
+class Log;
+class Till;
 
 }  // namespace till
 
-template <> struct janus::actor_traits<till::Log> {
+template <> struct janus::actor_interface<till::Log> {
     using message = till::LogMsg;
     static constexpr std::string_view name = "till.Log";
+    using parameters = std::tuple<>;
 };
+extern template struct janus::actor_table<till::Log>;
 
-template <> struct janus::actor_traits<till::Till> {
+template <> struct janus::actor_interface<till::Till> {
     using message = till::TillMsg;
     static constexpr std::string_view name = "till.Till";
+    using parameters = std::tuple<janus::ActorRef<till::LogMsg>>;
 };
+extern template struct janus::actor_table<till::Till>;

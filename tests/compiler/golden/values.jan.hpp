@@ -209,10 +209,6 @@ janus::Option<std::int64_t> find(
 janus::String classify(std::int64_t n);
 std::int64_t labels();
 
-}  // namespace values
-
-namespace values {
-
 template <class T>
 T pick(T const& a, T const& b, bool first)
 {

@@ -10,6 +10,35 @@
 namespace waiting_ {
 
 // actor Box
+class Box {
+public:
+    explicit Box(std::int64_t start_) : start(start_) {}
+
+    janus::Behaviour run(janus::Mailbox<BoxMsg>& inbox);
+    void on_start();
+    void on_stop(janus::ExitReason reason);
+
+private:
+    bool full();
+    void remember(janus::String text);
+    janus::Task<> handle(BoxMsg& message);
+    void on_put_when_not_full(std::int64_t value_2);
+    void on_put(std::int64_t value_2);
+    void on_get(janus::Reply<std::int64_t> reply);
+    void on_swap(std::int64_t next, janus::Reply<std::int64_t> reply);
+    janus::Task<> on_check(std::int64_t limit_2, janus::Reply<bool> reply);
+    void on_note(janus::String text);
+    void on_quit();
+    void on_timeout();
+    void self_put(std::int64_t v);
+
+    std::int64_t const start;
+    std::int64_t value = start;
+    std::int64_t const limit = janus::multiply(start, 100);
+    janus::List<janus::String> notes;
+    janus::Option<janus::ActorRef<BoxMsg>> peer;
+};
+
 janus::Behaviour Box::run(janus::Mailbox<BoxMsg>& inbox)
 {
     for (;;) {
@@ -308,6 +337,9 @@ janus::WireMessage const janus::type_info<waiting_::BoxMsg>::wire =
     janus::wire_message<waiting_::BoxMsg>();
 janus::ErrorCodec const janus::type_info<waiting_::BoxError>::codec =
     janus::error_codec<waiting_::BoxError>("waiting.BoxError");
+
+template <> struct janus::actor_traits<waiting_::Box> : janus::actor_interface<waiting_::Box> {};
+template struct janus::actor_table<waiting_::Box>;
 
 int main(int argc, char** argv)
 {

@@ -103,38 +103,13 @@ janus::Task<janus::Result<std::int64_t, BoxError>> checked(janus::ActorRef<BoxMs
 janus::Task<std::int64_t> twice(
     janus::Function<janus::Task<std::int64_t>(std::int64_t)> f, std::int64_t n);
 
-class Box {
-public:
-    explicit Box(std::int64_t start_) : start(start_) {}
-
-    janus::Behaviour run(janus::Mailbox<BoxMsg>& inbox);
-    void on_start();
-    void on_stop(janus::ExitReason reason);
-
-private:
-    bool full();
-    void remember(janus::String text);
-    janus::Task<> handle(BoxMsg& message);
-    void on_put_when_not_full(std::int64_t value_2);
-    void on_put(std::int64_t value_2);
-    void on_get(janus::Reply<std::int64_t> reply);
-    void on_swap(std::int64_t next, janus::Reply<std::int64_t> reply);
-    janus::Task<> on_check(std::int64_t limit_2, janus::Reply<bool> reply);
-    void on_note(janus::String text);
-    void on_quit();
-    void on_timeout();
-    void self_put(std::int64_t v);
-
-    std::int64_t const start;
-    std::int64_t value = start;
-    std::int64_t const limit = janus::multiply(start, 100);
-    janus::List<janus::String> notes;
-    janus::Option<janus::ActorRef<BoxMsg>> peer;
-};
+class Box;
 
 }  // namespace waiting_
 
-template <> struct janus::actor_traits<waiting_::Box> {
+template <> struct janus::actor_interface<waiting_::Box> {
     using message = waiting_::BoxMsg;
     static constexpr std::string_view name = "waiting.Box";
+    using parameters = std::tuple<std::int64_t>;
 };
+extern template struct janus::actor_table<waiting_::Box>;

@@ -2,8 +2,9 @@
 #pragma once
 
 #include <janus/core.hpp>
-#include <janus/detail/codec/stored_field.hpp>
-#include <janus/detail/grain/workflow_grain.hpp>
+#include <janus/detail/grain/workflow_protocol.hpp>
+#include <janus/grain.hpp>
+#include <janus/workflow.hpp>
 
 namespace workflow_classes {
 
@@ -109,70 +110,24 @@ namespace workflow_classes {
 
 janus::Task<janus::Result<std::int64_t, janus::Error>> count_done();
 
-class Wide : public janus::WorkflowGrain<frame_, WorkflowGrain_> {
-public:
-    using Message = janus::OneOf<Other, janus::Workflow<frame_, WorkflowGrain_>, input_>;
-
-    explicit Wide(janus::String id_) : id(std::move(id_)) {}
-
-    janus::Behaviour run(janus::Mailbox<Message>& inbox);
-    void janus_resume();
-    static janus::WorkflowTable const janus_steps;
-
-    void serialize(auto& archive, unsigned)
-    {
-        janus_serialize(
-            archive,
-            boost::make_nvp("notes", notes),
-            janus::secret_field("last", last));
-    }
-
-    auto janus_columns() const { return std::tie(status, step, error, notes); }
-
-private:
-    janus::Task<> handle(Message& message);
-    void on_Note(workflow_classes::Message note);
-    janus::Task<> on_Ping_or_Pong();
-
-    janus::String const id;
-    std::int64_t notes = 0;
-    workflow_classes::Message last{""};
-};
-
-class Plain : public janus::WorkflowGrain<janus::Unit, janus::Unit> {
-public:
-    void janus_resume();
-    static janus::WorkflowTable const janus_steps;
-};
+class Wide;
+class Plain;
 
 }  // namespace workflow_classes
 
-template <> struct janus::actor_traits<workflow_classes::Wide> : janus::WorkflowTraits {
-    using message = workflow_classes::Wide::Message;
+template <> struct janus::actor_interface<workflow_classes::Wide> {
+    using message = janus::OneOf<
+        workflow_classes::Other,
+        janus::Workflow<workflow_classes::frame_, workflow_classes::WorkflowGrain_>,
+        workflow_classes::input_>;
     static constexpr std::string_view name = "workflow_classes.Wide";
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 2;
-    using workflow = janus::Workflow<workflow_classes::frame_, workflow_classes::WorkflowGrain_>;
-    static constexpr janus::ViewColumn columns[]{
-        {"id", janus::ColumnType::text, janus::ColumnRole::key, 1},
-        {"status", janus::ColumnType::text, janus::ColumnRole::indexed, 1},
-        {"step", janus::ColumnType::text, janus::ColumnRole::plain, 1},
-        {"error", janus::ColumnType::text, janus::ColumnRole::plain, 1},
-        {"notes", janus::ColumnType::integer, janus::ColumnRole::plain, 1}};
-    static constexpr janus::GrainView view{name, "", revision, columns};
-    static constexpr std::array<std::string_view, 3> writing_messages{
-        "Workflow.Start", "Workflow.Cancel", "input.Note"};
 };
 extern template struct janus::grain_table<workflow_classes::Wide>;
 
-template <> struct janus::actor_traits<workflow_classes::Plain> : janus::WorkflowTraits {
+template <> struct janus::actor_interface<workflow_classes::Plain> {
     using message = janus::Workflow<janus::Unit, janus::Unit>;
     static constexpr std::string_view name = "workflow_classes.Plain";
     using key = std::tuple<>;
-    using workflow = janus::Workflow<janus::Unit, janus::Unit>;
-    static constexpr janus::ViewColumn columns[]{status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
-    static constexpr std::array<std::string_view, 2> writing_messages{
-        "Workflow.Start", "Workflow.Cancel"};
 };
 extern template struct janus::grain_table<workflow_classes::Plain>;

@@ -26,12 +26,12 @@ printf 'import words\nimport numbers\nprintln(word(), number())\n' >one/main.jan
 compiles 4 a1 one/main.jan
 [ -z "$(find cache -name 'precompiled-*')" ] || fail "the installation's header is not used"
 
-# Check what is recompiled after a change to a body that shifts lines, after a change to an
-# interface (the importer too), and for another program that uses the same module.
+# Check what is recompiled after a change to a body that shifts lines, after a declaration that
+# no importer uses, and for another program that uses the same module.
 sed -i 's/do 1 end/do\n    2\nend/' one/numbers.jan
 compiles 1 a2 one/main.jan
 echo 'pub func other() do end' >>one/words.jan
-compiles 2 a2 one/main.jan
+compiles 1 a2 one/main.jan
 printf 'import words\nprintln(word())\n' >one/second.jan
 compiles 1 a one/second.jan
 

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <iomanip>
+#include <span>
 #include <sstream>
 
 namespace janus::driver {
@@ -53,7 +54,7 @@ bool is_abi_check(std::string const& symbol)
 /// One attempt to build. Throws std::filesystem::filesystem_error if its folders are unusable.
 class Build {
 public:
-    /// If `use_fast_path` is false, neither a precompiled header nor a fast linker is used.
+    /// If `use_fast_path` is false, no precompiled or reduced header and no fast linker is used.
     Build(Toolchain const& toolchain, BuildCache const& cache, ProgramParts const& parts,
           bool use_fast_path)
         : toolchain_(toolchain), cache_(cache), parts_(parts), use_fast_path_(use_fast_path),
@@ -109,6 +110,20 @@ private:
                (!unit.search || std::ranges::all_of(unit.search->flags, suits));
     }
 
+    /// Returns the headers that the compiler reads instead of the whole ones. There are none if the
+    /// unit has hand-written headers, because those may use any generated declaration.
+    [[nodiscard]] std::span<GeneratedFile const> reduced_headers(Unit const& unit) const
+    {
+        GeneratedFile const* const source = find_generated(unit.source);
+        return use_fast_path_ && source && !unit.search ? source->reduced_headers
+                                                        : std::span<GeneratedFile const>();
+    }
+
+    [[nodiscard]] std::string header_folder(Unit const& unit) const
+    {
+        return reduced_headers(unit).empty() ? "." : unit.source + ".headers";
+    }
+
     [[nodiscard]] Words flags_for(Unit const& unit) const
     {
         Words flags = toolchain_.compile_flags;
@@ -132,9 +147,14 @@ private:
         for (std::string const& flag : flags_for(unit)) {
             hash.add(flag);
         }
-        if (GeneratedFile const* const source = find_generated(unit.source)) {
+        auto const add = [&](GeneratedFile const& file) { hash.add(file.name).add(file.text); };
+        GeneratedFile const* const source = find_generated(unit.source);
+        if (auto const reduced = reduced_headers(unit); !reduced.empty()) {
+            add(*source);
+            std::ranges::for_each(reduced, add);
+        } else if (source) {
             for (GeneratedFile const* file : included_files(*source, parts_.generated)) {
-                hash.add(file->name).add(file->text);
+                add(*file);
             }
         }
         return hash.text();
@@ -205,9 +225,11 @@ private:
         object.folder = cache_.store(entry_of(object), object.folder);
     }
 
-    [[nodiscard]] Job compiler_job(Unit const& unit, Words const& options) const
+    /// `headers` is the folder of the generated headers, relative to `sources()`.
+    [[nodiscard]] Job compiler_job(Unit const& unit, std::string const& headers,
+                                   Words const& options) const
     {
-        Words const command{toolchain_.compiler, "-pipe", "-I.",
+        Words const command{toolchain_.compiler, "-pipe", "-I" + headers,
                             fmt::format("-fdebug-prefix-map={}={}",
                                         fs::canonical(sources()).string(), source_folder())};
         fs::path name = unit.source;
@@ -225,21 +247,38 @@ private:
             object.headers = scan_includes(*unit.search);
             options = joined(options, {"-MD", "-MF", object.folder / "rule"});
         }
-        return compiler_job(unit, joined(options, {"-c", "-o", object.folder / "module.o"}));
+        std::string const headers = header_folder(unit);
+        if (headers != ".") {
+            options.push_back(fmt::format("-ffile-prefix-map={}=.", headers));
+        }
+        return compiler_job(unit, headers,
+                            joined(options, {"-c", "-o", object.folder / "module.o"}));
+    }
+
+    bool write(std::span<GeneratedFile const> files, fs::path const& folder)
+    {
+        return std::ranges::all_of(files, [&](GeneratedFile const& file) {
+            auto const problem = replace_file(folder / file.name, file.text);
+            if (problem) {
+                built_.messages = fmt::format("janusc: error: {}\n", *problem);
+            }
+            return !problem;
+        });
     }
 
     bool compile()
     {
-        for (GeneratedFile const& file : parts_.generated) {
-            if (auto const problem = replace_file(sources() / file.name, file.text)) {
-                built_.messages = fmt::format("janusc: error: {}\n", *problem);
-                return false;
-            }
+        if (!write(parts_.generated, sources())) {
+            return false;
         }
         std::vector<Object*> missing;
         std::vector<Job> jobs;
         for (Object& object : objects_) {
             if (!find_cached_object(object)) {
+                if (!write(reduced_headers(*object.unit),
+                           sources() / header_folder(*object.unit))) {
+                    return false;
+                }
                 missing.push_back(&object);
                 jobs.push_back(begin_compiling(object));
             }
@@ -276,9 +315,9 @@ private:
                                   "`include` or its library to `pkg_config`",
                                   header);
             built_.has_mistake = true;
-        } else if (uses_precompiled_header(unit)) {
-            // One file shows whether the precompiled header is to blame.
-            Job plain = compiler_job(unit, {"-fsyntax-only"});
+        } else if (uses_precompiled_header(unit) || !reduced_headers(unit).empty()) {
+            // One file shows whether the precompiled header or a reduced one is to blame.
+            Job plain = compiler_job(unit, ".", {"-fsyntax-only"});
             built_.has_mistake = has_located_error(run_jobs({&plain, 1}, sources()));
         } else {
             built_.has_mistake = has_located_error(tool_output);

@@ -116,7 +116,6 @@ private:
             actor_.message ? module_.spell_global(actor_.message) : "janus::Unit";
         if (std::string const alias = module_.names.message_alias(&actor_); !alias.empty()) {
             made_.aliased_message = std::exchange(made_.message, alias);
-            made_.traits_message = fmt::format("{}::{}", made_.qualified, alias);
         }
     }
 
@@ -182,8 +181,8 @@ private:
         bind_members(module_, actor_, body);
         std::vector<cpp::Stmt> before;
         cpp::Expr value = body.lower_value(*field.initial, before);
-        // An initialiser that runs user code becomes a function, so that it stays out of the
-        // header.
+        // An initialiser that runs user code becomes a function, so that it can have
+        // statements.
         if (before.empty() && effect_of(*field.initial) != Effect::any) {
             bool const zero = value.kind == cpp::ExprKind::construct && value.parts.empty() &&
                               value.text == member.type;
@@ -345,14 +344,14 @@ private:
         }
         made_.shares_variables = actor_.shares_variables;
         made_.grain = actor_.grain;
-        // Another module, which is compiled later, may start a public actor on another node.
-        if (!actor_.grain && !actor_.is_remote && !actor_.visible) {
-            return;
-        }
         module_.hidden.clear();
         for (Local const* parameter : actor_.parameters) {
             made_.parameter_types +=
                 (made_.parameter_types.empty() ? "" : ", ") + module_.spell_global(parameter->type);
+        }
+        // Another module, which is compiled later, may start a public actor on another node.
+        if (!actor_.grain && !actor_.is_remote && !actor_.visible) {
+            return;
         }
         for (std::string_view const capability : node_capabilities(actor_)) {
             made_.capabilities.emplace_back(capability);

@@ -1,6 +1,7 @@
 #include "lowering/declarations/foreign_types.hpp"
 
 #include "lowering/declarations/functions.hpp"
+#include "lowering/declarations/step_table.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>
@@ -74,14 +75,13 @@ public:
         if (slot->kind == ExprKind::global) {
             use(as<GlobalRef>(*slot).global->module);
         }
-        // Any other initial value that runs code is computed in the source file.
-        if (is_template_ && slot->kind == ExprKind::call) {
+        if (slot->kind == ExprKind::call) {
             use(as<Call>(*slot).function->module);
         }
         if (slot->kind == ExprKind::function_reference) {
             use(as<FunctionRef>(*slot).function->module);
         }
-        if (is_template_ && slot->kind == ExprKind::intrinsic) {
+        if (slot->kind == ExprKind::intrinsic) {
             auto const& call = as<IntrinsicCall>(*slot);
             use(call.actor        ? call.actor->module
                 : call.supervisor ? call.supervisor->module
@@ -163,10 +163,8 @@ private:
         type(function.result, false);
         // The body of a template appears in the header.
         if (!template_parameters(function).empty() && function.body) {
-            bool const before = std::exchange(is_template_, true);
             Expr* body = function.body;
             visit(body);
-            is_template_ = before;
         }
     }
 
@@ -184,8 +182,7 @@ private:
 
     void declaration(Declaration const& entry)
     {
-        is_template_ = !entry.actor || !entry.actor->generics.empty();
-        if (entry.structure) {
+        if (entry.structure && !is_workflow_frame(*entry.structure)) {
             fields(entry.structure->fields, entry.structure->generics);
         }
         if (entry.variants) {
@@ -234,6 +231,10 @@ private:
         for (Local const* parameter : actor.parameters) {
             type(parameter->type, true);
         }
+        // Only the class of a generic actor appears in the header.
+        if (actor.generics.empty()) {
+            return;
+        }
         for (Field const& field : actor.state) {
             type(field.type, true);
             if (Expr* initial = field.initial) {
@@ -252,10 +253,7 @@ private:
             Pattern* pattern = arm.pattern;
             Visitor::visit(pattern);
         }
-        // The bodies of a template appear in the header.
-        if (!actor.generics.empty()) {
-            bodies(actor);
-        }
+        bodies(actor);
     }
 
     void bodies(Actor const& actor)
@@ -282,7 +280,6 @@ private:
 
     Module const& module_;
     EntityNames const& names_;
-    bool is_template_ = false; // the code being visited is the body of a template
 };
 
 std::string declaration_of(Entity const& entity, EntityNames const& names, bool is_struct)

@@ -99,4 +99,13 @@ bool is_omitted_workflow_type(Program const& program, Declaration const& type)
     });
 }
 
+bool is_workflow_frame(Struct const& type)
+{
+    return type.module &&
+           std::ranges::any_of(type.module->declarations, [&](Declaration const& one) {
+               return one.actor && one.actor->workflow && one.actor->generics.empty() &&
+                      one.actor->state.back().type->structure == &type;
+           });
+}
+
 } // namespace janus::lowering

@@ -14,4 +14,7 @@ cpp::StepTable lower_step_table(ModuleContext const& module,
 bool is_omitted_workflow_type(semantics::Program const& program,
                               semantics::Declaration const& type);
 
+/// Returns whether the struct holds the variables of a workflow that is not generic.
+bool is_workflow_frame(semantics::Struct const& type);
+
 } // namespace janus::lowering

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace janus::lowering {
@@ -36,6 +37,15 @@ public:
     std::string text(source::Span span) const;
     /// Returns the `//!` comments.
     std::vector<std::string> module_doc() const;
+    /// Returns what `make` returns. Unless `is_shown` is set, `make` gets no comments, and they
+    /// remain to be taken.
+    template <class Make> auto shown_if(bool is_shown, Make const& make)
+    {
+        ast::Module const* const module = std::exchange(module_, is_shown ? module_ : nullptr);
+        auto made = make();
+        module_ = module;
+        return made;
+    }
 
 private:
     std::uint32_t start_with_annotations(std::uint32_t at) const;

@@ -265,10 +265,11 @@ std::string spell_type_name(std::string_view name)
 std::string spell_namespace(std::string_view module_path)
 {
     // In a specialisation of a template of `janus`, these names would hide the module's namespace.
-    constexpr std::array<std::string_view, 14> runtime{
-        "abi_check",   "actor_traits", "api_table", "cluster",       "detail",
-        "grain_table", "if_plain",     "log",       "make_unsigned", "reply_field",
-        "type_info",   "unsigned_of",  "waiting",   "wrapping"};
+    constexpr std::array<std::string_view, 16> runtime{
+        "abi_check",     "actor_interface", "actor_table", "actor_traits", "api_table",
+        "cluster",       "detail",          "grain_table", "if_plain",     "log",
+        "make_unsigned", "reply_field",     "type_info",   "unsigned_of",  "waiting",
+        "wrapping"};
     std::string spelled;
     while (!module_path.empty()) {
         std::size_t const slash = module_path.find_first_of("/.");

@@ -3,8 +3,9 @@
 
 #include <janus/core.hpp>
 #include <janus/api.hpp>
-#include <janus/caller.hpp>
-#include <janus/detail/grain/workflow_grain.hpp>
+#include <janus/detail/grain/workflow_protocol.hpp>
+#include <janus/grain.hpp>
+#include <janus/workflow.hpp>
 #include <config.jan.hpp>
 #include <products.jan.hpp>
 
@@ -12,7 +13,6 @@ namespace orders {
 
 enum class Stage : std::int32_t { Reserving = 0, Paying = 1, Packing = 2, Shipped = 3 };
 
-/// What the buyer's page shows of an order.
 struct Progress {
     janus::WorkflowStatus status{};
     Stage stage{};
@@ -64,34 +64,6 @@ struct OrderRow {
     }
 };
 
-struct OrderFrame {
-    janus::Error fulfil_return_error;
-    janus::List<products::Line> fulfil_reserved;
-    std::int64_t fulfil_for_held_index = 0;
-    janus::List<products::Line> fulfil_for_held_items;
-    products::Line fulfil_held;
-    std::int64_t fulfil_for_line_index = 0;
-    janus::List<products::Line> fulfil_for_line_items;
-    products::Line fulfil_line;
-    std::int64_t fulfil_total = 0;
-    bool fulfil_is_paid = false;
-
-    friend bool operator==(OrderFrame const&, OrderFrame const&) = default;
-    void serialize(auto& archive, unsigned)
-    {
-        archive & boost::make_nvp("fulfil.return.error", fulfil_return_error);
-        archive & boost::make_nvp("fulfil.reserved", fulfil_reserved);
-        archive & boost::make_nvp("fulfil.for.held.index", fulfil_for_held_index);
-        archive & boost::make_nvp("fulfil.for.held.items", fulfil_for_held_items);
-        archive & boost::make_nvp("fulfil.held", fulfil_held);
-        archive & boost::make_nvp("fulfil.for.line.index", fulfil_for_line_index);
-        archive & boost::make_nvp("fulfil.for.line.items", fulfil_for_line_items);
-        archive & boost::make_nvp("fulfil.line", fulfil_line);
-        archive & boost::make_nvp("fulfil.total", fulfil_total);
-        archive & boost::make_nvp("fulfil.is_paid", fulfil_is_paid);
-    }
-};
-
 }  // namespace orders
 
 template <> struct janus::type_info<orders::Stage> {
@@ -115,74 +87,24 @@ template <> struct janus::type_info<orders::OrderRow> {
     static constexpr std::string_view name = "orders.OrderRow";
     static constexpr bool is_plain = true;
 };
-template <> struct janus::type_info<orders::OrderFrame> {
-    static constexpr std::string_view name = "orders.OrderFrame";
-};
 
 namespace orders {
 
-/// Returns whether the card was accepted. A refusal is a value, because an error would be retried.
 janus::Task<janus::Result<bool, janus::Error>> charge(janus::String order, std::int64_t cents);
-/// Refunds the order if it was charged, and makes the provider refuse a charge that arrives late.
 janus::Task<janus::Result<janus::Unit, janus::Error>> refund(janus::String order);
-/// Returns the status of the response. The id of the order is the idempotency key.
 janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider(
     janus::String method, janus::String order, janus::String body);
 
-/// `Start` is not exposed, so every line has passed the checks of a cart.
-class Order : public janus::WorkflowGrain<janus::List<products::Line>, janus::Unit, OrderFrame> {
-public:
-    using Message =
-        janus::OneOf<OrderMsg, janus::Workflow<janus::List<products::Line>, janus::Unit>>;
-
-    Order(janus::String buyer_, janus::String id_)
-        : buyer(std::move(buyer_)), id(std::move(id_)) {}
-
-    janus::Behaviour run(janus::Mailbox<Message>& inbox);
-    bool on_authorize(janus::Caller const& caller, Message const& message);
-    janus::Task<> janus_resume();
-    static janus::WorkflowTable const janus_steps;
-
-    void serialize(auto& archive, unsigned)
-    {
-        janus_serialize(
-            archive,
-            boost::make_nvp("items", items),
-            boost::make_nvp("stage", stage),
-            boost::make_nvp("failure", failure));
-    }
-    void janus_view(Message& message) { return handle(message); }
-
-private:
-    void handle(Message& message);
-    void on_Track(janus::Reply<Progress> reply);
-
-    janus::String const buyer;
-    janus::String const id;
-    janus::List<products::Line> items;
-    Stage stage = Stage::Reserving;
-    janus::Option<janus::String> failure;
-};
+class Order;
 
 }  // namespace orders
 
-template <> struct janus::actor_traits<orders::Order> : janus::WorkflowTraits {
-    using message = orders::Order::Message;
+template <> struct janus::actor_interface<orders::Order> {
+    using message =
+        janus::OneOf<orders::OrderMsg, janus::Workflow<janus::List<products::Line>, janus::Unit>>;
     static constexpr std::string_view name = "orders.Order";
     using key = std::tuple<janus::String, janus::String>;
-    using workflow = janus::Workflow<janus::List<products::Line>, janus::Unit>;
-    static constexpr janus::ViewColumn columns[]{
-        {"buyer", janus::ColumnType::text, janus::ColumnRole::key},
-        {"id", janus::ColumnType::text, janus::ColumnRole::key},
-        status_column, step_column, error_column};
-    static constexpr janus::GrainView view{name, "", revision, columns};
-    static constexpr std::string_view api_name = "Order";
-    static constexpr std::array<std::string_view, 1> exposed_calls{"Workflow.Cancel"};
-    static constexpr std::array<std::string_view, 1> exposed_views{"OrderMsg.Track"};
-    static constexpr std::array<std::string_view, 2> writing_messages{
-        "Workflow.Start", "Workflow.Cancel"};
-    static constexpr std::int64_t idle_timeout_ms = 60000;
-    static constexpr std::int64_t expiry_ms = 2592000000;
 };
 extern template struct janus::grain_table<orders::Order>;
+
 extern template struct janus::api_table<orders::Order>;

@@ -3,14 +3,11 @@
 
 #include <janus/core.hpp>
 #include <janus/api.hpp>
-#include <janus/caller.hpp>
 #include <janus/grain.hpp>
-#include <janus/grain_view.hpp>
 #include <janus/program.hpp>
 
 namespace products {
 
-/// A quantity of one product, at the price that the buyer has agreed to.
 struct Line {
     janus::String seller;
     janus::String product;
@@ -147,78 +144,23 @@ template <> struct janus::type_info<products::ProductRow> {
 
 namespace products {
 
-/// Returns the products with the most stock. The query activates no grain.
 janus::Task<janus::Result<janus::List<Listing>, janus::Error>> catalogue();
 janus::String SALES_OF_SELLER_initial();
-/// Adds up the products of a seller, or returns `null` if the seller has none.
 janus::Task<janus::Result<janus::Option<Sales>, janus::Error>> sales(janus::String seller);
 
-/// Limits every price and quantity that a seller sends, so that no sum can overflow.
 inline constexpr std::int64_t MAX_AMOUNT = 1000000;
 inline constexpr std::int64_t MAX_NAME_LENGTH = 40;
-// PostgreSQL needs the casts, because its sums have the type `numeric`.
 inline janus::String const SALES_OF_SELLER = janus::first_value(SALES_OF_SELLER_initial);
 
-/// Each unit is in `stock`, `reserved` or `sold`. The sums are kept here because orders expire.
-class Product {
-public:
-    Product(janus::String seller_, janus::String name_)
-        : seller(std::move(seller_)), name(std::move(name_)) {}
-
-    janus::Behaviour run(janus::Mailbox<ProductMsg>& inbox);
-    bool on_authorize(janus::Caller const& caller, ProductMsg const&);
-
-    void serialize(auto& archive, unsigned)
-    {
-        archive & boost::make_nvp("stock", stock);
-        archive & boost::make_nvp("price", price);
-        archive & boost::make_nvp("reserved", reserved);
-        archive & boost::make_nvp("sold", sold);
-        archive & boost::make_nvp("revenue", revenue);
-    }
-
-    auto janus_columns() const { return std::tie(stock, price, reserved, sold, revenue); }
-
-private:
-    void handle(ProductMsg& message, janus::Reply<void> acknowledgement);
-    void on_Offer(std::int64_t new_price, std::int64_t quantity, janus::Reply<void> reply);
-    void on_Reserve_when_line_price_is_not_price(janus::Reply<void> reply);
-    void on_Reserve_when_line_quantity_above_stock(janus::Reply<void> reply);
-    void on_Reserve(Line line);
-    void on_Release(Line line);
-    void on_Sell(Line line);
-
-    janus::String const seller;
-    janus::String const name;
-    std::int64_t stock = 0;
-    std::int64_t price = 0;
-    std::int64_t reserved = 0;
-    std::int64_t sold = 0;
-    std::int64_t revenue = 0;
-};
+class Product;
 
 }  // namespace products
 
-template <> struct janus::actor_traits<products::Product> {
+template <> struct janus::actor_interface<products::Product> {
     using message = products::ProductMsg;
     static constexpr std::string_view name = "products.Product";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String, janus::String>;
-    static constexpr std::uint32_t revision = 1;
-    static constexpr janus::ViewColumn columns[]{
-        {"seller", janus::ColumnType::text, janus::ColumnRole::key},
-        {"name", janus::ColumnType::text, janus::ColumnRole::key},
-        {"stock", janus::ColumnType::integer, janus::ColumnRole::indexed},
-        {"price", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"reserved", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"sold", janus::ColumnType::integer, janus::ColumnRole::plain},
-        {"revenue", janus::ColumnType::integer, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "products", revision, columns};
-    static constexpr std::string_view api_name = "Product";
-    static constexpr std::array<std::string_view, 1> exposed_calls{"ProductMsg.Offer"};
-    static constexpr std::array<std::string_view, 3> writing_messages{
-        "ProductMsg.Offer", "ProductMsg.Release", "ProductMsg.Sell"};
 };
 extern template struct janus::grain_table<products::Product>;
+
 extern template struct janus::api_table<products::Product>;

@@ -3,8 +3,6 @@
 
 #include <janus/core.hpp>
 #include <janus/grain.hpp>
-#include <janus/grain_ref.hpp>
-#include <janus/grain_view.hpp>
 #include <janus/http.hpp>
 
 namespace main_ {
@@ -112,87 +110,21 @@ janus::Task<> submit(janus::String url, janus::String form, janus::String key);
 
 inline constexpr std::int64_t welcome_credit = 100;
 
-class Account {
-public:
-    explicit Account(janus::String owner_) : owner(std::move(owner_)) {}
-
-    janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox);
-    void on_reminder(janus::String _name, janus::Timestamp due);
-    void on_returned(
-        janus::GrainRef<janus::OneOf<AccountMsg, WebhookMsg>> _to,
-        janus::OneOf<AccountMsg, WebhookMsg> message, janus::AskError error);
-
-    void serialize(auto& archive, unsigned)
-    {
-        archive & boost::make_nvp("city", city);
-        archive & boost::make_nvp("balance", balance);
-        archive & boost::make_nvp("webhook", webhook);
-        archive & boost::make_nvp("entries", entries);
-    }
-
-    auto janus_columns() const { return std::tie(city, balance); }
-
-private:
-    void book(std::int64_t amount, janus::String entry);
-    void notify(janus::String text);
-    void handle(AccountMsg& message, janus::Reply<void> acknowledgement);
-    void on_Open_when_city_is_not_null(janus::Reply<void> reply);
-    void on_Open_when_home_is_empty(janus::Reply<void> reply);
-    void on_Open(janus::String home, janus::Option<janus::String> url);
-    void on_Balance(janus::Reply<std::int64_t> reply);
-    void on_Pay_or_Deposit(janus::Reply<void> reply);
-    void on_Pay_when_amount_at_most_0_or_amount_above_balance(janus::Reply<void> reply);
-    void on_Pay(janus::String to, std::int64_t amount);
-    void on_Deposit(janus::String from, std::int64_t amount);
-
-    janus::String const owner;
-    // An account is open once it has a city.
-    janus::Option<janus::String> city;
-    std::int64_t balance = 0;
-    janus::Option<janus::String> webhook;
-    // These have not yet appeared in a statement.
-    janus::List<janus::String> entries;
-};
-
-class Webhook {
-public:
-    explicit Webhook(janus::String url_) : url(std::move(url_)) {}
-
-    janus::Behaviour run(janus::Mailbox<WebhookMsg>& inbox);
-    void serialize(auto&, unsigned) {}
-
-private:
-    janus::Task<> handle(WebhookMsg& message);
-    janus::Task<> on_Notify(janus::String text);
-
-    janus::String const url;
-};
+class Account;
+class Webhook;
 
 }  // namespace main_
 
-template <> struct janus::actor_traits<main_::Account> {
+template <> struct janus::actor_interface<main_::Account> {
     using message = main_::AccountMsg;
     static constexpr std::string_view name = "main.Account";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t revision = 1;
-    static constexpr bool posts = true;
-    using returned = janus::OneOf<main_::AccountMsg, main_::WebhookMsg>;
-    static constexpr janus::ViewColumn columns[]{
-        {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
-        {"balance", janus::ColumnType::integer, janus::ColumnRole::plain}};
-    static constexpr janus::GrainView view{name, "accounts", revision, columns};
 };
 extern template struct janus::grain_table<main_::Account>;
 
-template <> struct janus::actor_traits<main_::Webhook> {
+template <> struct janus::actor_interface<main_::Webhook> {
     using message = main_::WebhookMsg;
     static constexpr std::string_view name = "main.Webhook";
-    static constexpr bool grain = true;
-    static constexpr bool hibernates = true;
     using key = std::tuple<janus::String>;
-    static constexpr std::uint32_t max_post_attempts = 150;
 };
 extern template struct janus::grain_table<main_::Webhook>;

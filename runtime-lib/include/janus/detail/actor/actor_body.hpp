@@ -2,6 +2,7 @@
 // ActorBody<T> is the Body of an actor of class T. It calls whichever hooks the class defines.
 
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -108,3 +109,53 @@ private:
 };
 
 } // namespace janus::detail
+
+namespace janus {
+
+/// Gives access to the code of an actor class that has an `actor_interface`. Only the module that
+/// defines the class instantiates it. Used by generated code.
+template <class T, class = typename actor_interface<T>::parameters> struct actor_table;
+
+template <class T, class... Parameters> struct actor_table<T, std::tuple<Parameters...>> {
+    static detail::ActorKind const& kind();
+    static detail::Body* make(detail::Cell& cell, Parameters... arguments);
+};
+
+template <class T, class... Parameters>
+detail::ActorKind const& actor_table<T, std::tuple<Parameters...>>::kind()
+{
+    return detail::actor_kind<T>;
+}
+
+template <class T, class... Parameters>
+detail::Body* actor_table<T, std::tuple<Parameters...>>::make(detail::Cell& cell,
+                                                              Parameters... arguments)
+{
+    return new detail::ActorBody<T>(cell, std::move(arguments)...);
+}
+
+namespace detail {
+
+// Constructs an actor that is not a grain. The caller owns the body.
+template <class T, class... Arguments> Body* new_actor_body(Cell& cell, Arguments&&... arguments)
+{
+    if constexpr (Opaque<T>) {
+        return actor_table<T>::make(cell, std::forward<Arguments>(arguments)...);
+    } else {
+        return new ActorBody<T>(cell, std::forward<Arguments>(arguments)...);
+    }
+}
+
+// Returns the kind of an actor class that is not a grain.
+template <class T> ActorKind const& kind_of_actor()
+{
+    if constexpr (Opaque<T>) {
+        return actor_table<T>::kind();
+    } else {
+        return actor_kind<T>;
+    }
+}
+
+} // namespace detail
+
+} // namespace janus

@@ -377,13 +377,13 @@ JANUS_NEEDS_GRAINS Address find_grain(Runtime& runtime, GrainType const& type, s
 
 template <class T, class... Parts> Address grain_address(Runtime& runtime, Parts const&... parts)
 {
-    typename actor_traits<T>::key const key(parts...);
+    typename InterfaceOf<T>::key const key(parts...);
     return find_grain(runtime, grain_type<T>(), encoded_key(encode_key(key)));
 }
 
 template <class T, class... Parts> Body* make_guard_of(Cell& cell, Parts const&... parts)
 {
-    typename actor_traits<T>::key const key(parts...);
+    typename InterfaceOf<T>::key const key(parts...);
     return make_grain_guard(cell, grain_type<T>(), encoded_key(encode_key(key)));
 }
 

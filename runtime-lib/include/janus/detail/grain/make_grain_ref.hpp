@@ -9,11 +9,9 @@
 namespace janus {
 
 /// Returns `grain<T>(parts...)` as a `GrainRef` with all protocols of `T`.
-template <class T, class... Parts>
-GrainRef<typename actor_traits<T>::message> grain_ref(Parts&&... parts)
+template <class T, class... Parts> GrainRef<detail::MessageOf<T>> grain_ref(Parts&&... parts)
 {
-    return GrainRef<typename actor_traits<T>::message>(
-        janus::grain<T>(std::forward<Parts>(parts)...));
+    return GrainRef<detail::MessageOf<T>>(janus::grain<T>(std::forward<Parts>(parts)...));
 }
 
 } // namespace janus

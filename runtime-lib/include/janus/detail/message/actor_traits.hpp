@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
 
 #include <janus/detail/message/mailbox_options.hpp>
 
@@ -13,10 +14,30 @@ namespace janus {
 
 template <class T> struct actor_traits;
 
+/// Holds what the users of a generated class need: `message`, `name`, and the `key` of a grain or
+/// the `parameters` of another actor. A module's header has only this and the name of the class.
+/// The class and its `actor_traits` are in the source file, so that changing them recompiles no
+/// user. Used by generated code.
+template <class T> struct actor_interface;
+
+namespace detail {
+
+// Says that `T` and its traits may be incomplete. Only `actor_table` or `grain_table` may use them.
+template <class T>
+concept Opaque = requires { actor_interface<T>::name; };
+
+// The traits that every user of `T` can see.
+template <class T>
+using InterfaceOf = std::conditional_t<Opaque<T>, actor_interface<T>, actor_traits<T>>;
+
+template <class T> using MessageOf = typename InterfaceOf<T>::message;
+
+} // namespace detail
+
 template <class T>
 concept ActorClass = requires {
-    typename actor_traits<T>::message;
-    { actor_traits<T>::name } -> std::convertible_to<std::string_view>;
+    typename detail::MessageOf<T>;
+    { detail::InterfaceOf<T>::name } -> std::convertible_to<std::string_view>;
 };
 
 namespace detail {
@@ -28,10 +49,9 @@ constexpr std::string_view shown_name(std::string_view stored)
     return dot == std::string_view::npos ? stored : stored.substr(dot + 1);
 }
 
-template <class T> inline constexpr bool is_grain = false;
 template <class T>
-    requires requires { requires actor_traits<T>::grain; }
-inline constexpr bool is_grain<T> = true;
+inline constexpr bool is_grain = Opaque<T> ? requires { typename InterfaceOf<T>::key; }
+                                           : requires { requires InterfaceOf<T>::grain; };
 
 } // namespace detail
 

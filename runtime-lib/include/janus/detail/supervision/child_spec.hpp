@@ -54,28 +54,37 @@ public:
     {
         return std::apply(
             [&cell](Arguments const&... arguments) -> Body* {
-                if constexpr (std::is_base_of_v<Supervisor, T>) {
+                if constexpr (!ActorClass<T>) {
                     return make_supervisor_body(cell, std::make_unique<T>(arguments...),
                                                 actor_traits<T>::name);
                 } else if constexpr (is_grain<T>) {
                     return make_guard_of<T>(cell, arguments...);
                 } else {
-                    return new ActorBody<T>(cell, arguments...);
+                    return new_actor_body<T>(cell, arguments...);
                 }
             },
             arguments_);
     }
-    std::string_view name() const noexcept override { return actor_traits<T>::name; }
+    std::string_view name() const noexcept override { return InterfaceOf<T>::name; }
     Protocols protocols() const override
     {
-        if constexpr (std::is_base_of_v<Supervisor, T>) {
+        if constexpr (!ActorClass<T>) {
             return {};
         } else {
-            return ProtocolsOf<typename actor_traits<T>::message>::list();
+            return ProtocolsOf<MessageOf<T>>::list();
         }
     }
-    bool supervises() const noexcept override { return std::is_base_of_v<Supervisor, T>; }
-    bool shares_variables() const noexcept override { return SharesVariables<T>; }
+    bool supervises() const noexcept override { return !ActorClass<T>; }
+    bool shares_variables() const noexcept override
+    {
+        if constexpr (!ActorClass<T>) {
+            return SharesVariables<T>;
+        } else if constexpr (is_grain<T>) {
+            return grain_type<T>().kind->shares_variables;
+        } else {
+            return kind_of_actor<T>().shares_variables;
+        }
+    }
     Address represented_grain([[maybe_unused]] Runtime& runtime) const override
     {
         if constexpr (is_grain<T>) {
@@ -162,7 +171,7 @@ private:
 /// and a supervisor has unlimited time.
 template <class T, class... Arguments> ChildSpec child(String id, Arguments&&... arguments)
 {
-    constexpr bool supervises = std::is_base_of_v<Supervisor, T>;
+    constexpr bool supervises = !ActorClass<T>;
     return ChildSpec(std::move(id), detail::make_factory<T>(std::forward<Arguments>(arguments)...),
                      supervises ? Shutdown::infinity() : Shutdown(seconds(5)));
 }
@@ -170,7 +179,7 @@ template <class T, class... Arguments> ChildSpec child(String id, Arguments&&...
 /// Returns the specification of a pool of class `T`, whose members `start_child` starts.
 template <class T> ChildSpec pool(String id)
 {
-    constexpr bool supervises = std::is_base_of_v<Supervisor, T>;
+    constexpr bool supervises = !ActorClass<T>;
     return ChildSpec(std::move(id), nullptr,
                      supervises ? Shutdown::infinity() : Shutdown(seconds(5)))
         .pool();

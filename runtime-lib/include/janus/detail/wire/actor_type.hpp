@@ -32,15 +32,15 @@ template <class T> struct ParametersOf {
     using type = std::tuple<>;
 };
 template <class T>
-    requires requires { typename actor_traits<T>::parameters; }
+    requires requires { typename InterfaceOf<T>::parameters; }
 struct ParametersOf<T> {
-    using type = typename actor_traits<T>::parameters;
+    using type = typename InterfaceOf<T>::parameters;
 };
 
 template <class T> Body* make_actor_body(Cell& cell, void const* arguments)
 {
     return std::apply(
-        [&cell](auto const&... each) -> Body* { return new ActorBody<T>(cell, each...); },
+        [&cell](auto const&... each) -> Body* { return new_actor_body<T>(cell, each...); },
         *static_cast<typename ParametersOf<T>::type const*>(arguments));
 }
 
@@ -49,16 +49,17 @@ template <class Parameters> std::shared_ptr<void> create_default_arguments()
     return std::make_shared<Parameters>();
 }
 
-template <class T> constexpr ActorType describe_actor_type()
+template <class T> ActorType describe_actor_type()
 {
     using Parameters = typename ParametersOf<T>::type;
-    ActorType type{
-        .signature = actor_traits<T>::name, .kind = &actor_kind<T>, .make = &make_actor_body<T>};
-    if constexpr (requires { actor_traits<T>::signature; }) {
-        type.signature = actor_traits<T>::signature;
+    ActorType type{.signature = InterfaceOf<T>::name,
+                   .kind = &kind_of_actor<T>(),
+                   .make = &make_actor_body<T>};
+    if constexpr (requires { InterfaceOf<T>::signature; }) {
+        type.signature = InterfaceOf<T>::signature;
     }
-    if constexpr (requires { actor_traits<T>::requires_capabilities; }) {
-        type.capabilities = actor_traits<T>::requires_capabilities;
+    if constexpr (requires { InterfaceOf<T>::requires_capabilities; }) {
+        type.capabilities = InterfaceOf<T>::requires_capabilities;
     }
     if constexpr (std::tuple_size_v<Parameters> != 0) {
         type.parameters = &wire_type<Parameters>;
@@ -69,22 +70,20 @@ template <class T> constexpr ActorType describe_actor_type()
     return type;
 }
 
-template <class T> inline constexpr ActorType actor_type_of = describe_actor_type<T>();
-
 struct ActorTypeRegistration {
     explicit ActorTypeRegistration(ActorType const& its_type) noexcept;
 
-    ActorType const& type;
+    ActorType const type;
     ActorTypeRegistration const* const next; // the previously registered type
 };
-template <class T> inline ActorTypeRegistration const actor_type_registration{actor_type_of<T>};
+template <class T>
+inline ActorTypeRegistration const actor_type_registration{describe_actor_type<T>()};
 
 // Returns the description of `T`, and makes every node of this program able to start it.
 template <class T> ActorType const& actor_type()
 {
     static_assert(!is_grain<T>, "the cluster chooses the node of a grain; see `cluster::migrate`");
-    static_cast<void>(&actor_type_registration<T>);
-    return actor_type_of<T>;
+    return actor_type_registration<T>.type;
 }
 
 template <class T, class... Given> ActorArguments actor_arguments(Given&&... given)
