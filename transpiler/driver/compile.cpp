@@ -81,12 +81,7 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
                   generate_options(result->loaded, options), result->diagnostics)) {
         result->generated.push_back({module.module_path + ".jan.hpp", std::move(module.header)});
         result->generated.push_back({module.module_path + ".jan.cpp", std::move(module.source),
-                                     header_files(module.headers_of_source)});
-        if (!module.tables.empty()) {
-            result->generated.push_back({module.module_path + ".jan.tables.cpp",
-                                         std::move(module.tables),
-                                         header_files(module.headers_of_tables)});
-        }
+                                     header_files(module.reduced_headers)});
     }
     return result;
 }

@@ -8,7 +8,7 @@ namespace janus::driver {
 
 namespace {
 
-/// What the source files of a module see.
+/// What the source file of a module sees.
 struct SourceScope {
     std::string name_space;
     std::vector<std::string> includes; // the paths of modules
@@ -19,12 +19,8 @@ void reduce_headers(std::vector<GeneratedModule>& modules, std::vector<SourceSco
 {
     emit::HeaderReducer const reducer(headers);
     for (std::size_t at = 0; at < modules.size(); ++at) {
-        GeneratedModule& module = modules[at];
-        auto const& [name_space, includes] = scopes[at];
-        module.headers_of_source = reducer.reduce(module.source, name_space, includes);
-        if (!module.tables.empty()) {
-            module.headers_of_tables = reducer.reduce(module.tables, name_space, includes);
-        }
+        modules[at].reduced_headers =
+            reducer.reduce(modules[at].source, scopes[at].name_space, scopes[at].includes);
     }
 }
 
@@ -55,8 +51,7 @@ std::vector<GeneratedModule> generate(semantics::Program const& program,
         emit::UnitText text =
             emit::emit(unit, sources, lines, options.tool_version,
                        options.is_incremental ? emit::Build::incremental : emit::Build::whole);
-        generated.push_back({module->path, std::move(text.header.text), std::move(text.source),
-                             std::move(text.tables)});
+        generated.push_back({module->path, std::move(text.header.text), std::move(text.source)});
         headers.push_back(std::move(text.header.parts));
         scopes.push_back({unit.name_space, unit.source_includes});
         scopes.back().includes.push_back(module->path);

@@ -31,10 +31,7 @@ struct GeneratedModule {
     std::string module_path; // "chat/room"
     std::string header;
     std::string source;
-    // The rest is empty unless `is_incremental` is set.
-    std::string tables;
-    std::vector<emit::ReducedHeader> headers_of_source = {};
-    std::vector<emit::ReducedHeader> headers_of_tables = {};
+    std::vector<emit::ReducedHeader> reduced_headers = {}; // empty unless `is_incremental` is set
 };
 
 std::vector<GeneratedModule> generate(semantics::Program const& program,

@@ -45,7 +45,7 @@ std::string constructor_text(std::string const& name, std::vector<cpp::Parameter
 }
 
 std::string members_text(std::vector<cpp::Field> const& constants,
-                         std::vector<cpp::Field> const& state, FieldComments comments)
+                         std::vector<cpp::Field> const& state)
 {
     std::string text;
     for (cpp::Field const& member : constants) {
@@ -53,7 +53,7 @@ std::string members_text(std::vector<cpp::Field> const& constants,
     }
     for (cpp::Field const& member : state) {
         text +=
-            (comments == FieldComments::shown ? lines_text(member.doc) : "") +
+            lines_text(member.doc) +
             member_text(member.type, member.name, member.initial ? &*member.initial : nullptr, 4);
     }
     return text;
@@ -338,7 +338,7 @@ std::string traits_text(cpp::Actor const& actor, std::string const& facts)
 
 } // namespace
 
-std::string actor_class_text(cpp::Actor const& actor, FieldComments comments)
+std::string actor_class_text(cpp::Actor const& actor)
 {
     std::string open;
     if (!actor.aliased_message.empty()) {
@@ -371,7 +371,7 @@ std::string actor_class_text(cpp::Actor const& actor, FieldComments comments)
         }
         functions += signature_text(function, false, ";", 4);
     }
-    std::string const members = members_text(actor.constants, actor.state, comments);
+    std::string const members = members_text(actor.constants, actor.state);
     std::string const head = actor.template_head.empty() ? "" : actor.template_head + "\n";
     std::string const base =
         base_text("class " + actor.name, actor.base.empty() ? "" : "public " + actor.base);
@@ -507,7 +507,7 @@ std::string supervisor_class_text(cpp::Supervisor const& supervisor)
         }
         functions += signature_text(function, false, ";", 4);
     }
-    std::string const members = members_text(supervisor.constants, {}, FieldComments::omitted);
+    std::string const members = members_text(supervisor.constants, {});
     return class_text(supervisor.name, " final : public janus::Supervisor", open,
                       joined_groups(functions, members));
 }

@@ -8,9 +8,7 @@
 
 namespace janus::emit {
 
-enum class FieldComments { shown, omitted };
-
-std::string actor_class_text(lowering::cpp::Actor const& actor, FieldComments comments);
+std::string actor_class_text(lowering::cpp::Actor const& actor);
 std::string actor_traits_text(lowering::cpp::Actor const& actor);
 /// Returns the traits that the header has for an opaque class.
 std::string actor_interface_text(lowering::cpp::Actor const& actor);

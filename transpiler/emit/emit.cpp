@@ -10,10 +10,8 @@ UnitText emit(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
               LineNames const& lines, std::string_view version, Build build)
 {
     HeaderText header = header_text(unit, sources, lines, version, build);
-    std::string source = source_text(unit, sources, lines, header, version, build);
-    std::string apart =
-        build == Build::incremental ? tables_source_text(unit, header, version) : "";
-    return {std::move(header), std::move(source), std::move(apart)};
+    std::string source = source_text(unit, sources, lines, header, version);
+    return {std::move(header), std::move(source)};
 }
 
 } // namespace janus::emit

@@ -15,7 +15,6 @@ namespace janus::emit {
 struct UnitText {
     HeaderText header;
     std::string source;
-    std::string tables; // a second source file, if there are tables and the build is incremental
 };
 
 /// Prints the unit. `version` is the version of janusc, which appears in the first line of each

@@ -153,7 +153,7 @@ private:
         }
         for (cpp::Actor const& actor : unit_.actors) {
             if (!actor.is_opaque()) {
-                add(actor_class_text(actor, FieldComments::omitted), actor.name);
+                add(actor_class_text(actor), actor.name);
             }
         }
         for (cpp::Supervisor const& supervisor : unit_.supervisors) {

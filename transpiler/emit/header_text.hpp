@@ -17,10 +17,9 @@ namespace janus::emit {
 
 /// Says how the files will be compiled.
 enum class Build {
-    whole, ///< One source file, with whole headers.
-    /// For quick builds. The tables that describe messages and actors to the runtime get a source
-    /// file of their own, because they are slow to compile and depend on no body. The bodies in the
-    /// header have line numbers that stay the same if `HeaderReducer` drops other parts.
+    whole, ///< With whole headers.
+    /// With the headers that `HeaderReducer` returns. The bodies in a header get line numbers that
+    /// stay the same when other parts are dropped.
     incremental,
 };
 

@@ -9,7 +9,6 @@
 #include "lowering/values/literals.hpp"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -87,8 +86,7 @@ void define(Writer& writer, cpp::Actor const& actor)
 {
     if (actor.is_opaque()) {
         writer.text(fmt::format("\n// {}\n{}{}{}", actor.section, lines_text(actor.comments),
-                                lines_text(actor.doc),
-                                actor_class_text(actor, FieldComments::shown)));
+                                lines_text(actor.doc), actor_class_text(actor)));
         define_members(writer, actor);
     }
 }
@@ -183,26 +181,22 @@ std::string tables_text(cpp::Unit const& unit)
     return text;
 }
 
-/// Returns the workflows' frames, and the anonymous structs that the header lacks. If `code` is
-/// given, it or a frame must name them. Each type begins with a blank line.
-std::string private_types_text(cpp::Unit const& unit, HeaderText const& header,
-                               std::optional<std::string_view> code)
+/// Returns the anonymous structs that the header lacks, and the frames of workflows. Each type
+/// begins with a blank line.
+std::string private_types_text(cpp::Unit const& unit, HeaderText const& header)
 {
-    std::string frames;
-    for (cpp::DataType const& type : unit.types) {
-        if (type.is_frame && type.name_space == unit.name_space) {
-            frames += "\n" + standalone_type_text(type);
-        }
-    }
     std::string text;
     for (cpp::DataType const& type : unit.anonymous_structs) {
-        bool const is_named =
-            !code || code->find(type.name) != code->npos || frames.find(type.name) != frames.npos;
-        if (is_named && std::ranges::count(header.parts.parts, type.name, &HeaderPart::name) == 0) {
+        if (std::ranges::count(header.parts.parts, type.name, &HeaderPart::name) == 0) {
             text += "\n" + anonymous_struct_text(type);
         }
     }
-    return text + frames;
+    for (cpp::DataType const& type : unit.types) {
+        if (type.is_frame && type.name_space == unit.name_space) {
+            text += "\n" + standalone_type_text(type);
+        }
+    }
+    return text;
 }
 
 std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
@@ -268,7 +262,7 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
     for (cpp::Lines const* const comments : {&unit.doc, &unit.opening_comments}) {
         writer.text(comments->empty() ? "" : "\n" + lines_text(*comments));
     }
-    writer.text(header_comments_text(unit) + private_types_text(unit, header, std::nullopt));
+    writer.text(header_comments_text(unit) + private_types_text(unit, header));
     writer.text("\nnamespace " + unit.name_space + " {\n");
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
@@ -322,33 +316,15 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
 } // namespace
 
 std::string source_text(cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version,
-                        Build build)
+                        LineNames const& lines, HeaderText const& header, std::string_view version)
 {
-    std::string const own_tables = build == Build::whole ? tables_text(unit) : "";
-    std::string text = source_text_with("", unit, sources, lines, header, version, own_tables);
+    std::string const tables = tables_text(unit);
+    std::string text = source_text_with("", unit, sources, lines, header, version, tables);
     // Inserting the includes would shift the `#line` directives, so the file is printed again.
     std::string const includes = runtime_includes(unit, text, header.text);
     return includes.empty()
                ? text
-               : source_text_with(includes, unit, sources, lines, header, version, own_tables);
-}
-
-std::string tables_source_text(cpp::Unit const& unit, HeaderText const& header,
-                               std::string_view version)
-{
-    std::string text = tables_text(unit);
-    if (text.empty()) {
-        return text;
-    }
-    std::string classes;
-    for (cpp::Actor const& actor : unit.actors) {
-        classes += actor.is_opaque() ? "\n" + actor_class_text(actor, FieldComments::omitted) : "";
-    }
-    text = fmt::format("\nnamespace {0} {{\n{1}\n}}  // namespace {0}\n\n{2}", unit.name_space,
-                       classes, text);
-    text.insert(0, private_types_text(unit, header, text));
-    return source_head(runtime_includes(unit, text, header.text), unit, version) + text;
+               : source_text_with(includes, unit, sources, lines, header, version, tables);
 }
 
 } // namespace janus::emit

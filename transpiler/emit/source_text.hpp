@@ -16,10 +16,6 @@ namespace janus::emit {
 void define_members(Writer& writer, lowering::cpp::Actor const& actor);
 
 std::string source_text(lowering::cpp::Unit const& unit, source::SourceSet const& sources,
-                        LineNames const& lines, HeaderText const& header, std::string_view version,
-                        Build build);
-/// Returns the separate source file for the tables, or an empty string if the module has none.
-std::string tables_source_text(lowering::cpp::Unit const& unit, HeaderText const& header,
-                               std::string_view version);
+                        LineNames const& lines, HeaderText const& header, std::string_view version);
 
 } // namespace janus::emit

@@ -23,7 +23,7 @@ mkdir one two
 echo 'pub func word() -> String do "a" end' >one/words.jan
 printf 'message Note { Read }\npub func number() -> i64 do 1 end\n' >one/numbers.jan
 printf 'import words\nimport numbers\nprintln(word(), number())\n' >one/main.jan
-compiles 4 a1 one/main.jan
+compiles 3 a1 one/main.jan
 [ -z "$(find cache -name 'precompiled-*')" ] || fail "the installation's header is not used"
 
 # Check what is recompiled after a change to a body that shifts lines, after a declaration that

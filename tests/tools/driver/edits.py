@@ -40,9 +40,8 @@ class Janusc:
         os.environ["JANUS_CACHE_DIR"] = str(self.folder)
         before = set(self.folder.rglob("module.o"))
         program = call(sys.argv[2], "run", "--no-run", "main.jan", folder=self.sources).stdout
-        names = (re.search(rb"\0(\w+)\.jan(\.tables)?\.cpp\0", file.read_bytes()).groups(b"")
-                 for file in set(self.folder.rglob("module.o")) - before)
-        return program.strip(), {b"".join(name).decode() for name in names}
+        return program.strip(), {re.search(rb"\0(\w+)\.jan\.cpp\0", file.read_bytes())[1].decode()
+                                 for file in set(self.folder.rglob("module.o")) - before}
 
 
 class CMake:
@@ -105,10 +104,10 @@ def kinds_of_edits(project):
             (edit("base", r"^ +items\[", r"    // Note#\n\g<0>"), "base", "base"),
         "a handler": (edit("stock", rf'{NUMBER}"', '#"'), "stock", "stock"),
         "a field of a grain": (edit("stock", "^ +var items", r"    var field# := 0\n\g<0>"),
-                               "stock stock.tables", "stock"),
+                               "stock", "stock"),
         "a field of an actor": (edit("stock", "^ +var shift", r"    var field# := 0\n\g<0>"),
-                                "stock stock.tables", "stock"),
-        "a message case": (project.add_case, "stock stock.tables orders", "stock orders main"),
+                                "stock", "stock"),
+        "a message case": (project.add_case, "stock orders", "stock orders main"),
         "a function": (edit("base", "^pub func weigh", r"pub func added#() do end\n\g<0>"),
                        "base", everything),
         "a constant": (edit("base", rf"STEP = {NUMBER}", "STEP = #"), "orders", everything),
