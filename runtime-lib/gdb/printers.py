@@ -165,12 +165,12 @@ def janus_entries(value):
     table = janus_shared(value["table_"])
     if table is None:
         return
-    slots = table["slots_"]["_M_impl"]
-    count = int(slots["_M_finish"] - slots["_M_start"])
-    if not 0 <= count <= slots["_M_end_of_storage"] - slots["_M_start"]:
+    slots = table["slots_"]
+    count = int(slots["end_"] - slots["begin_"])
+    if not 0 <= count <= slots["limit_"] - slots["begin_"]:
         raise gdb.MemoryError("no such table")
     for at in range(count):
-        entry = janus_optional((slots["_M_start"] + at).dereference()["entry"])
+        entry = janus_optional((slots["begin_"] + at).dereference()["entry"])
         if entry is not None:
             yield entry
 

@@ -358,7 +358,7 @@ std::string actor_class_text(cpp::Actor const& actor)
         open += "\n" + render("session.hpp.in", {{"fields", fields}});
     }
     if (actor.view && !actor.view->members.empty()) {
-        open += "\n" + list_text("auto janus_columns() const { return std::tie(",
+        open += "\n" + list_text("void janus_columns(auto& archive) const { archive(",
                                  actor.view->members, "); }", 4);
     }
     if (actor.api && !actor.api->views.empty()) {

@@ -124,19 +124,6 @@ std::string record_text(std::string const& name, std::string const& head,
                    {"serialize", serialize_text(stored, indent)}});
 }
 
-/// Returns the function through which a query reads and writes the fields of a row.
-std::string row_fields_text(cpp::DataType const& type)
-{
-    if (!type.is_row) {
-        return {};
-    }
-    std::vector<std::string> names;
-    for (cpp::Field const& field : type.fields) {
-        names.push_back(field.name);
-    }
-    return "\n" + list_text("auto janus_fields() { return std::tie(", names, "); }", 4);
-}
-
 std::string current_settings_text(cpp::DataType const& type)
 {
     return type.settings
@@ -418,7 +405,7 @@ std::string type_text(cpp::DataType const& type)
                            type.has_custom_equality
                                ? own_equality_text(type.name, type.fields)
                                : equality_text(type.name, type.fields, type.defers_equality),
-                           row_fields_text(type) + current_settings_text(type), 4);
+                           current_settings_text(type), 4);
     case cpp::DataKind::sum:
         return sum_text(type);
     case cpp::DataKind::enumeration:

@@ -103,7 +103,6 @@ struct DataType {
     bool has_custom_equality = false; // with `janus_equal`
     bool defers_equality = false;     // its fields can only be compared once all types are known
     bool is_plain = false;            // holds no resource unless a type argument does
-    bool is_row = false;              // queries fill in its fields through `janus_fields`
     bool is_frame = false; // holds the variables of a workflow, so only the source defines it
     std::optional<std::vector<Setting>> settings; // for `@settings`, one for each field
 };

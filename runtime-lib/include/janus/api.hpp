@@ -43,7 +43,8 @@ Task<HttpResponse> http_api(HttpRequest request, HttpIdentify identify, HttpApiO
 {
     static std::array<detail::ApiType const*, sizeof...(Grains)> const types{
         &api_table<Grains>::type()...};
-    return detail::serve_api(std::move(request), types, std::move(identify), std::move(options));
+    return detail::serve_api(std::move(request), detail::span_of(types), std::move(identify),
+                             std::move(options));
 }
 
 } // namespace janus

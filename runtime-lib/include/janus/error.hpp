@@ -18,6 +18,13 @@
 
 namespace janus {
 
+class Error;
+
+namespace detail {
+// This is not inline, so that a component can instantiate it once for its own error type.
+template <class E> Error declared_error(E const& error);
+} // namespace detail
+
 /// An error of any type: Janus's `Error.any_name(args)`, and the error of `!T`. Every generated
 /// error type and `AskError` convert to it. It keeps the name of the case, the text of the value
 /// and the value itself. The value is stored and sent too, if its type has an `ErrorCodec`.
@@ -34,9 +41,7 @@ public:
     Error(AskError const& error) : name_(error.name()), value_(error, {}, false) {}
     template <ErrorType E>
         requires(!std::is_same_v<E, AskError>)
-    Error(E const& error)
-        : name_(case_name(error)), text_(detail::describe_error(error)),
-          value_(error, text_, detail::HasCustomText<E>)
+    Error(E const& error) : Error(detail::declared_error(error))
     {}
 
     /// Returns the name of the case.
@@ -68,10 +73,19 @@ public:
     }
 
 private:
+    template <class E> friend Error detail::declared_error(E const& error);
+
     String name_;
     String text_;
     detail::ErrorValue value_;
 };
+
+template <class E> Error detail::declared_error(E const& error)
+{
+    Error made(String(janus::case_name(error)), detail::describe_error(error));
+    made.value_ = detail::ErrorValue(error, made.text_, detail::HasCustomText<E>);
+    return made;
+}
 
 /// Returns whether `error` holds an `E`. Generated code uses it to match an open error.
 template <class E> bool is_error_of(Error const& error)

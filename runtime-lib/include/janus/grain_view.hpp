@@ -3,11 +3,11 @@
 // `@view`). Generated code declares a `GrainView` as `actor_traits<T>::view`.
 
 #include <cstdint>
+#include <iterator>
 #include <span>
 #include <string_view>
 
 #include <janus/values/abi_check.hpp>
-
 namespace janus {
 
 /// Selects how a column is stored, compared and shown in SQL. An option has the type of its value.
@@ -37,13 +37,24 @@ struct ViewColumn {
     std::uint32_t since = 0;
 };
 
+/// Views an array or a vector of columns. It compiles faster than a conversion to `std::span`.
+struct ViewColumns : std::span<ViewColumn const> {
+    ViewColumns() = default;
+    /// Views `count` columns from `first` on.
+    constexpr ViewColumns(ViewColumn const* first, std::size_t count) : span(first, count) {}
+    /// Views `all`, which must outlive this object.
+    template <class Columns>
+    constexpr ViewColumns(Columns const& all) : ViewColumns(std::data(all), std::size(all))
+    {}
+};
+
 /// Describes the exposed fields of one grain type.
 struct GrainView {
     std::string_view type;  ///< The stored name of the grain type.
     std::string_view name;  ///< The name of the SQL view, or empty if the type has only queries.
     std::uint32_t revision; ///< The `@revision` of the grain type.
     /// Lists all parts of the key in their order, and then the exposed fields.
-    std::span<ViewColumn const> columns;
+    ViewColumns columns;
 };
 
 } // namespace janus

@@ -10,6 +10,7 @@
 #include <boost/core/nvp.hpp>
 
 #include <janus/detail/values/components.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 #include <janus/encoding.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/list.hpp>
@@ -18,6 +19,7 @@
 #include <janus/string.hpp>
 #include <janus/values/checked.hpp>
 #include <janus/values/flags.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/text.hpp>
 #include <janus/values/type_info.hpp>
 #include <janus/values/value_memory.hpp>
@@ -136,22 +138,12 @@ JANUS_NEEDS_STDLIB JsonValue parse_written_json(std::string_view text, std::sour
 
 template <class T> void write_json(std::string& out, T const& value);
 
-/// Returns the name in JSON of a field or a case of `Owner`. For a field of a case, `case_name` is
-/// the name of that case; otherwise it is empty.
-template <class Owner>
-std::string_view json_name([[maybe_unused]] std::string_view case_name, std::string_view name)
-{
-    if constexpr (requires { type_info<Owner>::json_names; }) {
-        for (RenamedInJson const& renamed : type_info<Owner>::json_names) {
-            std::size_t const dot = renamed.name.find('.');
-            std::string_view const owner = renamed.name.substr(0, dot == name.npos ? 0 : dot);
-            if (owner == case_name && renamed.name.substr(dot + 1) == name) {
-                return renamed.json_name;
-            }
-        }
-    }
-    return name;
-}
+/// Returns the name in JSON of a field or a case. For a field of a case, `case_name` is the name of
+/// that case; otherwise it is empty.
+JANUS_NEEDS_STDLIB std::string_view json_name(JsonNames const& owner, std::string_view case_name,
+                                              std::string_view name);
+/// Writes an enum that has `type_info`. Flags are written as "Read | Write", or "none".
+JANUS_NEEDS_STDLIB void write_json_enum(std::string& out, void const* value, WireType const& type);
 
 /// A type whose case is named by the member `json_tag` of the object that holds its fields.
 template <class T>
@@ -228,92 +220,56 @@ template <class T> inline constexpr bool is_json_patch_field = false;
 template <class T> inline constexpr bool is_json_patch_field<Option<Option<T>>> = true;
 template <class T> inline constexpr bool is_json_patch_field<Box<T>> = is_json_patch_field<T>;
 
-/// `record` is an `Owner`, or the payload of its case `case_name`.
-template <class Owner, class T>
-void write_json_fields(std::string& out, T const& record, std::string_view case_name)
-{
-    bool positional = false;
-    std::size_t count = 0;
-    for_each_field(record, [&](std::string_view name, auto const&) {
-        positional = !name.empty() && name[0] >= '0' && name[0] <= '9';
-        ++count;
-    });
-    // A payload with one positional field is written without the surrounding array.
-    bool const bare = positional && count == 1;
-    out += bare ? "" : positional ? "[" : "{";
-    bool first = true;
-    for_each_field(record, [&]<class F>(std::string_view name, F const& field) {
-        if constexpr (is_json_patch_field<F> && BoxShape<F>) {
-            if (!positional && (*field).is_none()) {
-                return;
-            }
-        } else if constexpr (is_json_patch_field<F>) {
-            if (!positional && field.is_none()) {
-                return;
-            }
-        }
-        out += first ? "" : ",";
-        first = false;
-        if (!positional) {
-            write_json_text(out, json_name<Owner>(case_name, name));
-            out += ':';
-        }
-        write_json(out, field);
-    });
-    out += bare ? "" : positional ? "]" : "}";
-}
+/// An archive that writes a struct, or a case of a sum together with its name. Pass it the fields
+/// until `end_pass` returns false.
+class JsonFields {
+public:
+    /// `case_index` is ignored for a struct.
+    JsonFields(std::string& out, JsonNames const& names, std::size_t case_index)
+        : out_(out), names_(names), case_index_(case_index)
+    {}
 
-template <class T> void write_json_sum(std::string& out, T const& sum)
-{
-    visit_case(sum, [&](auto const& payload) {
-        bool has_fields = false;
-        for_each_field(payload, [&](std::string_view, auto const&) { has_fields = true; });
-        if (!has_fields) {
-            write_json_text(out, json_name<T>({}, case_name(sum)));
-            return;
+    template <class T> JsonFields& operator&(boost::serialization::nvp<T> const& field)
+    {
+        bool is_absent = false;
+        if constexpr (is_json_patch_field<T> && BoxShape<T>) {
+            is_absent = (*field.const_value()).is_none();
+        } else if constexpr (is_json_patch_field<T>) {
+            is_absent = field.const_value().is_none();
         }
-        JsonParts parts(out, '{', '}');
-        parts.key(json_name<T>({}, case_name(sum)));
-        write_json_fields<T>(out, payload, case_name(sum));
-    });
-}
-
-template <class T> void write_json_tagged(std::string& out, T const& value)
-{
-    JsonParts parts(out, '{', '}');
-    parts.key(type_info<T>::json_tag);
-    if constexpr (std::is_enum_v<T>) {
-        std::string name;
-        write_enum(name, value);
-        write_json_text(out, json_name<T>({}, name));
-    } else {
-        write_json_text(out, json_name<T>({}, case_name(value)));
-        // The payload is written as an object of its own, which then loses its braces.
-        std::size_t const start = out.size();
-        visit_case(value, [&](auto const& payload) {
-            write_json_fields<T>(out, payload, case_name(value));
-        });
-        out[start] = ',';
-        out.resize(out.size() == start + 2 ? start : out.size() - 1);
+        if (begin_field(field.name(), is_absent)) {
+            detail::write_json(out_, field.const_value());
+        }
+        return *this;
     }
-}
+    /// Returns whether the caller must append the value now. A field that `is_absent` is left out
+    /// if it has a name.
+    JANUS_NEEDS_STDLIB bool begin_field(std::string_view name, bool is_absent = false);
+    /// Returns true if the fields have only been counted. That is needed for positional fields,
+    /// because a single one has no array around it.
+    JANUS_NEEDS_STDLIB bool end_pass();
 
-/// Flags are written as they are printed: "Read | Write", or "none".
-template <class T> void write_json_enum(std::string& out, T value)
+private:
+    enum class Shape : std::uint8_t { unknown, counting, object, array, bare };
+
+    void open(Shape shape);
+
+    std::string& out_;
+    JsonNames const& names_;
+    std::size_t const case_index_;
+    Shape shape_ = Shape::unknown;
+    std::size_t count_ = 0; // the fields that this pass has counted or written
+    std::size_t start_ = 0; // the position of the fields in `out_`
+};
+
+template <class T>
+void write_json_fields(std::string& out, T const& record, JsonNames const& names,
+                       std::size_t case_index = 0)
 {
-    std::string names;
-    if constexpr (Flags<T>) {
-        for (auto const& flag : type_info<T>::cases) {
-            if (flag_bits(flag.value) != 0 && flags_has(value, flag.value)) {
-                names += names.empty() ? "" : " | ";
-                names += json_name<T>({}, flag.name);
-            }
-        }
-        names = names.empty() ? "none" : names;
-    } else {
-        write_enum(names, value);
-    }
-    write_json_text(out, Flags<T> ? names : json_name<T>({}, names));
+    JsonFields fields(out, names, case_index);
+    do {
+        detail::pass_fields(record, fields);
+    } while (fields.end_pass());
 }
 
 /// Parsers, ours included, round an integer beyond 64 bits, so it is written in a string.
@@ -362,15 +318,16 @@ template <class T> void write_json(std::string& out, T const& value)
         JsonParts parts(out, '[', ']');
         std::apply([&](auto const&... each) { ((parts.next(), write_json(out, each)), ...); },
                    value);
-    } else if constexpr (TaggedInJson<T>) {
-        detail::write_json_tagged(out, value);
-    } else if constexpr (std::is_enum_v<T>) {
-        write_json_enum(out, value);
-    } else if constexpr (Sum<T> && !HasToText<T>) {
-        write_json_sum(out, value);
+    } else if constexpr (NamedEnum<T>) {
+        write_json_enum(out, &value, wire_type<T>);
+    } else if constexpr (Sum<T> && (TaggedInJson<T> || !HasToText<T>)) {
+        static_assert(HasTypeInfo<T>, "JSON needs the names of the cases");
+        visit_case(value, [&](auto const& payload) {
+            detail::write_json_fields(out, payload, json_names_of<T>, value.value.index());
+        });
     } else if constexpr (Record<T> && !HasToText<T> && !std::is_same_v<T, Error> &&
-                         !std::is_convertible_v<T const&, std::string_view>) {
-        write_json_fields<T>(out, value, {});
+                         !detail::Converts<T const&, std::string_view>) {
+        detail::write_json_fields(out, value, json_names_of<T>);
     } else {
         write_json_text(out, to_text(value).view());
     }

@@ -77,6 +77,7 @@ template <> struct type_info<JwtError> {
     static constexpr std::array<std::string_view, 5> cases{"Missing", "Expired", "Invalid",
                                                            "Unavailable", "BadSetup"};
 };
+extern template Error detail::declared_error(JwtError const&);
 
 /// The content of a verified token.
 struct JwtClaims {
@@ -154,7 +155,7 @@ public:
 
     /// Returns a token for the subject, signed with the first key. Panics if that key is not
     /// private, or if the subject is not UTF-8.
-    String sign(String const& subject) const { return sign_json(subject, "{}"); }
+    String sign(String const& subject) const;
     /// Returns a token with further claims. It also panics if their JSON is not an object, or has
     /// `iss`, `sub`, `aud`, `iat` or `exp`.
     template <class T> String sign(String const& subject, T const& claims) const

@@ -15,6 +15,7 @@
 #include <janus/detail/message/timer.hpp>
 #include <janus/option.hpp>
 #include <janus/reply.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/time_values.hpp>
 
 namespace janus {
@@ -221,8 +222,8 @@ private:
     {
         if constexpr (opens_in_place) {
             if (opened_ != nullptr) {
-                detail::Envelope* const envelope = std::exchange(opened_, nullptr);
-                std::destroy_at(static_cast<M*>(detail::payload_of<M>(envelope)));
+                detail::Envelope* const envelope = detail::take_and_reset(opened_);
+                static_cast<M*>(detail::payload_of<M>(envelope))->~M();
                 detail::free_opened<M>(envelope);
             }
         } else {

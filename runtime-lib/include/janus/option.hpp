@@ -11,6 +11,7 @@
 #include <janus/values/callbacks.hpp>
 #include <janus/values/copy_traits.hpp>
 #include <janus/values/forward.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/unit.hpp>
 
@@ -49,11 +50,11 @@ public:
         requires(!std::is_same_v<std::remove_cvref_t<U>, T> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Option> &&
                  !std::is_same_v<std::remove_cvref_t<U>, None> &&
-                 !std::is_same_v<std::remove_cvref_t<U>, Never> && std::is_convertible_v<U &&, T>)
+                 !std::is_same_v<std::remove_cvref_t<U>, Never> && detail::Converts<U &&, T>)
     constexpr Option(U&& value) : value_(static_cast<T>(std::forward<U>(value))), is_some_(true)
     {}
     template <class U>
-        requires(!std::is_same_v<U, T> && std::is_convertible_v<U, T>)
+        requires(!std::is_same_v<U, T> && detail::Converts<U, T>)
     constexpr Option(Option<U> other) : nothing_()
     {
         if (other.is_some()) {
@@ -102,17 +103,17 @@ public:
     // clang-format on
 
     /// Returns whether there is a content.
-    constexpr bool is_some() const { return is_some_; }
+    constexpr bool is_some() const noexcept { return is_some_; }
     /// Returns whether the option is empty.
-    constexpr bool is_none() const { return !is_some_; }
-    constexpr explicit operator bool() const { return is_some_; }
+    constexpr bool is_none() const noexcept { return !is_some_; }
+    constexpr explicit operator bool() const noexcept { return is_some_; }
 
     /// Returns the content without a check. The option must not be empty.
-    constexpr T& operator*() & { return value_; }
-    constexpr T const& operator*() const& { return value_; }
-    constexpr T&& operator*() && { return std::move(value_); }
-    constexpr T* operator->() { return &value_; }
-    constexpr T const* operator->() const { return &value_; }
+    constexpr T& operator*() & noexcept { return value_; }
+    constexpr T const& operator*() const& noexcept { return value_; }
+    constexpr T&& operator*() && noexcept { return std::move(value_); }
+    constexpr T* operator->() noexcept { return &value_; }
+    constexpr T const* operator->() const noexcept { return &value_; }
 
     /// Returns the content, to be changed in place. Panics with P005 if there is none.
     constexpr T& content(std::source_location where = std::source_location::current())

@@ -50,6 +50,7 @@ template <> struct type_info<PasswordError> {
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 3> cases{"Overloaded", "TooLong", "BadHash"};
 };
+extern template Error detail::declared_error(PasswordError const&);
 
 /// The cost of a new hash. The defaults are those that OWASP recommends. A function that hashes
 /// panics if a value is out of range.

@@ -4,15 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <utility>
-#include <vector>
 
-#include <janus/detail/store/column_value.hpp>
 #include <janus/detail/values/components.hpp>
 #include <janus/grain.hpp>
 #include <janus/grain_view.hpp>
@@ -36,73 +34,86 @@ template <class V, class Row> struct Query {
 
 namespace detail {
 
-// A row of a query's result, with its encoded key.
-struct ViewRow {
-    std::string key;
-    ColumnValues values;
+// A field of a row that holds a part of the grain's key.
+struct KeyField {
+    void* value;
+    WireType const* type;
 };
 
-// Implements `grain_query` without the types of the key and the fields.
-JANUS_NEEDS_GRAINS Task<Result<std::vector<ViewRow>, Error>> query_rows(
-    GrainType const& type, std::size_t column, Query<ColumnValue, ViewRow> query);
-// Returns the error for a row that another version of the program has written.
-Error unreadable_row_error(GrainType const& type);
+// Converts between the first fields of a row and the encoded key of a grain.
+struct RowKey {
+    std::size_t parts;
+    std::string (*encode)(KeyField const* fields);
+    bool (*decode)(std::string const& key, KeyField const* fields);
+};
 
-template <class Key, class Row> ViewRow to_view_row(Row row)
-{
-    auto const fields = row.janus_fields();
-    ViewRow converted;
-    append_columns(converted.values, fields);
-    [&]<std::size_t... part>(std::index_sequence<part...>) {
-        converted.key = encoded_key(encode_key(Key(std::get<part>(fields)...)));
-    }(std::make_index_sequence<std::tuple_size_v<Key>>());
-    return converted;
-}
-
-template <class Key, class Row> bool from_view_row(ViewRow const& found, Row& row)
-{
-    constexpr std::size_t parts = std::tuple_size_v<Key>;
-    Option<Key> key = decode<Key>(found.key);
-    auto const fields = row.janus_fields();
-    auto const assign = [&]<std::size_t column>() {
-        if constexpr (column < parts) {
-            std::get<column>(fields) = std::move(std::get<column>(*key));
-            return true;
-        } else {
-            return from_column(found.values[column], std::get<column>(fields));
+template <class Key, class = std::make_index_sequence<std::tuple_size_v<Key>>> struct RowKeyOf;
+template <class... Parts, std::size_t... at>
+struct RowKeyOf<std::tuple<Parts...>, std::index_sequence<at...>> {
+    template <class Part> static Part& part(KeyField const& field)
+    {
+        if (field.type != &wire_type<Part>) {
+            janus::panic("P004", "the first fields of a row must have the types of the key");
         }
-    };
-    return key.is_some() && [&]<std::size_t... column>(std::index_sequence<column...>) {
-        return (assign.template operator()<column>() && ...);
-    }(std::make_index_sequence<std::tuple_size_v<decltype(fields)>>());
-}
-
-template <class Key, class Row>
-Task<Result<List<Row>, Error>> query_as(GrainType const& type, std::size_t column,
-                                        Query<ColumnValue, ViewRow> query)
-{
-    auto querying = query_rows(type, column, std::move(query));
-    Result<std::vector<ViewRow>, Error> found = co_await querying;
-    if (found.is_error()) {
-        co_return std::move(found).failure();
+        return *static_cast<Part*>(field.value);
     }
+    static std::string encode([[maybe_unused]] KeyField const* fields)
+    {
+        return encoded_key(detail::encode_key(std::tuple<Parts...>(part<Parts>(fields[at])...)));
+    }
+    static bool decode(std::string const& bytes, [[maybe_unused]] KeyField const* fields)
+    {
+        Option<std::tuple<Parts...>> key = janus::decode<std::tuple<Parts...>>(bytes);
+        if (key.is_some()) {
+            ((part<Parts>(fields[at]) = std::move(std::get<at>(*key))), ...);
+        }
+        return key.is_some();
+    }
+
+    static constexpr RowKey table{sizeof...(Parts), &encode, &decode};
+};
+
+// A `Query` without its types. The members that it lacks are null.
+struct QueryArguments {
+    WireType const& value_type;
+    WireType const& rows_type; // `List<Row>`
+    RowKey const& key;
+    void const* equals;
+    void const* from;
+    void const* to;
+    void const* after;
+    bool descending;
+    std::int64_t limit;
+};
+
+struct PreparedQuery;
+using QueryHandle = std::shared_ptr<PreparedQuery>;
+
+// Copies the arguments.
+JANUS_NEEDS_GRAINS QueryHandle prepare_query(GrainType const& type, std::size_t column,
+                                             QueryArguments const& arguments);
+// Appends the rows to a `List<Row>`.
+JANUS_NEEDS_GRAINS Task<Result<Unit, Error>> run_query(QueryHandle query, void* rows);
+// Panics if there is no such column.
+JANUS_NEEDS_GRAINS std::size_t position_of_column(GrainType const& type, std::string_view name);
+
+template <class Row> Task<Result<List<Row>, Error>> query_as(QueryHandle query)
+{
     List<Row> rows;
-    for (ViewRow const& one : *found) {
-        Row row{};
-        if (!from_view_row<Key>(one, row)) {
-            co_return unreadable_row_error(type);
-        }
-        rows.push(std::move(row));
+    Task<Result<Unit, Error>> running = detail::run_query(std::move(query), &rows);
+    Result<Unit, Error> outcome = co_await running;
+    if (outcome.is_error()) {
+        co_return std::move(outcome).failure();
     }
-    co_return rows;
+    co_return std::move(rows);
 }
 
 } // namespace detail
 
 /// Implements `Account.by_city(…)`. Returns a task that yields one page of the grains of class `T`,
 /// ordered by the value of `column` and then by their encoded keys. `column` is the position of an
-/// indexed field in `actor_traits<T>::view.columns`. `Row::janus_fields()` must return a tuple of
-/// references to one member for each of these columns.
+/// indexed field in `actor_traits<T>::view.columns`. `Row::serialize` must pass one member for each
+/// of these columns, in their order.
 ///
 /// The page reflects every write that was acknowledged before the call, and is shorter than `limit`
 /// only at the end. A grain whose value changes between two pages may be missed or seen twice.
@@ -120,30 +131,25 @@ Task<Result<List<Row>, Error>> query_as(GrainType const& type, std::size_t colum
 template <class T, class V, class Row>
 Task<Result<List<Row>, Error>> grain_query(std::size_t column, Query<V, Row> const& query)
 {
-    using Key = typename detail::InterfaceOf<T>::key;
-    auto const erased = [](std::optional<V> const& value) {
-        return value ? std::optional(detail::to_column(*value)) : std::nullopt;
-    };
-    Query<detail::ColumnValue, detail::ViewRow> untyped{
-        erased(query.equals), erased(query.from), erased(query.to), query.descending, query.limit};
-    if (query.after.is_some()) {
-        untyped.after = detail::to_view_row<Key>(*query.after);
-    }
-    return detail::query_as<Key, Row>(detail::grain_type<T>(), column, std::move(untyped));
+    detail::QueryArguments const arguments{
+        .value_type = detail::wire_type<V>,
+        .rows_type = detail::wire_type<List<Row>>,
+        .key = detail::RowKeyOf<typename detail::InterfaceOf<T>::key>::table,
+        .equals = query.equals ? &*query.equals : nullptr,
+        .from = query.from ? &*query.from : nullptr,
+        .to = query.to ? &*query.to : nullptr,
+        .after = query.after ? &*query.after : nullptr,
+        .descending = query.descending,
+        .limit = query.limit};
+    return detail::query_as<Row>(detail::prepare_query(detail::grain_type<T>(), column, arguments));
 }
 
 /// Works like the overload above, for the column with this name. Panics if `T` has no such column.
 template <class T, class V, class Row>
 Task<Result<List<Row>, Error>> grain_query(std::string_view column, Query<V, Row> const& query)
 {
-    auto const* const exposed = detail::grain_type<T>().exposed;
-    auto const columns = exposed ? exposed->view.columns : std::span<ViewColumn const>();
-    for (std::size_t position = 0; position < columns.size(); ++position) {
-        if (columns[position].name == column) {
-            return janus::grain_query<T>(position, query);
-        }
-    }
-    janus::panic("P001", "the grain has no column named " + std::string(column));
+    return janus::grain_query<T>(detail::position_of_column(detail::grain_type<T>(), column),
+                                 query);
 }
 
 } // namespace janus

@@ -8,6 +8,7 @@
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/error.hpp>
 #include <janus/values/ask_error.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/time_values.hpp>
 #include <janus/values/unit.hpp>
 
@@ -59,15 +60,15 @@ public:
         }
     }
     /// Takes over the role of `other`, which is left empty.
-    Reply(Reply&& other) noexcept : bits_(std::exchange(other.bits_, 0)) {}
+    Reply(Reply&& other) noexcept : bits_(detail::take_and_reset(other.bits_)) {}
     /// Converts between `Reply<void>` and `Reply<Unit>`.
     template <detail::OtherNothing<T> Other>
-    Reply(Reply<Other> other) noexcept : bits_(std::exchange(other.bits_, 0))
+    Reply(Reply<Other> other) noexcept : bits_(detail::take_and_reset(other.bits_))
     {}
     /// Releases the current request and takes over that of `other`.
     Reply& operator=(Reply other) noexcept
     {
-        std::swap(bits_, other.bits_);
+        detail::swap_scalars(bits_, other.bits_);
         return *this;
     }
     ~Reply() { release(); }
@@ -107,7 +108,7 @@ public:
     }
     /// Completes the request with `value`.
     template <class U>
-        requires(!std::is_void_v<T> && std::is_convertible_v<U &&, Value>)
+        requires(!std::is_void_v<T> && detail::Converts<U &&, Value>)
     void send(U&& value)
     {
         complete(static_cast<Value>(std::forward<U>(value)));
@@ -134,7 +135,7 @@ public:
     }
     /// Completes the request with `value`.
     template <class U>
-        requires(!std::is_void_v<T> && std::is_convertible_v<U &&, Value>)
+        requires(!std::is_void_v<T> && detail::Converts<U &&, Value>)
     void send(U&& value) const
     {
         publish(static_cast<Value>(std::forward<U>(value)));

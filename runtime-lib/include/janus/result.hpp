@@ -10,6 +10,7 @@
 #include <janus/option.hpp>
 #include <janus/values/ask_error.hpp>
 #include <janus/values/forward.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/unit.hpp>
 #include <janus/values/variant.hpp>
@@ -32,11 +33,11 @@ Failure<E> failure(E error, std::source_location where = std::source_location::c
 namespace detail {
 
 template <class U, class E>
-concept BecomesError = std::is_convertible_v<U, E> || CaseOf<std::remove_cvref_t<U>, E>;
+concept BecomesError = detail::Converts<U, E> || CaseOf<std::remove_cvref_t<U>, E>;
 
 template <class E, class U> E to_error(U&& from)
 {
-    if constexpr (std::is_convertible_v<U&&, E>) {
+    if constexpr (detail::Converts<U&&, E>) {
         return static_cast<E>(std::forward<U>(from));
     } else {
         return E{std::forward<U>(from)};
@@ -67,7 +68,7 @@ public:
 
     /// Creates a successful result with a default value.
     Result()
-        requires std::is_default_constructible_v<value_type>
+        requires(__is_constructible(value_type))
     = default;
     /// Creates a successful result that holds `value`.
     Result(value_type const& value) : content_(std::in_place_index<0>, value) {}
@@ -76,7 +77,7 @@ public:
         requires(!std::is_same_v<std::remove_cvref_t<U>, value_type> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Result> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Never> && !detail::BecomesError<U, E> &&
-                 std::is_convertible_v<U &&, value_type>)
+                 detail::Converts<U &&, value_type>)
     Result(U&& value)
         : content_(std::in_place_index<0>, static_cast<value_type>(std::forward<U>(value)))
     {}
@@ -105,19 +106,19 @@ public:
     {}
 
     /// Returns whether the result holds a value.
-    bool is_ok() const { return content_.index() == 0; }
+    bool is_ok() const noexcept { return content_.index_ == 0; }
     /// Returns whether the result holds an error.
-    bool is_error() const { return content_.index() == 1; }
+    bool is_error() const noexcept { return content_.index_ == 1; }
     /// Does the same as `is_error`.
     bool is_err() const { return is_error(); }
     explicit operator bool() const { return is_ok(); }
 
     /// Returns the value without a check. The result must not hold an error.
-    value_type& operator*() & { return *held(); }
-    value_type const& operator*() const& { return *held(); }
-    value_type&& operator*() && { return std::move(*held()); }
-    value_type* operator->() { return held(); }
-    value_type const* operator->() const { return held(); }
+    value_type& operator*() & noexcept { return *held(); }
+    value_type const& operator*() const& noexcept { return *held(); }
+    value_type&& operator*() && noexcept { return std::move(*held()); }
+    value_type* operator->() noexcept { return held(); }
+    value_type const* operator->() const noexcept { return held(); }
     /// Returns the value, to be changed in place. Panics with P005 if there is none.
     value_type& content(std::source_location at = std::source_location::current())
     {
@@ -141,13 +142,13 @@ public:
         return require_error(at), std::move(failed()->error);
     }
     /// Returns where the error was created. The result must hold an error.
-    std::source_location where() const { return failed()->where; }
+    std::source_location where() const noexcept { return failed()->where; }
     /// Returns the error with its location, for propagating it as Janus's `?` does. The result must
     /// hold an error.
     Failure<E> const& failure() const& { return *failed(); }
     Failure<E>&& failure(std::source_location here = std::source_location::current()) &&
     {
-        failed()->where = detail::place_in_program(where(), here, __FILE__);
+        failed()->where = detail::place_in_program(failed()->where, here, __FILE__);
         return std::move(*failed());
     }
 
@@ -257,13 +258,15 @@ private:
         }
     }
 
-    value_type* held() const
+    value_type* held() const noexcept
     {
-        return static_cast<value_type*>(const_cast<void*>(content_.data()));
+        return static_cast<value_type*>(
+            const_cast<void*>(static_cast<void const*>(content_.bytes_)));
     }
-    Failure<E>* failed() const
+    Failure<E>* failed() const noexcept
     {
-        return static_cast<Failure<E>*>(const_cast<void*>(content_.data()));
+        return static_cast<Failure<E>*>(
+            const_cast<void*>(static_cast<void const*>(content_.bytes_)));
     }
 
     void require(std::source_location at) const

@@ -57,7 +57,7 @@ public:
     /// Adds an element, and returns whether it was absent before.
     bool insert(T element)
     {
-        return table_.own().insert(element, [&] { return std::move(element); }).second;
+        return table_.own().insert(element, [&] { return std::move(element); }).is_new;
     }
     /// Does the same as `insert`.
     bool add(T element) { return insert(std::move(element)); }

@@ -2,21 +2,41 @@
 // A program's own settings. They come from the command line, the environment and janus.toml, like
 // the runtime's options, and each node has its own values. See docs/guides/settings.md.
 
+#include <bit>
 #include <initializer_list>
 #include <memory>
 #include <source_location>
 #include <string_view>
 #include <utility>
 
-#include <janus/detail/program/setting_field.hpp>
 #include <janus/detail/values/components.hpp>
+#include <janus/detail/wire/wire_type.hpp>
 #include <janus/setting_values.hpp>
 
 namespace janus {
 
 namespace detail {
 
-void declare_settings(SettingsStruct declared);
+// One field of a struct of settings, without its C++ type.
+struct DeclaredSetting {
+    std::string_view name;
+    std::string_view help;
+    bool is_required;
+    bool is_secret;
+    WireType const* value_type;
+    std::ptrdiff_t offset; // of the field in its struct
+};
+
+template <class T>
+concept ScalarSetting = Among<T, bool, float, double, String, std::string, Duration> ||
+                        NamedEnum<T> || (Integer<T> && sizeof(T) <= 8);
+template <class T>
+concept SettingValue =
+    ScalarSetting<T> || ((OptionShape<T> || ListShape<T>) && ScalarSetting<typename T::value_type>);
+
+// `key` is the struct's `settings_key`. The following calls of `declare_setting` add its fields.
+void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)());
+void declare_setting(DeclaredSetting const& field);
 // Returns null if the caller's node has no value for the struct, which then has no required field.
 JANUS_NEEDS_PROGRAM void const* find_settings(void const* key, std::source_location where);
 
@@ -37,23 +57,21 @@ template <class T> struct Setting {
     template <class Value>
     Setting(std::string_view name, Value T::* member, std::string_view help,
             SettingMarks marks = {})
+        // In the Itanium C++ ABI, a pointer to a data member is the offset of that member.
         : field{name,
                 help,
                 marks.is_required,
                 marks.is_secret,
-                detail::setting_type<Value>(),
-                [member](void const* record) {
-                    detail::SettingScalars scalars;
-                    detail::append_setting_scalars(scalars, static_cast<T const*>(record)->*member);
-                    return scalars;
-                },
-                [member](void* record, detail::SettingScalars const& scalars) {
-                    static_cast<T*>(record)->*member = detail::setting_of_scalars<Value>(scalars);
-                }}
-    {}
+                &detail::wire_type<Value>,
+                std::bit_cast<std::ptrdiff_t>(member)}
+    {
+        static_assert(detail::SettingValue<Value>,
+                      "a setting is a bool, a number, a string, a Duration or an enum with "
+                      "type_info, or an Option or a List of one of these");
+    }
 
     /// The description that the runtime uses.
-    detail::SettingField field;
+    detail::DeclaredSetting field;
 };
 
 /// Declares the struct `T` as settings of the program, so that `Options::from_command_line` reads
@@ -64,14 +82,10 @@ public:
     /// Declares the fields. If a name is taken, reading the command line fails.
     DeclaredSettings(std::initializer_list<Setting<T>> fields)
     {
-        detail::SettingsStruct declared{
-            &detail::settings_key<T>,
-            []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
-            {}};
+        detail::declare_settings(&detail::settings_key<T>, &detail::make_untyped<T>);
         for (Setting<T> const& setting : fields) {
-            declared.fields.push_back(setting.field);
+            detail::declare_setting(setting.field);
         }
-        detail::declare_settings(std::move(declared));
     }
 };
 

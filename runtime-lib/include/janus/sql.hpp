@@ -59,11 +59,7 @@ struct SqlStatement {
     }
     /// Returns the text that `println` shows, which omits the parameters.
     String to_text() const { return code; }
-    friend bool operator==(SqlStatement const& a, SqlStatement const& b)
-    {
-        return a.code == b.code && a.values == b.values &&
-               a.transaction_number == b.transaction_number;
-    }
+    bool operator==(SqlStatement const& other) const;
 
     String code;                         ///< The result of `text`.
     List<SqlValue> values = {};          ///< The parameters.
@@ -157,33 +153,38 @@ private:
     Task<SqlDatabase> begin_transaction() const;
     Task<> end_transaction(bool should_commit) const;
 
-    static Task<> yield_if_due();
     static Failure<SqlError> located(SqlError error, std::source_location where);
     static SqlTask<std::int64_t> count_changes(Task<SqlRows> running, std::source_location where);
+
+    // Where the rows of a statement go.
+    struct RowSink {
+        void* rows;
+        void (*add)(void* rows, detail::SqlRowReader& reader, std::size_t row);
+        bool takes_all; // otherwise only the first row
+    };
+    static SqlTask<Unit> read_rows(Task<SqlRows> running, RowSink sink, std::source_location where);
+
+    template <class T, class Rows>
+    static void add_row(void* rows, detail::SqlRowReader& reader, std::size_t row)
+    {
+        if constexpr (detail::ListShape<Rows>) {
+            static_cast<Rows*>(rows)->push(reader.read<T>(row));
+        } else {
+            static_cast<Rows*>(rows)->emplace(reader.read<T>(row));
+        }
+    }
 
     template <class T, class Rows>
     static SqlTask<Rows> decode(Task<SqlRows> running, std::source_location where)
     {
-        try {
-            SqlRows const result = co_await running;
-            detail::SqlRowReader reader(*result.table);
-            Rows rows;
-            if constexpr (detail::ListShape<Rows>) {
-                constexpr std::size_t rows_per_step = 16; // about as much work as a message
-                for (std::size_t row = 0; row < result.table->row_count; ++row) {
-                    rows.push(reader.read<T>(row));
-                    if ((row + 1) % rows_per_step == 0) {
-                        Task<> yielding = yield_if_due();
-                        co_await yielding;
-                    }
-                }
-            } else if (result.table->row_count != 0) {
-                rows.emplace(reader.read<T>(0));
-            }
-            co_return std::move(rows);
-        } catch (SqlError const& error) {
-            co_return located(error, where);
+        Rows rows;
+        SqlTask<Unit> reading = read_rows(
+            std::move(running), {&rows, &add_row<T, Rows>, detail::ListShape<Rows>}, where);
+        Result<Unit, SqlError> const outcome = co_await reading;
+        if (outcome.is_error()) {
+            co_return outcome.failure();
         }
+        co_return std::move(rows);
     }
 
     // Nothing waits after a panic, because a grain would commit its half-changed state meanwhile.

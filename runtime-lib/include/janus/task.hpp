@@ -10,6 +10,7 @@
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
 #include <janus/values/callbacks.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/unit.hpp>
 
 namespace janus {
@@ -60,19 +61,89 @@ template <class T> struct TaskPromise : TaskPromiseBase {
         alignof(T) <= block_alignment,
         "the result of a Task cannot be aligned to more than 16 bytes; return a pointer to it");
 
-    Option<T> value;
+    TaskPromise() noexcept {}
+    ~TaskPromise()
+    {
+        if (has_value) {
+            value.~T();
+        }
+    }
 
-    Task<T> get_return_object();
+    Task<T> get_return_object() noexcept { return Task<T>(static_cast<TaskPromiseBase&>(*this)); }
     // The parameter is taken by value so that a Result built from an error records the source
     // location of the `co_return`.
-    void return_value(T result) { value.emplace(std::move(result)); }
-    T take() { return std::move(*value); }
+    void return_value(T result)
+    {
+        // A coroutine returns again if it catches an exception from the destructor of a variable.
+        if (has_value) {
+            has_value = false;
+            value.~T();
+        }
+        ::new (static_cast<void*>(&value)) T(std::move(result));
+        has_value = true;
+    }
+
+    // This compiles faster than an Option.
+    union {
+        T value;
+    };
+    bool has_value = false;
 };
 
 template <> struct TaskPromise<void> : TaskPromiseBase {
-    Task<void> get_return_object();
+    Task<void> get_return_object() noexcept;
     void return_void() noexcept {}
-    void take() noexcept {}
+};
+
+// Owns the coroutine of a Task, and has all methods that do not depend on the type of the result.
+class TaskHandle {
+public:
+    TaskHandle() noexcept = default;
+    // A promise has the same place in every frame, because none is aligned to more than 16 bytes.
+    explicit TaskHandle(TaskPromiseBase& promise) noexcept : handle_(Handle::from_promise(promise))
+    {}
+    TaskHandle(TaskHandle&& other) noexcept : handle_(detail::take_and_reset(other.handle_)) {}
+    TaskHandle& operator=(TaskHandle&& other) noexcept
+    {
+        detail::swap_scalars(handle_, other.handle_);
+        return *this;
+    }
+    ~TaskHandle()
+    {
+        if (handle_) {
+            handle_.destroy();
+        }
+    }
+
+    /// Returns whether the task is complete.
+    bool await_ready() const noexcept { return !handle_ || handle_.done(); }
+    /// Starts the task on this thread. The caller suspends only if the task suspends.
+    bool await_suspend(std::coroutine_handle<> caller)
+    {
+        handle_.resume();
+        if (handle_.done()) {
+            return false;
+        }
+        handle_.promise().caller = caller;
+        return true;
+    }
+
+private:
+    template <class> friend class janus::Task;
+    template <class> friend class janus::RecursiveCall;
+    using Handle = std::coroutine_handle<TaskPromiseBase>;
+
+    // Returns the promise of a task that has ended, or rethrows the task's exception.
+    TaskPromiseBase& finished_promise() const
+    {
+        TaskPromiseBase& promise = handle_.promise();
+        if (promise.failure) {
+            std::rethrow_exception(std::exchange(promise.failure, nullptr));
+        }
+        return promise;
+    }
+
+    Handle handle_;
 };
 
 template <class T, class Other> Task<T> without_value(Task<Other> task);
@@ -81,7 +152,7 @@ template <class T, class Other> Task<T> without_value(Task<Other> task);
 // cannot fail be used where one that returns a Result is expected.
 template <class T, class Other>
 concept WidensResult =
-    !Nothing<T> && !Nothing<Other> && !std::is_same_v<T, Other> && std::is_convertible_v<Other, T>;
+    !Nothing<T> && !Nothing<Other> && !std::is_same_v<T, Other> && detail::Converts<Other, T>;
 
 template <class T, class Other> Task<T> converted(Task<Other> task);
 
@@ -91,8 +162,8 @@ template <class T, class Other> Task<T> converted(Task<Other> task);
 ///
 /// The call starts when the task is awaited, and runs in the turns of the awaiting actor. If it
 /// ends with an exception, awaiting the task rethrows the exception. A task belongs to one actor,
-/// and no other thread may touch it.
-template <class T> class [[nodiscard]] Task {
+/// and no other thread may touch it. It can be moved, and assigning to it swaps the two calls.
+template <class T> class [[nodiscard]] Task : public detail::TaskHandle {
 public:
     /// The promise type that C++ coroutines require.
     using promise_type = detail::TaskPromise<T>;
@@ -114,33 +185,7 @@ public:
         requires(detail::WidensResult<T, Other>)
     Task(Task<Other> task) : Task(detail::converted<T>(std::move(task)))
     {}
-    /// Takes over the other task's coroutine.
-    Task(Task&& other) noexcept : handle_(std::exchange(other.handle_, {})) {}
-    /// Swaps coroutines with the other task.
-    Task& operator=(Task&& other) noexcept
-    {
-        std::swap(handle_, other.handle_);
-        return *this;
-    }
-    ~Task()
-    {
-        if (handle_) {
-            handle_.destroy();
-        }
-    }
 
-    /// Returns whether the task is complete.
-    bool await_ready() const noexcept { return !handle_ || handle_.done(); }
-    /// Starts the task on this thread. The caller suspends only if the task suspends.
-    bool await_suspend(std::coroutine_handle<> caller)
-    {
-        handle_.resume();
-        if (handle_.done()) {
-            return false;
-        }
-        handle_.promise().caller = caller;
-        return true;
-    }
     /// Returns the result, or rethrows the task's exception. Destroys the call's parameters.
     T await_resume()
     {
@@ -149,32 +194,24 @@ public:
                 return;
             }
         }
-        Task const finished(std::move(*this));
-        promise_type& promise = finished.handle_.promise();
-        if (promise.failure) {
-            std::rethrow_exception(std::exchange(promise.failure, nullptr));
+        TaskHandle const finished(static_cast<TaskHandle&&>(*this));
+        if constexpr (std::is_void_v<T>) {
+            finished.finished_promise();
+        } else {
+            return std::move(static_cast<promise_type&>(finished.finished_promise()).value);
         }
-        return promise.take();
     }
 
 private:
     friend promise_type;
-    friend RecursiveCall<T>;
-    explicit Task(std::coroutine_handle<promise_type> handle) : handle_(handle) {}
-
-    std::coroutine_handle<promise_type> handle_;
+    explicit Task(detail::TaskPromiseBase& promise) noexcept : TaskHandle(promise) {}
 };
 
 namespace detail {
 
-template <class T> Task<T> TaskPromise<T>::get_return_object()
+inline Task<void> TaskPromise<void>::get_return_object() noexcept
 {
-    return Task<T>(std::coroutine_handle<TaskPromise>::from_promise(*this));
-}
-
-inline Task<void> TaskPromise<void>::get_return_object()
-{
-    return Task<void>(std::coroutine_handle<TaskPromise>::from_promise(*this));
+    return Task<void>(static_cast<TaskPromiseBase&>(*this));
 }
 
 template <class T, class Other> Task<T> without_value(Task<Other> task)

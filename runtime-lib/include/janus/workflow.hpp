@@ -2,9 +2,9 @@
 // A workflow is a grain whose hook `on_run` has been turned into a state machine. The generated
 // member `janus_resume` runs one segment: it takes the outcome of the step at which the workflow
 // is, and continues until it enters the next step or ends. The static member `janus_steps` is its
-// `WorkflowTable`, and the member `frame` has its variables. `janus_workflow` ties the stored
-// fields for the status, the step, the error, the input and the output, and `actor_traits` names
-// the protocol as `workflow`. See docs/internals/workflow-runtime.md.
+// `WorkflowTable`, and the member `frame` has its variables. `janus_workflow` returns the
+// `WorkflowMembers`, and `actor_traits` names the protocol as `workflow`.
+// See docs/internals/workflow-runtime.md.
 //
 // These functions are used by generated code. They act on the running grain, and never wait.
 
@@ -45,7 +45,10 @@ template <class In> void workflow_start(In input)
 {
     auto& field = *static_cast<Option<In>*>(detail::workflow_input_field(detail::wire_type<In>));
     if (field.is_none()) {
-        detail::start_workflow(&input, [&field, input] { field.emplace(input); });
+        detail::start_workflow(
+            detail::make_untyped<In>(std::move(input)), &field, [](void* to, void const* from) {
+                static_cast<Option<In>*>(to)->emplace(*static_cast<In const*>(from));
+            });
         return;
     }
     if constexpr (requires { bool{input == input}; }) {
@@ -86,7 +89,7 @@ template <class F>
 void workflow_run(std::string_view name, F effect, std::int64_t attempts = 10,
                   Duration timeout = minutes(1))
 {
-    detail::enter_effect(name, std::make_unique<detail::StepEffectOf<F>>(std::move(effect)),
+    detail::enter_effect(name, detail::own_effect(new detail::StepEffectOf<F>(std::move(effect))),
                          attempts, timeout);
 }
 /// Enters `step.ask`. `grain` is a `GrainRef` or an `ActorRef`, and `message` is as for `ask`.

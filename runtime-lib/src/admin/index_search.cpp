@@ -6,6 +6,7 @@
 
 #include "admin/grain_json.hpp"
 #include "admin/grain_listing.hpp"
+#include "parts/queries/column_fields.hpp"
 #include "schema/state_json.hpp"
 #include "task/completion.hpp"
 

@@ -3,8 +3,7 @@
 // No secret can be in its results, because a secret cannot be a column. Only the handlers of the
 // admin port use it.
 
-#include <janus/query.hpp>
-
+#include "activation/rows/query_rows.hpp"
 #include "admin/api_parameters.hpp"
 #include "admin/cursor_table.hpp"
 #include "admin/observed_node.hpp"

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include "api/api_bugs.hpp"
+#include "api/conversion/api_json.hpp"
 #include "api/front_end.hpp"
 #include "message/runtime.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
@@ -263,8 +265,8 @@ void Audience::set_latest(ApiValue value, Deltas& deltas)
     ApiCase const& api_case = *feed_.target.api_case;
     std::string delta;
     try {
-        if (latest_ != nullptr &&
-            !api_case.reply->write_delta(delta, latest_->content.get(), value.get())) {
+        if (latest_ != nullptr && !write_api_delta(delta, latest_->content.get(), value.get(),
+                                                   api_case.reply->wire, max_api_bytes)) {
             return;
         }
     } catch (...) {
@@ -280,7 +282,8 @@ void Audience::set_latest(ApiValue value, Deltas& deltas)
     if (latest_ != nullptr) {
         deltas.emplace_back(std::move(latest_), std::move(delta));
     }
-    std::size_t const size = api_case.reply->memory(value.get());
+    WireType const& type = api_case.reply->wire;
+    std::size_t const size = type.size + footprint_of(value.get(), type);
     latest_ = Base(new Value{std::move(value), {feeds_, feed_, metrics_, size}});
 }
 
@@ -294,10 +297,11 @@ std::string const& Audience::delta_from(Base const& base, Deltas& deltas) const
     ApiValueType const& type = *feed_.target.api_case->reply;
     std::string delta;
     if (base == nullptr) {
-        type.write(delta, latest_->content.get());
+        write_api(delta, latest_->content.get(), type.wire);
         make_replacement(delta, 0);
     } else if (base != latest_) {
-        type.write_delta(delta, base->content.get(), latest_->content.get());
+        write_api_delta(delta, base->content.get(), latest_->content.get(), type.wire,
+                        max_api_bytes);
     }
     return deltas.emplace_back(base, std::move(delta)).second;
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/api_thresholds.hpp"
+#include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 
 namespace janus::detail {

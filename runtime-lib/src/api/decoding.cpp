@@ -7,6 +7,8 @@
 
 #include <janus/encoding.hpp>
 
+#include "api/arguments.hpp"
+#include "api/conversion/api_json.hpp"
 #include "delivery/stored_message.hpp"
 #include "values/utf8.hpp"
 
@@ -225,8 +227,9 @@ void decode_arguments(ApiTarget& target, JsonValue const& arguments, std::size_t
 {
     decode_part("the arguments", [&] {
         RequestRules rules(text_bytes);
-        OwnedEnvelope const envelope(target.api_case->decode({.value = arguments, .api = &rules}));
-        target.has_caller = target.api_case->set_caller(envelope->payload(), {});
+        OwnedEnvelope const envelope =
+            read_api_arguments(*target.api_case, {.value = arguments, .api = &rules});
+        target.has_caller = set_caller(*envelope, {});
         target.message = store_message(*envelope, SIZE_MAX);
         if (target.message.bytes.view().size() > max_stored_message_bytes) {
             throw ValueTooLarge{};

@@ -5,6 +5,7 @@
 #include <janus/keyed_ask.hpp>
 
 #include "activation/grain_host.hpp"
+#include "api/conversion/api_json.hpp"
 #include "message/runtime.hpp"
 #include "store/store_outage.hpp"
 
@@ -196,7 +197,7 @@ std::string json_of(ApiValue const& value, ApiCase const& api_case)
     bool const is_view = api_case.read != nullptr;
     std::string text;
     try {
-        api_case.reply->write(text, value.get());
+        write_api(text, value.get(), api_case.reply->wire);
     } catch (UnsafeNumber const&) {
         throw ApiFailure::unsafe_number(!is_view);
     } catch (Panic const&) {

@@ -10,6 +10,7 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
+#include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
 #include "message/countdown.hpp"

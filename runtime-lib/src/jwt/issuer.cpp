@@ -100,6 +100,7 @@ String token_payload(TokenIssuer const& issuer, String const& subject, String co
 } // namespace detail
 
 constinit ErrorCodec const type_info<JwtError>::codec = error_codec<JwtError>();
+template Error detail::declared_error(JwtError const&);
 
 String JwtError::message() const
 {
@@ -143,6 +144,11 @@ std::shared_ptr<detail::TokenIssuer const> const& JwtIssuer::issuer() const
         panic("", "this jwt.Issuer is empty; create it with jwt.issuer or jwt.remote_issuer", {});
     }
     return issuer_;
+}
+
+String JwtIssuer::sign(String const& subject) const
+{
+    return sign_json(subject, "{}");
 }
 
 String JwtIssuer::sign_json(String const& subject, String const& claims) const

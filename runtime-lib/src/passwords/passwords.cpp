@@ -94,6 +94,7 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
 } // namespace detail
 
 constinit ErrorCodec const type_info<PasswordError>::codec = error_codec<PasswordError>();
+template Error detail::declared_error(PasswordError const&);
 
 String PasswordError::message() const
 {

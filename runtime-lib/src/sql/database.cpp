@@ -174,6 +174,12 @@ SqlTask<std::int64_t> SqlDatabase::execute(SqlText text, List<SqlValue> paramete
     return count_changes(run(*this, {std::move(text.code), std::move(parameters)}), text.where);
 }
 
+bool SqlStatement::operator==(SqlStatement const& other) const
+{
+    return code == other.code && values == other.values &&
+           transaction_number == other.transaction_number;
+}
+
 SqlTask<std::int64_t> SqlDatabase::count_changes(Task<SqlRows> running, std::source_location where)
 {
     try {
@@ -235,10 +241,26 @@ SqlDatabase::RollbackGuard::~RollbackGuard()
     inner.transaction_->abandon();
 }
 
-Task<> SqlDatabase::yield_if_due()
+SqlTask<Unit> SqlDatabase::read_rows(Task<SqlRows> running, RowSink sink,
+                                     std::source_location where)
 {
-    auto yielding = detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::work);
-    co_await yielding;
+    constexpr std::size_t rows_per_step = 16; // about as much work as a message
+    try {
+        SqlRows const result = co_await running;
+        detail::SqlRowReader reader(*result.table);
+        for (std::size_t row = 0; row < result.table->row_count && (sink.takes_all || row == 0);
+             ++row) {
+            sink.add(sink.rows, reader, row);
+            if ((row + 1) % rows_per_step == 0) {
+                auto yielding =
+                    detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::work);
+                co_await yielding;
+            }
+        }
+        co_return Unit{};
+    } catch (SqlError const& error) {
+        co_return located(error, where);
+    }
 }
 
 Failure<SqlError> SqlDatabase::located(SqlError error, std::source_location where)

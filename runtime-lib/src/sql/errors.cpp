@@ -5,6 +5,7 @@
 namespace janus {
 
 constinit ErrorCodec const type_info<SqlError>::codec = error_codec<SqlError>();
+template Error detail::declared_error(SqlError const&);
 
 String SqlError::message() const
 {

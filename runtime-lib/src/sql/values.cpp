@@ -250,6 +250,65 @@ SqlValue SqlValueTable::at(std::size_t row, std::size_t column) const
 }
 
 // PostgreSQL turns unquoted names into lower case, so the case counts only if a name fits exactly.
+namespace {
+
+/// Calls `visit(name, value, type)` for each part of a row.
+template <class Visit> void visit_sql_parts(void* row, SqlRowType const& row_type, Visit visit)
+{
+    struct Walk final : SqlPartVisitor {
+        explicit Walk(Visit& its_visit) : visit(its_visit) {}
+
+        void part(std::string_view name, void* value, SqlPartType const& type) override
+        {
+            visit(name, value, type);
+        }
+
+        Visit& visit;
+    } walk(visit);
+    row_type.show(row, walk);
+}
+
+} // namespace
+
+bool has_formatted_part(void* row, SqlRowType const& type)
+{
+    bool has_any = false;
+    visit_sql_parts(row, type, [&](std::string_view, void*, SqlPartType const& part) {
+        has_any =
+            has_any || part.shape.element == SqlShape::time || part.shape.element == SqlShape::real;
+    });
+    return has_any;
+}
+
+void SqlRowReader::read_into(void* made, SqlRowType const& type, std::size_t row)
+{
+    if (columns_.empty()) {
+        find_columns(made, type);
+    }
+    std::size_t position = 0;
+    visit_sql_parts(made, type, [&](std::string_view, void* value, SqlPartType const& part) {
+        std::size_t const column = columns_[position++];
+        if (column != absent && !part.read(table_.read(row, column, part.shape), value)) {
+            refuse_value(row, column, part.shape, part.name(value));
+        }
+    });
+}
+
+void SqlRowReader::find_columns(void* made, SqlRowType const& type)
+{
+    columns_.reserve(table_.column_count);
+    visit_sql_parts(made, type, [&](std::string_view name, void*, SqlPartType const&) {
+        if (type.is_struct) {
+            add_field(type.name, name, std::ranges::count(type.defaults, name) != 0);
+        } else {
+            columns_.push_back(columns_.size());
+        }
+    });
+    if (!type.is_struct) {
+        require_all_columns();
+    }
+}
+
 void SqlRowReader::add_field(std::string_view type, std::string_view name, bool has_default)
 {
     std::size_t found = absent;

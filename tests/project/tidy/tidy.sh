@@ -225,7 +225,7 @@ roles: placement rebalancing group session client store net
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport net http peer membership rebalancing group client node roles otlp
 remote: values message actor wire supervision peer node roles
-program: values seams observe scheduler message actor task node'
+program: values seams observe scheduler message actor task wire node'
 
 # Assigns a layer to each public header that is not in a layer's folder below `detail`.
 public_headers='

@@ -226,7 +226,9 @@ TEST_CASE("keys inside keys cannot make a small request large", "[api]")
         value = outer;
     }
     std::string text;
-    CHECK_THROWS_AS(janus::detail::write_api(text, value, 1'000), janus::detail::ValueTooLarge);
+    auto const& type = janus::detail::wire_type<NestedKeys>;
+    CHECK_THROWS_AS(janus::detail::write_api(text, &value, type, 1'000),
+                    janus::detail::ValueTooLarge);
 }
 
 } // namespace api_test

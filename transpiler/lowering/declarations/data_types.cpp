@@ -57,7 +57,6 @@ public:
         made.kind = cpp::DataKind::structure;
         made.has_custom_equality = has_custom_equality(declared.methods);
         made.is_plain = std::ranges::all_of(declared.fields, ownership::may_be_plain, &Field::type);
-        made.is_row = declared.is_row;
         made.is_frame = is_workflow_frame(declared);
         if (declared.current) {
             made.settings = settings(declared);

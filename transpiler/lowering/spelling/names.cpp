@@ -115,7 +115,6 @@ constexpr auto owned_names = std::to_array<std::string_view>({
     "janus",
     "janus_columns",
     "janus_equal",
-    "janus_fields",
     "janus_hash",
     "janus_records",
     "janus_recursive",

@@ -164,7 +164,7 @@ public:
     /// Returns the value of `key` for changing it in place. An absent key is added with `V()`.
     V& slot(K const& key)
     {
-        return std::get<1>(*table_.own().insert(key, [&] { return value_type(key, V()); }).first);
+        return std::get<1>(*table_.own().insert(key, [&] { return value_type(key, V()); }).entry);
     }
     /// Returns the value of `key`. An absent key is added with `value` first.
     V get_or_insert(K key, V value)

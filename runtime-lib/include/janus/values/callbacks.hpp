@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <janus/values/forward.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/unit.hpp>
 
 // g++ gives a false warning for a coroutine in a header whose frame holds a lambda.
@@ -47,19 +48,18 @@ template <class T> struct TaskValueOf<Task<T>> {
 template <class R> using TaskValue = typename TaskValueOf<R>::type;
 
 template <class F, class... Arguments>
-concept Waits = is_task<std::invoke_result_t<F&, Arguments...>>;
+concept Waits = is_task<CallResult<F&, Arguments...>>;
 
 // The final value of a call. It is a Unit if the function returns nothing.
 template <class F, class... Arguments>
-using Returned = UnitIfVoid<std::remove_cvref_t<TaskValue<std::invoke_result_t<F&, Arguments...>>>>;
+using Returned = UnitIfVoid<std::remove_cvref_t<TaskValue<CallResult<F&, Arguments...>>>>;
 
 // Returns `next(value)`, or a task that does so when the value has arrived.
 template <class T, class Next> auto then(T value, Next next)
 {
     return next(std::move(value));
 }
-template <class T, class Next>
-Task<std::invoke_result_t<Next&, UnitIfVoid<T>>> then(Task<T> task, Next next)
+template <class T, class Next> Task<CallResult<Next&, UnitIfVoid<T>>> then(Task<T> task, Next next)
 {
     Task<UnitIfVoid<T>> pending = std::move(task);
     UnitIfVoid<T> value = co_await pending;
@@ -68,8 +68,8 @@ Task<std::invoke_result_t<Next&, UnitIfVoid<T>>> then(Task<T> task, Next next)
 
 // The coroutine's frame keeps the function and its arguments alive while the function waits.
 template <class F, class Next, class... Arguments>
-Task<std::invoke_result_t<Next&, Returned<F, Arguments const&...>>> call_waiting(
-    F function, Next next, Arguments... arguments)
+Task<CallResult<Next&, Returned<F, Arguments const&...>>> call_waiting(F function, Next next,
+                                                                       Arguments... arguments)
 {
     using Value = Returned<F, Arguments const&...>;
     Task<Value> pending = function(std::as_const(arguments)...);

@@ -11,13 +11,30 @@
 
 namespace janus {
 
+template <class T> std::size_t footprint(T const& value);
+
+namespace detail {
+
+// An archive that adds up the footprints of fields.
+struct FootprintSum {
+    template <class T> FootprintSum& operator&(boost::serialization::nvp<T> const& field)
+    {
+        bytes += janus::footprint(field.value());
+        return *this;
+    }
+
+    std::size_t bytes = 0;
+};
+
+} // namespace detail
+
 /// Returns an estimate of the heap bytes that a value holds. A message counts against its mailbox's
 /// limit with this number plus its `sizeof`. Only the first 32 elements of a collection are
 /// sampled, so that a send takes constant time. Any thread may call it.
 template <class T> std::size_t footprint(T const& value)
 {
     using namespace detail;
-    if constexpr (std::is_trivially_copyable_v<T>) {
+    if constexpr (__is_trivially_copyable(T)) {
         return 0;
     } else if constexpr (std::is_same_v<T, String>) {
         return value.out_of_line();
@@ -33,7 +50,7 @@ template <class T> std::size_t footprint(T const& value)
         using Element = typename T::value_type;
         auto const length = static_cast<std::size_t>(value.len());
         std::size_t bytes = length * sizeof(Element);
-        if constexpr (!std::is_trivially_copyable_v<Element>) {
+        if constexpr (!__is_trivially_copyable(Element)) {
             constexpr std::size_t sample = 32;
             std::size_t seen = 0;
             std::size_t beyond = 0;
@@ -66,11 +83,9 @@ template <class T> std::size_t footprint(T const& value)
                 return 0;
             }
         }
-        std::size_t bytes = 0;
-        auto add = [&bytes](std::string_view, auto const& field) { bytes += footprint(field); };
-        FieldVisitor visitor(add);
-        const_cast<T&>(value).serialize(visitor, 0u);
-        return bytes;
+        FootprintSum sum;
+        const_cast<T&>(value).serialize(sum, 0u);
+        return sum.bytes;
     } else {
         return 0;
     }

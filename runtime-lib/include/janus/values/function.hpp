@@ -19,7 +19,7 @@ namespace detail {
 // void.
 template <class F, class R, class... Arguments>
 concept InvocableAs =
-    std::is_invocable_r_v<R, F, Arguments...> ||
+    Converts<CallResult<F, Arguments...>, R> || std::is_invocable_r_v<R, F, Arguments...> ||
     (std::is_same_v<R, Unit> && std::is_void_v<std::invoke_result_t<F, Arguments...>>);
 
 } // namespace detail
@@ -62,7 +62,7 @@ private:
         R call(Arguments... arguments) override
         {
             if constexpr (std::is_void_v<R>) {
-                std::invoke(closure, std::forward<Arguments>(arguments)...);
+                (void)detail::value_of(closure, std::forward<Arguments>(arguments)...);
             } else {
                 return detail::value_of(closure, std::forward<Arguments>(arguments)...);
             }

@@ -15,6 +15,7 @@
 #include <janus/option.hpp>
 #include <janus/values/hash.hpp>
 #include <janus/values/journal.hpp>
+#include <janus/values/slot_array.hpp>
 #include <janus/values/table_keys.hpp>
 #include <janus/values/value_memory.hpp>
 
@@ -37,7 +38,7 @@ public:
         Option<Entry> entry;
     };
 
-    using Slots = std::vector<Slot, ValueAllocator<Slot>>;
+    using Slots = SlotArray<Slot>;
 
     std::size_t size() const { return size_; }
     Slots const& slots() const { return slots_; }
@@ -60,8 +61,8 @@ public:
         return &*slots_[at].entry;
     }
 
-    // Returns the entry with that key, and whether it was just created by `make()`.
-    template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
+    // Returns the entry with that key, which `make()` creates if there is none.
+    template <class Key, class Make> Inserted<Entry> insert(Key const& key, Make make)
     {
         std::uint32_t hash = hash_key(key);
         if (std::size_t const at = position(key, hash); at != missing) {
@@ -142,11 +143,11 @@ private:
         if ((slots_.size() + 1) * 2 > index_.size()) {
             rebuild();
         }
-        slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
+        Slot& added = slots_.push_back(Slot{hash, next_number_, Option<Entry>(make())});
         journal_.note(next_number_++);
         ++size_;
         place(hash, slots_.size() - 1);
-        return *slots_.back().entry;
+        return *added.entry;
     }
     void place(std::uint32_t hash, std::size_t slot)
     {
@@ -182,7 +183,7 @@ private:
                     ++out;
                 }
             }
-            slots_.erase(slots_.begin() + static_cast<std::ptrdiff_t>(out), slots_.end());
+            slots_.truncate(out);
             leading_holes_ = 0;
         }
         mask_ = static_cast<std::uint32_t>(index_size - 1);
@@ -252,8 +253,8 @@ template <class Table> auto table_begin(Table const* table)
 {
     using Slot = typename Table::Slot;
     using Entry = typename decltype(Slot::entry)::value_type;
-    return table ? TableIterator<Entry, Slot>(table->slots().data() + table->leading_holes(),
-                                              table->slots().data() + table->slots().size())
+    return table ? TableIterator<Entry, Slot>(table->slots().begin() + table->leading_holes(),
+                                              table->slots().end())
                  : TableIterator<Entry, Slot>();
 }
 template <class Table> auto table_end(Table const* table)
@@ -263,7 +264,7 @@ template <class Table> auto table_end(Table const* table)
     if (!table) {
         return TableIterator<Entry, Slot>();
     }
-    Slot const* const end = table->slots().data() + table->slots().size();
+    Slot const* const end = table->slots().end();
     return TableIterator<Entry, Slot>(end, end);
 }
 

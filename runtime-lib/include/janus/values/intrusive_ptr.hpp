@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <janus/values/deep_drop.hpp>
+#include <janus/values/light_utilities.hpp>
 
 namespace janus::detail {
 
@@ -38,10 +39,10 @@ public:
         }
     }
     IntrusivePtr(IntrusivePtr const& other) noexcept : IntrusivePtr(other.object_) {}
-    IntrusivePtr(IntrusivePtr&& other) noexcept : object_(std::exchange(other.object_, nullptr)) {}
+    IntrusivePtr(IntrusivePtr&& other) noexcept : object_(detail::take_and_reset(other.object_)) {}
     IntrusivePtr& operator=(IntrusivePtr other) noexcept
     {
-        std::swap(object_, other.object_);
+        detail::swap_scalars(object_, other.object_);
         return *this;
     }
     ~IntrusivePtr()

@@ -14,6 +14,7 @@
 #include <janus/values/hash_table.hpp>
 #include <janus/values/journal.hpp>
 #include <janus/values/order.hpp>
+#include <janus/values/table_keys.hpp>
 #include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
@@ -123,7 +124,7 @@ public:
         auto const at = nodes_.find(key);
         return at == nodes_.end() ? nullptr : &note(*at);
     }
-    template <class Key, class Make> std::pair<Entry*, bool> insert(Key const& key, Make make)
+    template <class Key, class Make> Inserted<Entry> insert(Key const& key, Make make)
     {
         auto const at = nodes_.lower_bound(key);
         if (at != nodes_.end() && !ByKey{}(key, *at)) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <janus/values/deep_drop.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
@@ -22,10 +23,10 @@ public:
             held_->count.fetch_add(1, std::memory_order_relaxed);
         }
     }
-    Shared(Shared&& other) noexcept : held_(std::exchange(other.held_, nullptr)) {}
+    Shared(Shared&& other) noexcept : held_(detail::take_and_reset(other.held_)) {}
     Shared& operator=(Shared other) noexcept
     {
-        std::swap(held_, other.held_);
+        detail::swap_scalars(held_, other.held_);
         return *this;
     }
     ~Shared()
@@ -65,7 +66,7 @@ private:
     {
         Shared made;
         made.held_ = held_ ? new Held{.content = held_->content} : new Held{};
-        std::swap(held_, made.held_);
+        detail::swap_scalars(held_, made.held_);
     }
 
     // Values nested more than `max_depth` deep are destroyed iteratively, which bounds the stack.

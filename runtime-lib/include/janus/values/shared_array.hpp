@@ -20,6 +20,7 @@
 
 #include <janus/values/deep_drop.hpp>
 #include <janus/values/journal.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
@@ -89,6 +90,82 @@ struct ArrayHeader {
     }
     // Returns the journal: moved out if the array is unshared, and otherwise copied.
     Journal take_journal();
+
+    // The following functions are here and not in SharedArray, so that an unoptimised build has
+    // them once and not for each type of element.
+
+    static ArrayHeader* allocate(std::size_t bytes, std::size_t alignment)
+    {
+        bool const is_over_aligned = alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__;
+        void* const untracked = is_over_aligned ? nullptr : allocate_untracked(bytes);
+        char* const memory =
+            static_cast<char*>(untracked ? untracked : allocate_tracked(bytes, alignment));
+        auto* const header = ::new (memory) ArrayHeader;
+        header->is_tracked = untracked == nullptr;
+        header->limit = memory + bytes;
+        return header;
+    }
+    static void deallocate(ArrayHeader* header) noexcept
+    {
+        delete header->viewing;
+        bool const was_tracked = header->is_tracked;
+        header->~ArrayHeader();
+        if (was_tracked) [[unlikely]] {
+            free_tracked(header);
+        } else {
+            ::operator delete(header);
+        }
+    }
+    [[noreturn]] static void refuse_length() { throw std::length_error("list too long"); }
+    // Returns the capacity to which an array grows.
+    static std::size_t grown(std::size_t capacity, std::size_t min_capacity) noexcept
+    {
+        std::size_t const wanted = min_capacity > capacity * 2 ? min_capacity : capacity * 2;
+        return wanted < 4 ? 4 : wanted;
+    }
+
+    // These accept null. The second returns whether only views share the storage with one array.
+    static bool is_viewed(ArrayHeader const* header) noexcept
+    {
+        return header && header->views.load(std::memory_order_relaxed) != 0;
+    }
+    static bool only_viewed(ArrayHeader const* header) noexcept
+    {
+        return header && header->count.load(std::memory_order_acquire) -
+                                 header->views.load(std::memory_order_relaxed) ==
+                             1;
+    }
+    bool is_unshared() const noexcept { return count.load(std::memory_order_acquire) == 1; }
+    // Drops the reference of an array with `size` elements. If that was the last reference, returns
+    // true and sets `size` to the number of elements to destroy.
+    bool leave(std::size_t& size) noexcept
+    {
+        if (is_viewed(this)) [[unlikely]] {
+            viewing->leave(size);
+        }
+        if (!release()) {
+            return false;
+        }
+        std::size_t const all = constructed.load(std::memory_order_relaxed);
+        size = all != 0 ? all : size;
+        return true;
+    }
+    // Tells the views that their array moves to `successor`.
+    void note_move(ArrayHeader& successor, bool appends)
+    {
+        viewing->successor = appends ? successor.add_view() : nullptr;
+        viewing->fate = appends ? Viewing::Fate::grown : Viewing::Fate::rearranged;
+    }
+    // Counts one more view of this storage, and returns `this`.
+    ArrayHeader* add_view()
+    {
+        if (viewing == nullptr) {
+            viewing = new Viewing;
+        }
+        count.fetch_add(1, std::memory_order_relaxed);
+        views.fetch_add(1, std::memory_order_relaxed);
+        return this;
+    }
     // Attaches a journal. The array must be unshared.
     void set_journal(Journal given) noexcept;
 };
@@ -101,7 +178,7 @@ public:
     SharedArray(SharedArray const& other)
         : data_(other.data_), size_(other.size_), header_(other.header_)
     {
-        if (is_viewed()) [[unlikely]] {
+        if (Header::is_viewed(header_)) [[unlikely]] {
             // A copy does not see what is written through a view.
             header_ = copy_of(data_, size_);
             data_ = start_of(header_);
@@ -110,8 +187,8 @@ public:
         }
     }
     SharedArray(SharedArray&& other) noexcept
-        : data_(std::exchange(other.data_, nullptr)), size_(std::exchange(other.size_, 0)),
-          header_(std::exchange(other.header_, nullptr))
+        : data_(detail::take_and_reset(other.data_)), size_(detail::take_and_reset(other.size_)),
+          header_(detail::take_and_reset(other.header_))
     {}
     SharedArray& operator=(SharedArray other) noexcept
     {
@@ -132,10 +209,7 @@ public:
         return header_ ? static_cast<std::size_t>(static_cast<T*>(header_->limit) - data_) : 0;
     }
 
-    bool is_viewed() const noexcept
-    {
-        return header_ && header_->views.load(std::memory_order_relaxed) != 0;
-    }
+    bool is_viewed() const noexcept { return ArrayHeader::is_viewed(header_); }
     bool is_own() const noexcept { return !must_move(0); }
 
     // Unshares the array and ensures the capacity. Any element may be changed afterwards.
@@ -156,27 +230,22 @@ public:
     // Prepares a write to an existing element. Views stay attached and see the write.
     void own_element(std::size_t at)
     {
-        if (header_->count.load(std::memory_order_acquire) != 1 && !only_viewed()) [[unlikely]] {
+        if (!header_->is_unshared() && !Header::only_viewed(header_)) [[unlikely]] {
             own_and_note(at, size_);
         }
     }
     // Records that the first element was removed. Call it after `own_for(0, …)`.
     void shift() noexcept { header_->journal.shift(1); }
     // Returns whether no other array shares the elements. Views do not count.
-    bool only_viewed() const noexcept
-    {
-        return header_ && header_->count.load(std::memory_order_acquire) -
-                                  header_->views.load(std::memory_order_relaxed) ==
-                              1;
-    }
+    bool only_viewed() const noexcept { return ArrayHeader::only_viewed(header_); }
 
     // The new element is built before any reallocation, because `arguments` may refer to an
     // element.
     template <class... Arguments> T& append(Arguments&&... arguments)
     {
-        if (header_ && data_ + size_ != header_->limit &&
-            header_->count.load(std::memory_order_acquire) == 1) [[likely]] {
-            T* const made = std::construct_at(data_ + size_, std::forward<Arguments>(arguments)...);
+        if (header_ && data_ + size_ != header_->limit && header_->is_unshared()) [[likely]] {
+            T* const made =
+                ::new (static_cast<void*>(data_ + size_)) T(std::forward<Arguments>(arguments)...);
             ++size_;
             return *made;
         }
@@ -193,7 +262,7 @@ public:
     void drop(std::size_t count) noexcept
     {
         size_ -= count;
-        std::destroy_n(data_ + size_, count);
+        detail::destroy_elements(data_ + size_, count);
     }
     // Removes the first `count` elements without moving the others. The array must be unshared.
     void drop_front(std::size_t count)
@@ -214,7 +283,7 @@ public:
         }
         T* const start = start_of(header_);
         if (count * 2 < static_cast<std::size_t>(static_cast<T*>(header_->limit) - start) ||
-            is_viewed() || header_->journal.is_open()) {
+            Header::is_viewed(header_) || header_->journal.is_open()) {
             return SharedArray(copy_of(data_ + first, count), count);
         }
         if (first + count < size_) {
@@ -232,9 +301,9 @@ public:
     }
     void swap(SharedArray& other) noexcept
     {
-        std::swap(data_, other.data_);
-        std::swap(size_, other.size_);
-        std::swap(header_, other.header_);
+        detail::swap_scalars(data_, other.data_);
+        detail::swap_scalars(size_, other.size_);
+        detail::swap_scalars(header_, other.header_);
     }
 
 private:
@@ -246,7 +315,6 @@ private:
     static constexpr std::size_t alignment = alignof(T) > alignof(std::max_align_t)
                                                  ? alignof(T)
                                                  : alignof(std::max_align_t);
-    static constexpr bool is_over_aligned = alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__;
     static constexpr std::size_t offset = (sizeof(Header) + alignment - 1) / alignment * alignment;
 
     SharedArray(Header* header, std::size_t size) noexcept
@@ -260,27 +328,21 @@ private:
     [[gnu::noinline]] T& append_slowly(T element)
     {
         own_for(size_, size_ + 1);
-        T* const made = std::construct_at(data_ + size_, std::move(element));
+        T* const made = ::new (static_cast<void*>(data_ + size_)) T(std::move(element));
         ++size_;
         return *made;
     }
     // This is not inlined, so that compilers inline the destructor, and omit it after a move.
     [[gnu::noinline]] static void release(Header* header, T* end) noexcept
     {
-        auto const size = static_cast<std::size_t>(end - start_of(header));
-        if (header->views.load(std::memory_order_relaxed) != 0) [[unlikely]] {
-            header->viewing->leave(size);
-        }
-        if (header->release()) {
-            std::size_t const constructed = header->constructed.load(std::memory_order_relaxed);
-            destroy(header, constructed != 0 ? constructed : size);
+        auto size = static_cast<std::size_t>(end - start_of(header));
+        if (header->leave(size)) {
+            destroy(header, size);
         }
     }
     bool must_move(std::size_t min_capacity) const noexcept
     {
-        return !header_ ? min_capacity != 0
-                        : min_capacity > capacity() ||
-                              header_->count.load(std::memory_order_acquire) != 1;
+        return !header_ ? min_capacity != 0 : min_capacity > capacity() || !header_->is_unshared();
     }
     // Unshares or grows the storage, and returns the journal that it had.
     Journal make_own(std::size_t min_capacity, bool appends = false)
@@ -288,9 +350,10 @@ private:
         Journal journal =
             header_ && header_->journal.is_open() ? header_->take_journal() : Journal();
         // Appending does not disturb the elements that views see.
-        if (must_move(min_capacity) && !(appends && min_capacity <= capacity() && only_viewed())) {
+        if (must_move(min_capacity) &&
+            !(appends && min_capacity <= capacity() && Header::only_viewed(header_))) {
             move_to(min_capacity <= capacity() ? (min_capacity < size_ ? size_ : min_capacity)
-                                               : grown(min_capacity),
+                                               : Header::grown(capacity(), min_capacity),
                     appends);
         }
         return journal;
@@ -302,60 +365,36 @@ private:
             header_->set_journal(std::move(journal));
         }
     }
-    std::size_t grown(std::size_t min_capacity) const noexcept
-    {
-        std::size_t const doubled = capacity() * 2;
-        std::size_t const wanted = min_capacity > doubled ? min_capacity : doubled;
-        return wanted < 4 ? 4 : wanted;
-    }
     static Header* allocate(std::size_t capacity)
     {
         if (capacity > (static_cast<std::size_t>(PTRDIFF_MAX) - offset) / sizeof(T)) {
-            throw std::length_error("list too long");
+            Header::refuse_length();
         }
-        std::size_t const bytes = offset + capacity * sizeof(T);
-        void* const untracked = is_over_aligned ? nullptr : allocate_untracked(bytes);
-        char* const memory =
-            static_cast<char*>(untracked ? untracked : allocate_tracked(bytes, alignment));
-        auto* const header = ::new (memory) Header;
-        header->is_tracked = untracked == nullptr;
-        header->limit = memory + bytes;
-        return header;
-    }
-    static void deallocate(Header* header) noexcept
-    {
-        delete header->viewing;
-        bool const is_tracked = header->is_tracked;
-        header->~Header();
-        if (is_tracked) [[unlikely]] {
-            free_tracked(header);
-        } else {
-            ::operator delete(header);
-        }
+        return Header::allocate(offset + capacity * sizeof(T), alignment);
     }
     [[gnu::always_inline]] static void destroy(Header* header, std::size_t size) noexcept
     {
         if constexpr (is_recursive<T>) {
             if (is_stack_low()) [[unlikely]] {
                 auto const later = [](void* storage, std::size_t count) noexcept {
-                    std::destroy_n(start_of(static_cast<Header*>(storage)), count);
-                    deallocate(static_cast<Header*>(storage));
+                    detail::destroy_elements(start_of(static_cast<Header*>(storage)), count);
+                    Header::deallocate(static_cast<Header*>(storage));
                 };
                 detail::drop_iteratively(later, header, size);
                 return;
             }
         }
-        std::destroy_n(start_of(header), size);
-        deallocate(header);
+        detail::destroy_elements(start_of(header), size);
+        Header::deallocate(header);
     }
     static Header* copy_of(T const* source, std::size_t count)
     {
         check_nesting_of<T>();
         Header* const made = allocate(count);
         try {
-            std::uninitialized_copy_n(source, count, start_of(made));
+            detail::construct_elements<T const&>(start_of(made), source, count);
         } catch (...) {
-            deallocate(made);
+            Header::deallocate(made);
             throw;
         }
         return made;
@@ -363,16 +402,14 @@ private:
     void move_to(std::size_t capacity, bool appends)
     {
         SharedArray made(allocate(capacity), 0);
-        if (header_ && header_->count.load(std::memory_order_acquire) == 1) {
-            std::uninitialized_move_n(data_, size_, made.data_);
+        if (header_ && header_->is_unshared()) {
+            detail::construct_elements<T&&>(made.data_, data_, size_);
         } else {
-            std::uninitialized_copy_n(data_, size_, made.data_);
+            detail::construct_elements<T const&>(made.data_, data_, size_);
         }
         made.size_ = size_;
-        if (is_viewed()) [[unlikely]] {
-            Viewing& viewing = *header_->viewing;
-            viewing.successor = appends ? ArrayView<T>(made).release() : nullptr;
-            viewing.fate = appends ? Viewing::Fate::grown : Viewing::Fate::rearranged;
+        if (Header::is_viewed(header_)) [[unlikely]] {
+            header_->note_move(*made.header_, appends);
         }
         swap(made);
     }
@@ -389,10 +426,9 @@ public:
     // The array must not share its elements with another array.
     explicit ArrayView(SharedArray<T> const& array) : data_(array.data_), header_(array.header_)
     {
-        if (header_ && !header_->viewing) {
-            header_->viewing = new Viewing;
+        if (header_) {
+            header_->add_view();
         }
-        enter();
     }
     ArrayView(ArrayView const& other) noexcept : data_(other.data_), header_(other.header_)
     {
@@ -401,8 +437,8 @@ public:
     ArrayView(ArrayView&& other) noexcept : data_(other.data_), header_(other.release()) {}
     ArrayView& operator=(ArrayView other) noexcept
     {
-        std::swap(data_, other.data_);
-        std::swap(header_, other.header_);
+        detail::swap_scalars(data_, other.data_);
+        detail::swap_scalars(header_, other.header_);
         return *this;
     }
     ~ArrayView() { end(header_); }
@@ -411,7 +447,7 @@ public:
     ArrayHeader* release() noexcept
     {
         data_ = nullptr;
-        return std::exchange(header_, nullptr);
+        return detail::take_and_reset(header_);
     }
     /// Ends a view that was given up with `release`. Does nothing for null.
     static void end(void* released) noexcept

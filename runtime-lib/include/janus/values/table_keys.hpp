@@ -9,6 +9,12 @@
 
 namespace janus::detail {
 
+// The result of a table's `insert`.
+template <class Entry> struct Inserted {
+    Entry* entry;
+    bool is_new;
+};
+
 template <class Key>
 [[gnu::always_inline]] inline bool is_same_key(Key const& stored, Key const& key)
 {

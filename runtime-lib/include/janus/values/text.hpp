@@ -13,6 +13,7 @@
 #include <janus/values/flags.hpp>
 #include <janus/values/index.hpp>
 #include <janus/values/integer_types.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/unit.hpp>
 #include <janus/values/value_memory.hpp>
 #include <janus/values/value_shape.hpp>
@@ -100,30 +101,52 @@ template <class T> void write_tuple(std::string& out, T const& tuple)
     out += ')';
 }
 
-// Fields named "0", "1", … are a tuple payload: `(1, 2)` instead of ` { a: 1 }`.
+// An archive that writes fields. Those named "0", "1", … are a tuple payload, which is written as
+// `(1, 2)` instead of ` { a: 1 }`.
+class TextFields {
+public:
+    explicit TextFields(std::string& out) : out_(out) {}
+
+    template <class T> TextFields& operator&(boost::serialization::nvp<T> const& field)
+    {
+        begin(field.name());
+        detail::write_text(out_, field.const_value(), true);
+        return *this;
+    }
+    template <class T> TextFields& operator&(SecretField<T> const& field)
+    {
+        begin(field.name());
+        out_ += secret_mask;
+        return *this;
+    }
+    void finish() { out_ += is_first_ ? "" : is_positional_ ? ")" : " }"; }
+
+private:
+    void begin(std::string_view name)
+    {
+        if (is_first_) {
+            is_positional_ = is_positional_field(name);
+            out_ += is_positional_ ? "(" : " { ";
+        } else {
+            out_ += ", ";
+        }
+        is_first_ = false;
+        if (!is_positional_) {
+            out_ += name;
+            out_ += ": ";
+        }
+    }
+
+    std::string& out_;
+    bool is_first_ = true;
+    bool is_positional_ = false;
+};
+
 template <class T> void write_fields(std::string& out, T const& record)
 {
-    bool first = true;
-    bool positional = false;
-    for_each_field(record, [&](std::string_view name, auto const& field, bool is_secret = false) {
-        if (first) {
-            positional = !name.empty() && name[0] >= '0' && name[0] <= '9';
-            out += positional ? "(" : " { ";
-        } else {
-            out += ", ";
-        }
-        first = false;
-        if (!positional) {
-            out += name;
-            out += ": ";
-        }
-        if (is_secret) {
-            out += secret_mask;
-        } else {
-            write_text(out, field, true);
-        }
-    });
-    out += first ? "" : positional ? ")" : " }";
+    TextFields fields(out);
+    detail::pass_fields(record, fields);
+    fields.finish();
 }
 
 template <class T> void write_sum(std::string& out, T const& sum)
@@ -194,7 +217,7 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
         write_number(out, value);
     } else if constexpr (std::is_enum_v<T>) {
         write_enum(out, value);
-    } else if constexpr (std::is_convertible_v<T const&, std::string_view>) {
+    } else if constexpr (detail::Converts<T const&, std::string_view>) {
         reserve_text(out, std::string_view(value).size());
         nested ? write_quoted(out, value) : void(out += std::string_view(value));
     } else if constexpr (std::is_same_v<T, Unit>) {
@@ -239,6 +262,16 @@ template <class T> void write_text(std::string& out, T const& value, bool nested
     }
 }
 
+// Writes a part of an interpolated string. The overload serves literals of every length.
+template <class T> void write_part(std::string& out, T const& part)
+{
+    detail::write_text(out, part, false);
+}
+inline void write_part(std::string& out, char const* literal)
+{
+    detail::write_text(out, std::string_view(literal), false);
+}
+
 // Returns the text that an Error keeps: `Other { code: 5 }`, or the result of the type's `Display`.
 template <class E> String describe_error(E const& error)
 {
@@ -274,7 +307,7 @@ template <class T> String to_text(T const& value)
 template <class... Parts> String concat(Parts const&... parts)
 {
     std::string out;
-    (detail::write_text(out, parts, false), ...);
+    (detail::write_part(out, parts), ...);
     return String(out);
 }
 

@@ -51,7 +51,7 @@ struct RenamedInJson {
 template <class T>
 concept Sum = requires(T& sum) {
     typename T::Case;
-    { sum.value.index() } -> std::convertible_to<std::size_t>;
+    static_cast<std::size_t>(sum.value.index());
 };
 
 /// A type for which `type_info` is specialized.

@@ -6,6 +6,8 @@
 #include <type_traits>
 #include <utility>
 
+#include <janus/values/light_utilities.hpp>
+
 namespace janus {
 
 /// The empty type that represents Janus's `void` where a value is needed. All units are equal.
@@ -45,11 +47,13 @@ template <class T> using UnitIfVoid = std::conditional_t<std::is_void_v<T>, Unit
 template <class F, class... Arguments>
 constexpr decltype(auto) value_of(F&& function, Arguments&&... arguments)
 {
-    if constexpr (std::is_void_v<std::invoke_result_t<F, Arguments...>>) {
-        std::invoke(std::forward<F>(function), std::forward<Arguments>(arguments)...);
+    if constexpr (!requires { typename CallResult<F, Arguments...>; }) {
+        return detail::value_of(std::mem_fn(function), std::forward<Arguments>(arguments)...);
+    } else if constexpr (std::is_void_v<CallResult<F, Arguments...>>) {
+        std::forward<F>(function)(std::forward<Arguments>(arguments)...);
         return Unit{};
     } else {
-        return std::invoke(std::forward<F>(function), std::forward<Arguments>(arguments)...);
+        return std::forward<F>(function)(std::forward<Arguments>(arguments)...);
     }
 }
 

@@ -89,17 +89,32 @@ private:
     Function& function_;
 };
 
-// Calls `function(name, field)` for each field of a record, in declaration order. A type without
-// `serialize` has none. If `function` accepts a third argument, it gets `true` for a secret field.
-// Panics with P008 if the record is recursive and the stack is nearly full.
-template <class T, class Function> void for_each_field(T const& record, Function function)
+// Passes the fields of a record to an archive that only reads them. A type without `serialize` has
+// none. Panics with P008 if the record is recursive and the stack is nearly full.
+//
+// An archive that is not a template compiles much faster than `for_each_field`, because all records
+// share its code for each type of field.
+template <class T, class Archive> void pass_fields(T const& record, Archive& archive)
 {
     check_nesting_of<T>();
     if constexpr (Record<T>) {
-        FieldVisitor<Function> visitor(function);
-        // `serialize` is not const because it also loads, but this visitor only reads.
-        const_cast<T&>(record).serialize(visitor, 0u);
+        // `serialize` is not const because it also loads.
+        const_cast<T&>(record).serialize(archive, 0u);
     }
+}
+
+// Returns whether a field has a number instead of a name.
+constexpr bool is_positional_field(std::string_view name)
+{
+    return !name.empty() && name[0] >= '0' && name[0] <= '9';
+}
+
+// Calls `function(name, field)` for each field that `pass_fields` would pass. If `function` accepts
+// a third argument, it gets `true` for a secret field.
+template <class T, class Function> void for_each_field(T const& record, Function function)
+{
+    FieldVisitor<Function> visitor(function);
+    detail::pass_fields(record, visitor);
 }
 
 template <class SumType, class Function, template <class...> class V, class... Cases>

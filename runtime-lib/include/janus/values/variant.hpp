@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <janus/values/copy_traits.hpp>
+#include <janus/values/forward.hpp>
 
 // g++ cannot tell which case is present, and gives false warnings about reading it.
 #pragma GCC diagnostic push
@@ -60,19 +61,19 @@ public:
     /// Creates a variant that holds a default value of the first case.
     template <class First = At<0>>
         requires requires { First(); }
-    Variant() : index_(0) { ::new (data()) First(); }
+    Variant() : index_(0) { ::new (static_cast<void*>(bytes_)) First(); }
     /// Creates a variant that holds `content`, whose type selects the case.
     template <class T, class Case = std::remove_cvref_t<T>>
         requires detail::Among<Case, Cases...>
     Variant(T&& content) : index_(detail::index_among<Case, Cases...>())
     {
-        ::new (data()) Case(static_cast<T&&>(content));
+        ::new (static_cast<void*>(bytes_)) Case(static_cast<T&&>(content));
     }
     /// Creates a variant that holds `content` as the case with the given index.
     template <std::size_t index, class T>
     Variant(std::in_place_index_t<index>, T&& content) : index_(index)
     {
-        ::new (data()) At<index>(static_cast<T&&>(content));
+        ::new (static_cast<void*>(bytes_)) At<index>(static_cast<T&&>(content));
     }
 
     // Each special member has both forms, because g++ 12 considers a member without a counterpart
@@ -85,18 +86,20 @@ public:
 
     Variant(Variant const& other) requires(!is_trivial && can_copy) : index_(other.index_)
     {
-        void const* const from = other.data();
+        void const* const from = other.bytes_;
+        void* const to = bytes_;
         unsigned i = 0;
         (void)((i++ == other.index_ &&
-                (::new (data()) Cases(*static_cast<Cases const*>(from)), true)) || ...);
+                (::new (to) Cases(*static_cast<Cases const*>(from)), true)) || ...);
     }
     Variant(Variant&& other) noexcept requires(!is_trivial) : index_(other.index_)
     {
-        void* const from = other.data();
+        void* const from = other.bytes_;
+        void* const to = bytes_;
         unsigned const held = index_;
         unsigned i = 0;
         (void)((i++ == held &&
-                (::new (data()) Cases(std::move(*static_cast<Cases*>(from))), true)) || ...);
+                (::new (to) Cases(std::move(*static_cast<Cases*>(from))), true)) || ...);
     }
     Variant& operator=(Variant const& other) requires(!is_trivial && can_copy)
     {
@@ -111,8 +114,9 @@ public:
     ~Variant() requires(!is_trivial)
     {
         unsigned const held = index_;
+        void* const content = bytes_;
         unsigned i = 0;
-        (void)((i++ == held && (static_cast<Cases*>(data())->~Cases(), true)) || ...);
+        (void)((i++ == held && (static_cast<Cases*>(content)->~Cases(), true)) || ...);
     }
     // clang-format on
 
@@ -132,6 +136,9 @@ public:
     }
 
 private:
+    // A Result reads these directly, which saves three functions for each type of result.
+    template <class, class> friend class Result;
+
     alignas(Cases...) unsigned char bytes_[detail::largest_size<Cases...>()];
     std::uint8_t index_;
 };

@@ -2,6 +2,7 @@
 
 #include "activation/incarnation.hpp"
 #include "api/api_bugs.hpp"
+#include "api/arguments.hpp"
 #include "api/part/exposed_message.hpp"
 #include "parts/keys/call_queue.hpp"
 
@@ -76,7 +77,7 @@ CallTerms PendingExposedCall::terms() const
 Envelope* PendingExposedCall::load()
 {
     if (loaded_) {
-        loaded_->api_case().set_caller(loaded_->envelope().payload(), {});
+        set_caller(loaded_->envelope(), {});
     } else {
         loaded_ = ExposedMessage::load(grain_.runtime(), grain_.type(), call_.message, false);
         refusal_of_arguments_ =

@@ -4,6 +4,7 @@
 
 #include "activation/incarnation.hpp"
 #include "actor/turn_memory.hpp"
+#include "api/arguments.hpp"
 #include "api/decoding.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/countdown.hpp"
@@ -103,7 +104,7 @@ bool ExposedMessage::authorize(GrainActivation& grain, Caller const& caller)
 try {
     MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
-    case_->set_caller(envelope_->payload(), caller);
+    set_caller(*envelope_, caller);
     return case_->authorize(type_->object_of(outside.body()), caller, envelope_->payload());
 } catch (...) {
     report_panic("on_authorize for", std::current_exception());
@@ -113,7 +114,7 @@ try {
 bool ExposedMessage::authorize_initial(std::string const& key, Caller const& caller)
 try {
     MemoryScope const memory(MemoryUser::Role::handler);
-    case_->set_caller(envelope_->payload(), caller);
+    set_caller(*envelope_, caller);
     return case_->authorize(type_->make_initial(key).get(), caller, envelope_->payload());
 } catch (...) {
     return false; // a hook may well assume that its grain has been set up

@@ -87,7 +87,7 @@ std::uint64_t StateReader::read_enum_name(detail::EnumNames const& names, std::s
         return 0;
     }
     if (!from.at_end()) {
-        read_nested(from.rest(), [] {});
+        leave(enter(from.rest()));
         kept_->wrap_in_case(names.tag_of(bits));
     }
     return bits;

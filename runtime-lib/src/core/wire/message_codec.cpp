@@ -79,7 +79,7 @@ void read_sender_span(ValueReader& reader, Envelope& envelope)
 
 } // namespace
 
-Envelope* make_default_message(WireMessage const& type)
+Envelope* new_default_message(WireMessage const& type)
 {
     PayloadOperations const& payload = type.payload;
     void* const block = allocate_stable_block(std::size_t{payload.offset} + payload.size);
@@ -90,8 +90,15 @@ Envelope* make_default_message(WireMessage const& type)
         return envelope;
     } catch (...) {
         free_envelope(envelope);
-        return nullptr;
+        throw;
     }
+}
+
+Envelope* make_default_message(WireMessage const& type)
+try {
+    return new_default_message(type);
+} catch (...) {
+    return nullptr;
 }
 
 EncodedMessage encode_message(Envelope& envelope, ReferenceTable& table)

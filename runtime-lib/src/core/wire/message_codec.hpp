@@ -51,7 +51,9 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
 // Fails all calls in a message that cannot be decoded or delivered.
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table);
 
-/// Returns an envelope with a default message, or null if computing a default value panics.
+/// Returns an envelope with a default message. Throws if computing a default value panics.
+Envelope* new_default_message(WireMessage const& type);
+/// Works like `new_default_message`, but returns null instead of throwing.
 Envelope* make_default_message(WireMessage const& type);
 
 } // namespace janus::detail

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "wire/missing_fields.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
@@ -183,11 +184,11 @@ private:
             }
         } else if (type.form == WireForm::enumeration) {
             static_assert(std::endian::native == std::endian::little);
-            for (auto const& [bits, tag] : type.enumeration->cases) {
-                std::memcpy(value, &bits, std::min<std::size_t>(type.size, sizeof bits));
-                layout_.members_of(id).push_back({.tag = tag,
+            for (EnumNames::Case const& known : type.enumeration->cases) {
+                store_bits(value, type.size, known.bits);
+                layout_.members_of(id).push_back({.tag = known.tag,
                                                   .name = std::string(type.case_name(value)),
-                                                  .number = static_cast<std::int64_t>(bits)});
+                                                  .number = static_cast<std::int64_t>(known.bits)});
             }
         } else if (type.form == WireForm::array) {
             layout_.node_of(id).length = type.count(value);

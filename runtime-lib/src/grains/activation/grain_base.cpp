@@ -32,6 +32,32 @@ struct EndlessReceive : Waiter {
     Cell& cell;
 };
 
+// Waits until the grain's row has been loaded. Throws if it cannot be loaded.
+struct Loading : Waiter {
+    explicit Loading(GrainActivation& owner) : Waiter{&is_ready}, grain(owner) {}
+
+    static bool is_ready(Waiter const& waiter) noexcept
+    {
+        return static_cast<Loading const&>(waiter).grain.incarnation().is_loaded();
+    }
+    bool await_ready()
+    {
+        grain.incarnation().begin_load();
+        return is_ready(*this);
+    }
+    void await_suspend(std::coroutine_handle<> caller) noexcept
+    {
+        suspend(grain.cell(), caller, *this);
+    }
+    void await_resume()
+    {
+        grain.release_store_permit();
+        grain.incarnation().check_row();
+    }
+
+    GrainActivation& grain;
+};
+
 } // namespace
 
 GrainActivation& own_activation()
@@ -42,28 +68,6 @@ GrainActivation& own_activation()
               "only a grain has stored state, reminders and posts; its tasks cannot use them");
     }
     return activation_of(cell);
-}
-
-bool Loading::await_ready()
-{
-    activation_.incarnation().begin_load();
-    return is_ready(*this);
-}
-
-void Loading::await_suspend(std::coroutine_handle<> caller) noexcept
-{
-    suspend(activation_.cell(), caller, *this);
-}
-
-void Loading::await_resume()
-{
-    activation_.release_store_permit();
-    activation_.incarnation().check_row();
-}
-
-bool Loading::is_ready(Waiter const& waiter) noexcept
-{
-    return static_cast<Loading const&>(waiter).activation_.incarnation().is_loaded();
 }
 
 void Saving::await_suspend(std::coroutine_handle<> caller) noexcept
@@ -101,6 +105,22 @@ void Grain::set_activation(GrainActivation* activation)
     }
 }
 
+Behaviour Grain::on_start()
+{
+    Loading loading(*activation_);
+    co_await loading;
+    construct();
+    restore();
+    if (!skips_code()) {
+        HookArguments const none_given;
+        Task<> starting = lifecycle_hook(Hook::start, none_given);
+        co_await starting;
+        Task<> activating = lifecycle_hook(Hook::activate, none_given);
+        co_await activating;
+    }
+    finish_activation();
+}
+
 void Grain::restore()
 {
     MemoryScope const memory(MemoryUser::Role::loader);
@@ -129,15 +149,34 @@ DeactivationReason Grain::deactivation_reason() const
     return shown;
 }
 
-Option<String> Grain::destination() const
+Behaviour Grain::on_stop(ExitReason const&)
 {
-    return activation_->route() != nullptr ? activation_->route()->destination() : none;
+    return skips_code() ? deactivate_without_hooks() : deactivate(deactivation_reason());
 }
 
-Saving Grain::save_before_hooks()
+Behaviour Grain::deactivate(DeactivationReason reason)
 {
-    activation_->incarnation().committer().request_save();
-    return Saving(*activation_);
+    // A hook that fails or runs out of time must not lose the changes of earlier messages.
+    if (activation_->type().persist == Persist::interval && reason != DeactivationReason::expired) {
+        activation_->incarnation().committer().request_save();
+        Saving first(*activation_);
+        co_await first;
+    }
+    HookArguments given{reason};
+    if (activation_->type().has_migration_hook && activation_->route() != nullptr) {
+        if (Option<String> const node = activation_->route()->destination()) {
+            given.destination = *node;
+            Task<> migrating = lifecycle_hook(Hook::migrate, given);
+            co_await migrating;
+        }
+    }
+    Task<> deactivating = lifecycle_hook(Hook::deactivate, given);
+    co_await deactivating;
+    Task<> stopping = lifecycle_hook(Hook::stop, given);
+    co_await stopping;
+    Saving saving = save_last();
+    co_await saving;
+    finish_deactivation();
 }
 
 Saving Grain::save_last()

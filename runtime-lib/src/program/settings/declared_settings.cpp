@@ -38,9 +38,14 @@ std::vector<SettingsStruct> const& declared_settings()
     return settings_registry();
 }
 
-void declare_settings(SettingsStruct declared)
+void declare_settings(void const* key, std::shared_ptr<void> (*make_defaults)())
 {
-    settings_registry().push_back(std::move(declared));
+    settings_registry().push_back({key, make_defaults, {}});
+}
+
+void declare_setting(DeclaredSetting const& field)
+{
+    settings_registry().back().fields.emplace_back(field);
 }
 
 void const* find_settings(void const* key, std::source_location where)

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include <janus/detail/program/setting_field.hpp>
+#include "program/settings/setting_field.hpp"
 
 namespace janus::detail {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include <janus/detail/program/setting_field.hpp>
+#include "program/settings/setting_field.hpp"
 
 namespace janus::detail {
 

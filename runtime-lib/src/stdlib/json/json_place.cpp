@@ -1,5 +1,6 @@
-#include <janus/json_decode.hpp>
+#include "json/json_place.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 
@@ -68,25 +69,9 @@ std::int64_t JsonPlace::length(std::int64_t exactly) const
     return value.len();
 }
 
-std::size_t JsonPlace::named_case(std::span<std::string_view const> names,
-                                  std::string_view name) const
+void JsonPlace::is_no_case(std::span<std::string_view const> names) const
 {
-    auto const found = std::ranges::find(names, name);
-    if (found == names.end()) {
-        is_not(fmt::format("one of {}", fmt::join(names, ", ")));
-    }
-    return static_cast<std::size_t>(found - names.begin());
-}
-
-std::size_t JsonPlace::wrapped_case(std::span<std::string_view const> names) const
-{
-    if (auto const members = value.len() == 1 ? value.as_object() : none) {
-        return named_case(names, std::get<0>(*members->begin()).view());
-    }
-    if (value.kind() == "object") {
-        refuse_unknown_members(names);
-    }
-    return named_case(names, value.as_string().unwrap_or("").view());
+    is_not(fmt::format("one of {}", fmt::join(names, ", ")));
 }
 
 JsonValue JsonPlace::parse_key(String const& text) const

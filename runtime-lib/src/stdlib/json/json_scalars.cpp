@@ -1,6 +1,6 @@
 // The values that JSON has no exact form for: times and 128-bit integers.
 
-#include <janus/json_decode.hpp>
+#include "json/json_place.hpp"
 
 #include <cmath>
 

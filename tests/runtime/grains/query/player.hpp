@@ -53,12 +53,12 @@ public:
         archive& boost::serialization::make_nvp("twice", twice_);
         archive& boost::serialization::make_nvp("padding", padding_);
     }
-    auto janus_columns() const
+    void janus_columns(auto& columns) const
     {
         if constexpr (version == 1) {
-            return std::tie(score_);
+            columns(score_);
         } else {
-            return std::tie(score_, twice_);
+            columns(score_, twice_);
         }
     }
 
@@ -80,12 +80,12 @@ template <int version> struct PlayerRow {
     std::int64_t score = 0;
     std::int64_t twice = 0; // stays 0 in version 1
 
-    auto janus_fields()
+    template <class Archive> void serialize(Archive& archive, unsigned)
     {
-        if constexpr (version == 1) {
-            return std::tie(key, score);
-        } else {
-            return std::tie(key, score, twice);
+        archive& boost::serialization::make_nvp("key", key);
+        archive& boost::serialization::make_nvp("score", score);
+        if constexpr (version != 1) {
+            archive& boost::serialization::make_nvp("twice", twice);
         }
     }
 };

@@ -9,7 +9,9 @@
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/postgresql_buckets.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/rows/query_rows.hpp"
 #include "node/node.hpp"
+#include "parts/queries/column_fields.hpp"
 #include "player.hpp"
 #include "store/view/columns.hpp"
 

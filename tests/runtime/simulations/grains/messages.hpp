@@ -83,7 +83,11 @@ struct SubjectRow {
     std::int64_t key = 0;
     std::int64_t last_turn = 0;
 
-    auto janus_fields() { return std::tie(key, last_turn); }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("key", key);
+        archive& boost::serialization::make_nvp("last_turn", last_turn);
+    }
 };
 
 } // namespace grain_workload

@@ -72,7 +72,10 @@ public:
     janus::Behaviour run(janus::Mailbox<SagaMsg>& inbox);
     void janus_resume();
     static janus::WorkflowTable const janus_steps;
-    auto janus_workflow() { return std::tie(status_, step_, error_, input_, output_); }
+    auto janus_workflow()
+    {
+        return janus::detail::workflow_members(status_, step_, error_, input_, output_);
+    }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -53,7 +53,7 @@ public:
     {
         archive& boost::serialization::make_nvp("session_turn", session_turn_);
     }
-    auto janus_columns() const { return std::tie(last_turn_); }
+    void janus_columns(auto& columns) const { columns(last_turn_); }
 
     static inline Ledger* ledger = nullptr;
     static inline std::function<void()> end_process;

@@ -2,10 +2,8 @@
 // ApiType describes the exposed cases of a grain class to the runtime. It is derived from the
 // class's `actor_traits`; see docs/internals/api.md.
 
-#include <algorithm>
 #include <memory>
 #include <span>
-#include <vector>
 
 #include <janus/api_json.hpp>
 #include <janus/caller.hpp>
@@ -15,56 +13,22 @@
 
 namespace janus::detail {
 
-/// The limit of the arguments of a request, and of the JSON of a view.
-inline constexpr std::size_t max_api_bytes = 1024 * 1024;
+struct JsonPlace;
 
-/// The operations on the reply of an exposed case.
+/// The type of the reply of an exposed case.
 struct ApiValueType {
     WireType const& wire;
     std::shared_ptr<void> (*make)();
-    void (*write)(std::string& out, void const* value);
-    bool (*write_delta)(std::string& out, void const* before, void const* after);
-    std::size_t (*memory)(void const* value);
 };
 
 using ApiValue = std::shared_ptr<void const>;
-
-/// Checks that the arguments of one request, or the parts of its key, can be stored and shown.
-class ArgumentCheck {
-public:
-    /// Throws DecodeError if the value nests too deeply, and ValueTooLarge if the values so far
-    /// have too much JSON, in which defaults are written out.
-    template <class T> void add(T const& value, JsonPlace const& place)
-    {
-        try {
-            detail::write_api(json_, value, max_api_bytes);
-        } catch (UnsafeNumber const&) {
-            // The reader has checked the client's numbers, so the program has chosen this default.
-        }
-        check_text_size(json_, max_api_bytes);
-        StateWriter stored(reserved_levels);
-        stored.write_field(1, value);
-        if (stored.failed()) {
-            place.fail("is nested too deeply to be stored");
-        }
-    }
-
-private:
-    // A state may have `max_nesting` levels. These are left for the place where it keeps the value.
-    static constexpr int reserved_levels = 16;
-
-    std::string json_;
-};
 
 /// In these functions, `object` is the grain's object, and `message` is the payload of an envelope.
 struct ApiCase {
     std::string_view name;
     PayloadOperations const* protocol = nullptr;
+    std::size_t index = 0; ///< The position of the case in its protocol.
     ApiValueType const* reply = nullptr;
-    /// Makes a message without its callers and its reply. Throws DecodeError or ValueTooLarge.
-    Envelope* (*decode)(JsonPlace const& arguments) = nullptr;
-    /// Sets the fields of the type `Caller`, and returns whether there are any.
-    bool (*set_caller)(void* message, Caller const& caller) = nullptr;
     bool (*authorize)(void* object, Caller const& caller, void const* message) = nullptr;
     /// Runs the arm of a view. It is null for a call.
     Result<ApiValue> (*read)(void* object, void const* message) = nullptr;
@@ -76,8 +40,7 @@ struct ApiType {
     GrainType const& (*grain)();
     std::span<ApiCase const> cases;
     std::size_t key_parts;
-    /// Encodes a key, given an array of its parts. With `is_text`, each part is a string as in the
-    /// key of a map. Throws DecodeError or ValueTooLarge.
+    /// Encodes a key, given an array of its parts; see `read_api_key`.
     std::string (*encode_key)(JsonPlace const& parts, bool is_text);
     void* (*object_of)(Grain& body);
     /// Constructs an object in its initial state. It is null if the hook needs the activation.
@@ -92,15 +55,33 @@ struct ApiTypeRegistration {
     ApiTypeRegistration const* next;
 };
 
-template <class T>
-inline constexpr ApiValueType api_value_type{
-    wire_type<T>, []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
-    [](std::string& out, void const* value) { write_api(out, *static_cast<T const*>(value)); },
-    [](std::string& out, void const* before, void const* after) {
-        return write_api_delta(out, *static_cast<T const*>(before), *static_cast<T const*>(after),
-                               max_api_bytes);
-    },
-    [](void const* value) { return sizeof(T) + footprint(*static_cast<T const*>(value)); }};
+/// Reads a key of a grain, given an array of its parts. With `is_text`, each part is a string as in
+/// the key of a map. Throws DecodeError or ValueTooLarge.
+JANUS_NEEDS_API void read_api_key(void* key, WireType const& type, JsonPlace const& parts,
+                                  bool is_text, bool is_secret);
+
+template <class Key, bool is_secret>
+std::string encode_api_key(JsonPlace const& parts, bool is_text)
+{
+    check_api_types<ApiDirection::from_client, Key>();
+    Key key{};
+    detail::read_api_key(&key, wire_type<Key>, parts, is_text, is_secret);
+    return detail::encode_key(key).unwrap_or(std::string());
+}
+
+template <class T> inline constexpr ApiValueType api_value_type{wire_type<T>, &make_untyped<T>};
+
+template <class T, class Protocol>
+bool authorize_message(void* object, Caller const& caller, void const* message)
+{
+    using Message = typename actor_traits<T>::message;
+    Protocol const& content = *static_cast<Protocol const*>(message);
+    if constexpr (is_one_of<Message>::value) {
+        return static_cast<T*>(object)->on_authorize(caller, Message{content});
+    } else {
+        return static_cast<T*>(object)->on_authorize(caller, content);
+    }
+}
 
 template <class Case> struct ApiReplyOf {
     using type = void;
@@ -114,68 +95,6 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
     using Message = typename actor_traits<T>::message;
     using Case = typename CasesOf<decltype(Protocol::value)>::template At<index>;
     using Value = UnitIfVoid<typename ApiReplyOf<Case>::type>;
-    static constexpr std::string_view name = type_info<Protocol>::cases[index];
-
-    static Envelope* decode(JsonPlace const& from)
-    {
-        Case made{};
-        std::vector<std::string_view> known;
-        for_each_field(made, [&]<class Field>(std::string_view field_name, Field const&) {
-            std::string_view const key = json_name<Protocol>(name, field_name);
-            if constexpr (std::is_same_v<Field, Caller>) {
-                if (from.value.get(key)) {
-                    JsonPlace{{}, &from, key}.fail(
-                        "must be left out, because the server fills in the caller");
-                }
-            } else if constexpr (!is_instance<Reply, Field>) {
-                known.push_back(key);
-            }
-        });
-        from.refuse_unknown_members(known);
-        ArgumentCheck check;
-        for_each_field(made, [&]<class Field>(std::string_view field_name, Field& field,
-                                              bool is_secret = false) {
-            std::string_view const key = json_name<Protocol>(name, field_name);
-            Option<JsonValue> const found = from.value.get(key);
-            JsonPlace const place{found.unwrap_or(JsonValue()), &from, key, -1, is_secret};
-            if constexpr (!std::is_same_v<Field, Caller> && !is_instance<Reply, Field>) {
-                if (found) {
-                    read_json_into(field, place);
-                    check.add(field, place);
-                } else if (!std::is_same_v<Field, Unit> &&
-                           !has_default<Protocol>(name, field_name)) {
-                    read_missing_json_field(field, place);
-                }
-            }
-        });
-        return make_envelope<Protocol>(std::move(made));
-    }
-
-    static bool set_caller(void* message, Caller const& caller)
-    {
-        check_api_types<ApiDirection::to_client, Value>();
-        bool has_caller = false;
-        for_each_field(janus::as<Case>(*static_cast<Protocol*>(message)),
-                       [&]<class Field>(std::string_view, [[maybe_unused]] Field& field) {
-                           if constexpr (std::is_same_v<Field, Caller>) {
-                               field = caller;
-                               has_caller = true;
-                           } else if constexpr (!is_instance<Reply, Field>) {
-                               check_api_types<ApiDirection::from_client, Field>();
-                           }
-                       });
-        return has_caller;
-    }
-
-    static bool authorize(void* object, Caller const& caller, void const* message)
-    {
-        Protocol const& content = *static_cast<Protocol const*>(message);
-        if constexpr (is_one_of<Message>::value) {
-            return static_cast<T*>(object)->on_authorize(caller, Message{content});
-        } else {
-            return static_cast<T*>(object)->on_authorize(caller, content);
-        }
-    }
 
     static Result<ApiValue> read(void* object, void const* message)
     {
@@ -191,7 +110,7 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
         if (reply.is_error()) {
             return reply.error();
         }
-        return ApiValue(std::make_shared<Value>(*std::move(reply)));
+        return ApiValue(detail::make_untyped<Value>(*std::move(reply)));
     }
 
     static void run_view(T& object, Message message)
@@ -212,10 +131,13 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
 constexpr bool is_case_listed(std::span<std::string_view const> listed, std::string_view protocol,
                               std::string_view name)
 {
-    return std::ranges::any_of(listed, [&](std::string_view one) {
-        return one.size() == protocol.size() + 1 + name.size() && one.starts_with(protocol) &&
-               one[protocol.size()] == '.' && one.ends_with(name);
-    });
+    for (std::string_view const one : listed) {
+        if (one.size() == protocol.size() + 1 + name.size() && one.starts_with(protocol) &&
+            one[protocol.size()] == '.' && one.ends_with(name)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 template <class T> struct ApiTypeOf {
@@ -225,7 +147,7 @@ template <class T> struct ApiTypeOf {
     static constexpr std::span<std::string_view const> calls()
     {
         if constexpr (requires { Traits::exposed_calls; }) {
-            return Traits::exposed_calls;
+            return detail::span_of(Traits::exposed_calls);
         } else {
             return {};
         }
@@ -233,7 +155,7 @@ template <class T> struct ApiTypeOf {
     static constexpr std::span<std::string_view const> views()
     {
         if constexpr (requires { Traits::exposed_views; }) {
-            return Traits::exposed_views;
+            return detail::span_of(Traits::exposed_views);
         } else {
             return {};
         }
@@ -245,12 +167,9 @@ template <class T> struct ApiTypeOf {
         constexpr bool is_view = is_case_listed(views(), name_of_type<Protocol>(), name);
         if constexpr (is_view || is_case_listed(calls(), name_of_type<Protocol>(), name)) {
             using Of = ApiCaseOf<T, Protocol, index>;
-            *next = {name,
-                     &payload_operations<Protocol>,
-                     &api_value_type<typename Of::Value>,
-                     &Of::decode,
-                     &Of::set_caller,
-                     &Of::authorize};
+            (void)&check_api_case<typename Of::Case, typename Of::Value>;
+            *next = {name, &payload_operations<Protocol>, index,
+                     &api_value_type<typename Of::Value>, &authorize_message<T, Protocol>};
             if constexpr (is_view) {
                 next->read = &Of::read;
             }
@@ -282,30 +201,16 @@ template <class T> struct ApiTypeOf {
         return made;
     }
 
-    static std::string encode_parts(JsonPlace const& from, [[maybe_unused]] bool is_text)
-    {
-        check_api_types<ApiDirection::from_client, Key>();
-        from.length(std::tuple_size_v<Key>);
-        Key key{};
-        ArgumentCheck check;
-        std::int64_t position = 0;
-        [[maybe_unused]] auto const read = [&]<class Part>(Part& part) {
-            JsonPlace place = from.at(position++);
-            place.is_secret = HasSecretKey<T>;
-            if (is_text) {
-                place.value = read_json_key<Part>(place.value.as_string().unwrap_or(""), from);
-            }
-            read_json_into(part, place);
-            check.add(part, place);
-        };
-        std::apply([&](auto&... parts) { (read(parts), ...); }, key);
-        return encode_key(key).unwrap_or(std::string());
-    }
     static void* object_of(Grain& body) { return &static_cast<GrainBody<T>&>(body).object(); }
     static std::shared_ptr<void> make_initial(std::string const& key)
     {
-        return std::apply([](auto const&... parts) { return std::make_shared<T>(parts...); },
-                          *decode<Key>(key));
+        return make_from(*decode<Key>(key), KeyPositions<T>());
+    }
+    template <std::size_t... at>
+    static std::shared_ptr<void> make_from([[maybe_unused]] Key const& key,
+                                           std::index_sequence<at...>)
+    {
+        return detail::make_untyped<T>(std::get<at>(key)...);
     }
 };
 
@@ -314,14 +219,14 @@ concept AuthorizesAfterActivation = actor_traits<T>::authorizes_after_activation
 
 template <class T> inline constexpr auto api_cases = ApiTypeOf<T>::make_cases();
 template <class T>
-inline constexpr ApiType api_type_of{actor_traits<T>::api_name,
-                                     &grain_type<T>,
-                                     api_cases<T>,
-                                     std::tuple_size_v<typename actor_traits<T>::key>,
-                                     &ApiTypeOf<T>::encode_parts,
-                                     &ApiTypeOf<T>::object_of,
-                                     AuthorizesAfterActivation<T> ? nullptr
-                                                                  : &ApiTypeOf<T>::make_initial};
+inline constexpr ApiType api_type_of{
+    actor_traits<T>::api_name,
+    &grain_type<T>,
+    detail::span_of(api_cases<T>),
+    std::tuple_size_v<typename actor_traits<T>::key>,
+    &encode_api_key<typename actor_traits<T>::key, HasSecretKey<T>>,
+    &ApiTypeOf<T>::object_of,
+    AuthorizesAfterActivation<T> ? nullptr : &ApiTypeOf<T>::make_initial};
 template <class T> inline ApiTypeRegistration const api_type_registration{api_type_of<T>};
 
 } // namespace janus::detail

@@ -32,9 +32,10 @@ void write_error_member(std::string& out, E const* error, Field Case::* member)
     detail::for_each_field(
         payload, [&](std::string_view name, auto const& field, bool is_secret = false) {
             if (&field == wanted && !is_secret) {
-                detail::write_json_text(out, detail::json_name<E>(janus::case_name(*error), name));
+                detail::write_json_text(
+                    out, detail::json_name(json_names_of<E>, janus::case_name(*error), name));
                 out += ':';
-                detail::write_api(out, payload.*member);
+                detail::write_api(out, wanted, wire_type<Field>);
             }
         });
 }
@@ -53,7 +54,7 @@ inline constexpr std::array<ErrorFieldWriter, sizeof...(members)>
 template <class Traits> constexpr std::span<ErrorFieldWriter const> error_fields_in()
 {
     if constexpr (requires { typename Traits::error_fields; }) {
-        return error_field_writers<typename Traits::error_fields>;
+        return detail::span_of(error_field_writers<typename Traits::error_fields>);
     } else {
         return {};
     }

@@ -13,6 +13,12 @@ template <class M> class GrainRef;
 
 namespace janus::detail {
 
+template <class T>
+concept ArrayInApi = ListLike<T> || ArrayShape<T> || SetShape<T>;
+template <class T>
+concept ScalarInApi = std::is_arithmetic_v<T> || Integer<T> || std::is_enum_v<T> ||
+                      Among<T, String, Bytes, Duration, Timestamp, JsonValue, Unit, None>;
+
 enum class ApiDirection : std::uint8_t { from_client, to_client };
 
 template <ApiDirection direction, class T> void check_api_parts(T& value);
@@ -67,7 +73,28 @@ template <ApiDirection direction, class T> void check_api_parts([[maybe_unused]]
     } else if constexpr (Record<T>) {
         ApiFieldCheck<direction> archive;
         value.serialize(archive, 0u);
+    } else {
+        static_assert(is_actor_ref<T>, "this type cannot be a part of an exposed case");
     }
+}
+
+/// An archive that checks the fields of an exposed case. The server fills in callers and replies.
+struct ApiCaseCheck {
+    template <class T> ApiCaseCheck& operator&(boost::serialization::nvp<T> const&)
+    {
+        if constexpr (!std::is_same_v<T, Caller> && !is_instance<Reply, T>) {
+            detail::check_api_types<ApiDirection::from_client, T>();
+        }
+        return *this;
+    }
+};
+
+// This function is only instantiated, and never called.
+template <class Case, class Value> void check_api_case(Case const& payload)
+{
+    detail::check_api_types<ApiDirection::to_client, Value>();
+    ApiCaseCheck archive;
+    detail::pass_fields(payload, archive);
 }
 
 } // namespace janus::detail

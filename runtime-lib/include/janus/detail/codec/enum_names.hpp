@@ -16,6 +16,7 @@
 
 #include <janus/detail/codec/codec_format.hpp>
 #include <janus/values/flags.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/type_info.hpp>
 
 namespace janus::detail {
@@ -46,9 +47,12 @@ struct EnumNames {
     struct Case {
         std::uint64_t bits;
         std::uint32_t tag;
+        std::string_view name = {};
+        std::string_view key = {}; // see `case_key`
     };
     std::span<Case const> cases;
     bool is_flags;
+    bool is_signed = false; // the underlying type is signed
 
     // Returns the tag of an enum's value, or 0 if the value has no name.
     std::uint32_t tag_of(std::uint64_t bits) const;
@@ -64,11 +68,14 @@ template <class E>
 inline constexpr auto enum_cases = [] {
     std::array<EnumNames::Case, std::size(type_info<E>::cases)> cases{};
     for (std::size_t i = 0; i < cases.size(); ++i) {
-        cases[i] = {enum_bits(type_info<E>::cases[i].value), field_tag(case_key<E>(i))};
+        auto const& known = type_info<E>::cases[i];
+        cases[i] = {enum_bits(known.value), field_tag(case_key<E>(i)), known.name, case_key<E>(i)};
     }
     return cases;
 }();
 
-template <class E> inline constexpr EnumNames enum_names{enum_cases<E>, Flags<E>};
+template <class E>
+inline constexpr EnumNames enum_names{detail::span_of(enum_cases<E>), Flags<E>,
+                                      is_signed<std::underlying_type_t<E>>};
 
 } // namespace janus::detail

@@ -49,9 +49,9 @@ struct JournalAccess {
             // next entry.
             auto const& slots = all.table_.get()->slots();
             auto const* const after =
-                std::partition_point(slots.data(), slots.data() + slots.size(),
+                std::partition_point(slots.begin(), slots.end(),
                                      [offset](auto const& slot) { return slot.number <= offset; });
-            if (after == slots.data() || after[-1].number != offset || !after[-1].entry) {
+            if (after == slots.begin() || after[-1].number != offset || !after[-1].entry) {
                 return false;
             }
             writer.write_element(*after[-1].entry);

@@ -143,8 +143,20 @@ private:
     void fail_in_length(std::size_t stored, std::size_t wanted);
     bool descend();
 
-    // Calls `read` with `bytes` as the current record.
-    template <class Read> void read_nested(std::string_view bytes, Read read);
+    // Makes `bytes` the current record, and returns the outer one, which `leave` restores.
+    Frame enter(std::string_view bytes)
+    {
+        Frame outer = std::move(frame_);
+        open(bytes);
+        return outer;
+    }
+    void leave(Frame&& outer)
+    {
+        close();
+        frame_ = std::move(outer);
+    }
+    template <class T> void read_nested_record(std::string_view body, T& record);
+    template <class T> void read_nested_value(std::string_view body, T& value);
     template <class T> void read_value(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_body(std::string_view body, T& value);
     // Returns the bits of the value.

@@ -7,27 +7,35 @@ namespace janus {
 
 namespace detail {
 
+template <class T> bool has_no_empty_box(T const& value);
+
+// An archive that looks for an empty box in the fields.
+struct EmptyBoxSearch {
+    template <class T> EmptyBoxSearch& operator&(boost::serialization::nvp<T> const& field)
+    {
+        is_found = is_found || !detail::has_no_empty_box(field.const_value());
+        return *this;
+    }
+
+    bool is_found = false;
+};
+
 // A field may be absent only if its default value has no empty box, because a program cannot use an
 // empty box.
-template <class T> bool has_no_empty_box(T const& value)
+template <class T> bool has_no_empty_box([[maybe_unused]] T const& value)
 {
-    bool whole = true;
-    [[maybe_unused]] auto const check = [&whole](auto const&... parts) {
-        whole = whole && (has_no_empty_box(parts) && ...);
-    };
+    [[maybe_unused]] EmptyBoxSearch search;
     if constexpr (BoxShape<T>) {
         return static_cast<bool>(value);
     } else if constexpr (TupleShape<T>) {
-        std::apply(check, value);
+        return std::apply(
+            [](auto const&... parts) { return (detail::has_no_empty_box(parts) && ...); }, value);
     } else if constexpr (Sum<T>) {
-        visit_case(value, [&check](auto const& payload) {
-            for_each_field(payload,
-                           [&check](std::string_view, auto const& field) { check(field); });
-        });
+        visit_case(value, [&search](auto const& payload) { detail::pass_fields(payload, search); });
     } else if constexpr (Record<T> && !TimeShape<T>) {
-        for_each_field(value, [&check](std::string_view, auto const& field) { check(field); });
+        detail::pass_fields(value, search);
     }
-    return whole;
+    return !search.is_found;
 }
 
 // Runs `step` in a frame of its own. The reader recurses, and must be able to load whatever was
@@ -114,13 +122,20 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
     step_ = step.outer;
 }
 
-template <class Read> void StateReader::read_nested(std::string_view bytes, Read read)
+template <class T> void StateReader::read_nested_record(std::string_view body, T& record)
 {
-    Frame outer = std::move(frame_);
-    open(bytes);
-    read();
-    close();
-    frame_ = std::move(outer);
+    Frame outer = enter(body);
+    if constexpr (detail::Record<T>) {
+        record.serialize(*this, 0u);
+    }
+    leave(std::move(outer));
+}
+
+template <class T> void StateReader::read_nested_value(std::string_view body, T& value)
+{
+    Frame outer = enter(body);
+    read_field(1, value);
+    leave(std::move(outer));
 }
 
 template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& from, T& value)
@@ -187,22 +202,22 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
     } else if constexpr (SequenceShape<T>) {
         read_sequence(body, value);
     } else if constexpr (TupleShape<T>) {
-        read_nested(body, [&] {
-            std::uint32_t tag = 0;
-            auto const read = [&](auto& part) {
-                std::string_view const name =
-                    std::string_view("0123456789").substr(std::min(tag, 10u), 1);
-                read_field(++tag, part, name);
-            };
-            std::apply([&](auto&... parts) { (read(parts), ...); }, value);
-        });
+        Frame outer = enter(body);
+        std::uint32_t tag = 0;
+        auto const read = [&](auto& part) {
+            std::string_view const name =
+                std::string_view("0123456789").substr(std::min(tag, 10u), 1);
+            read_field(++tag, part, name);
+        };
+        std::apply([&](auto&... parts) { (read(parts), ...); }, value);
+        leave(std::move(outer));
     } else if constexpr (ResultShape<T>) {
         read_result(body, value);
     } else if constexpr (Sum<T>) {
         read_sum(body, value);
     } else {
         static_assert(Record<T>, "this type cannot be stored");
-        read_nested(body, [&] { value.serialize(*this, 0u); });
+        read_nested_record(body, value);
     }
 }
 
@@ -372,12 +387,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
         detail::in_own_frame([&value] { value.value = Payload{}; });
-        auto& payload = janus::as<Payload>(value);
-        read_nested(body, [&] {
-            if constexpr (detail::Record<std::remove_reference_t<decltype(payload)>>) {
-                payload.serialize(*this, 0u);
-            }
-        });
+        read_nested_record(body, janus::as<Payload>(value));
         return true;
     };
     return (read(std::integral_constant<std::size_t, indexes>{}) || ...);
@@ -402,11 +412,11 @@ template <class T> void StateReader::read_result(std::string_view body, T& value
     u128 const side = from.varint();
     if (side == 1) {
         detail::ValueToRead<typename T::value_type> content;
-        read_nested(from.rest(), [&] { read_field(1, content.value); });
+        read_nested_value(from.rest(), content.value);
         detail::in_own_frame([&] { value = T(std::move(content.value)); });
     } else if (side == 2) {
         typename T::error_type error{};
-        read_nested(from.rest(), [&] { read_field(1, error); });
+        read_nested_value(from.rest(), error);
         value = T(std::move(error));
     } else {
         fail("is damaged");

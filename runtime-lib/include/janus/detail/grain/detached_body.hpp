@@ -10,25 +10,38 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
+#include <janus/detail/grain/column_writer.hpp>
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 
 namespace janus::detail {
 
-// A grain with a `view` in its traits returns references to its exposed fields from
-// `janus_columns`.
+// A grain with a `view` in its traits passes its exposed fields to the ColumnWriter that
+// its `janus_columns` gets.
 template <class T>
 concept HasView = requires { actor_traits<T>::view; };
+
+template <class T>
+using KeyPositions = std::make_index_sequence<std::tuple_size_v<typename actor_traits<T>::key>>;
+
+inline std::unique_ptr<DetachedGrain> own_detached(DetachedGrain* grain)
+{
+    return std::unique_ptr<DetachedGrain>(grain);
+}
 
 template <class T> class DetachedBody final : public DetachedGrain {
     using Key = typename actor_traits<T>::key;
 
 public:
-    explicit DetachedBody(Key key) : key_(std::move(key)), actor_(std::make_from_tuple<T>(key_)) {}
+    template <std::size_t... at>
+    DetachedBody(Key key, std::index_sequence<at...>)
+        : key_(std::move(key)), actor_(std::get<at>(key_)...)
+    {}
     static std::unique_ptr<DetachedGrain> make(std::string const& key)
     {
         Option<Key> decoded = janus::decode<Key>(key);
-        return decoded.is_some() ? std::make_unique<DetachedBody>(*std::move(decoded)) : nullptr;
+        return detail::own_detached(
+            decoded ? new DetachedBody(*std::move(decoded), KeyPositions<T>()) : nullptr);
     }
 
     void encode(StateWriter& writer) const override { writer.write_record(actor_); }
@@ -49,8 +62,8 @@ public:
     }
     void expose(ColumnValues& values) const override
     {
-        append_columns(values, key_);
-        append_columns(values, actor_.janus_columns());
+        ColumnWriter columns(values, &key_, wire_type<Key>);
+        actor_.janus_columns(columns);
     }
 
 private:

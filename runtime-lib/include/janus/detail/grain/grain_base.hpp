@@ -116,25 +116,6 @@ template <class T> struct PartCodeOf {
     static void const* constant_field(T&) { return nullptr; }
 };
 
-// Waits until the grain's row has been loaded. Throws if it cannot be loaded.
-class [[nodiscard]] Loading : Waiter {
-public:
-    explicit Loading(GrainActivation& activation)
-        : Waiter{&Loading::is_ready}, activation_(activation)
-    {}
-    Loading(Loading const&) = delete;
-    Loading& operator=(Loading const&) = delete;
-
-    bool await_ready();
-    void await_suspend(std::coroutine_handle<> caller) noexcept;
-    void await_resume();
-
-private:
-    static bool is_ready(Waiter const& waiter) noexcept;
-
-    GrainActivation& activation_;
-};
-
 /// Waits until the commits that were started or requested are stored.
 class [[nodiscard]] Saving : Waiter {
 public:
@@ -186,27 +167,35 @@ public:
     // The activation is null while the grain hibernates.
     void set_activation(GrainActivation* activation);
 
+    // Loads the row, constructs the object, decodes the state into it and runs the first hooks.
+    Behaviour on_start() final;
+    // Runs the last hooks, and waits for the last commit.
+    Behaviour on_stop(ExitReason const& reason) final;
+
 protected:
-    // -- The steps of an activation, in order. The hooks run after `restore`.
-    Loading load() { return Loading(*activation_); }
-    void restore();
-    void finish_activation();
+    enum class Hook : std::uint8_t { start, activate, migrate, deactivate, stop };
+    struct HookArguments {
+        DeactivationReason reason = {};
+        String destination = {}; // the node that the grain is migrating to
+    };
 
-    // -- The steps of a deactivation, in order. The hooks run before `save_last`.
-    DeactivationReason deactivation_reason() const;
-    // Returns the name of the node that the grain is migrating to, if it is migrating.
-    Option<String> destination() const;
-    Saving save_before_hooks();
-    Saving save_last();
-    void finish_deactivation();
-
-    // Returns true if the runtime needs only the state, so that these two replace the grain's code.
+    // Returns true if the runtime needs only the state, so that the grain's code must not run.
     bool skips_code() const;
     Behaviour run_without_code();
-    Behaviour deactivate_without_hooks();
 
 private:
     virtual void open_mailbox(Cell& cell) = 0;
+    // Returns the hook, which has yet to start, or a completed task if the class lacks the hook.
+    // `given` must outlive the task.
+    virtual Task<> lifecycle_hook(Hook hook, HookArguments const& given) = 0;
+
+    void restore();
+    void finish_activation();
+    DeactivationReason deactivation_reason() const;
+    Behaviour deactivate(DeactivationReason reason);
+    Behaviour deactivate_without_hooks();
+    Saving save_last();
+    void finish_deactivation();
 
     GrainActivation* activation_;
 };

@@ -1,7 +1,6 @@
 #pragma once
-// `GrainBody<T>` runs one incarnation of a grain of class `T`. It loads the row, constructs the
-// object, decodes the state into it and calls `on_activate`. At the end it calls `on_deactivate`
-// and waits for the last commit. Everything that does not depend on `T` is in the runtime.
+// `GrainBody<T>` holds the object of a grain of class `T` for one incarnation, and connects its
+// fields and hooks to the runtime. Everything that does not depend on `T` is in the base `Grain`.
 
 #include <memory>
 #include <string>
@@ -49,11 +48,6 @@ public:
     Behaviour run() override { return skips_code() ? run_without_code() : actor_->run(inbox_); }
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
     void end_interleaved() noexcept override { interleaved_.end(); }
-    Behaviour on_start() override { return activate(); }
-    Behaviour on_stop(ExitReason const&) override
-    {
-        return skips_code() ? deactivate_without_hooks() : deactivate(deactivation_reason());
-    }
     Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
     {
         if constexpr (requires { actor_->on_down(pid, reason); }) {
@@ -93,8 +87,8 @@ public:
     void expose([[maybe_unused]] ColumnValues& values) const override
     {
         if constexpr (HasView<T>) {
-            append_columns(values, key_);
-            append_columns(values, actor_->janus_columns());
+            ColumnWriter columns(values, &key_, wire_type<Key>);
+            actor_->janus_columns(columns);
         }
     }
     void encode_session([[maybe_unused]] StateWriter& writer) override
@@ -150,16 +144,17 @@ public:
             return 0;
         }
     }
-    void construct() override
-    {
-        std::apply([this](auto const&... parts) { actor_.emplace(parts...); }, key_);
-    }
+    void construct() override { construct_from(KeyPositions<T>()); }
 
 private:
+    template <std::size_t... at> void construct_from(std::index_sequence<at...>)
+    {
+        actor_.emplace(std::get<at>(std::as_const(key_))...);
+    }
     void open_mailbox(Cell& cell) override
     {
-        std::destroy_at(&inbox_);
-        std::construct_at(&inbox_, cell);
+        inbox_.~Mailbox();
+        ::new (&inbox_) Mailbox<Message>(cell);
     }
 
     // Runs a hook as a task, whether or not the hook is a coroutine.
@@ -174,25 +169,26 @@ private:
         co_return;
     }
 
-    Behaviour activate()
+    Task<> lifecycle_hook([[maybe_unused]] Hook hook,
+                          [[maybe_unused]] HookArguments const& given) override
     {
-        Loading loading = load();
-        co_await loading;
-        construct();
-        restore();
-        if (skips_code()) {
-            finish_activation();
-            co_return;
-        }
-        if constexpr (requires { actor_->on_start(); }) {
-            Task<> hook = ended([this] { return actor_->on_start(); });
-            co_await hook;
-        }
-        if constexpr (requires { actor_->on_activate(); }) {
-            Task<> hook = ended([this] { return actor_->on_activate(); });
-            co_await hook;
-        }
-        finish_activation();
+        // Each line is empty unless the class has the hook.
+#define JANUS_HOOK(name, ...)                                             \
+    if constexpr (requires { actor_->on_##name(__VA_ARGS__); }) {         \
+        if (hook == Hook::name) {                                         \
+            return ended([&] { return actor_->on_##name(__VA_ARGS__); }); \
+        }                                                                 \
+    }
+        JANUS_HOOK(start)
+        JANUS_HOOK(activate)
+        JANUS_HOOK(migrate, given.destination)
+        JANUS_HOOK(migrate)
+        JANUS_HOOK(deactivate, given.reason)
+        JANUS_HOOK(deactivate)
+        JANUS_HOOK(stop, ExitReason{})
+        JANUS_HOOK(stop)
+#undef JANUS_HOOK
+        return {};
     }
 
     Task<> remind([[maybe_unused]] String name, [[maybe_unused]] Timestamp at)
@@ -227,45 +223,6 @@ private:
         co_await hook;
     }
 
-    Behaviour deactivate([[maybe_unused]] DeactivationReason reason)
-    {
-        // A hook that fails or runs out of time must not lose the changes of earlier messages.
-        if constexpr (persist_of<T>() == Persist::interval) {
-            if (reason != DeactivationReason::expired) {
-                Saving first = save_before_hooks();
-                co_await first;
-            }
-        }
-        if constexpr (requires { actor_->on_migrate(String()); }) {
-            if (Option<String> const node = destination()) {
-                Task<> hook = ended([&] { return actor_->on_migrate(*node); });
-                co_await hook;
-            }
-        } else if constexpr (requires { actor_->on_migrate(); }) {
-            if (destination()) {
-                Task<> hook = ended([this] { return actor_->on_migrate(); });
-                co_await hook;
-            }
-        }
-        if constexpr (requires { actor_->on_deactivate(reason); }) {
-            Task<> hook = ended([this, reason] { return actor_->on_deactivate(reason); });
-            co_await hook;
-        } else if constexpr (requires { actor_->on_deactivate(); }) {
-            Task<> hook = ended([this] { return actor_->on_deactivate(); });
-            co_await hook;
-        }
-        if constexpr (requires { actor_->on_stop(ExitReason{}); }) {
-            Task<> hook = ended([this] { return actor_->on_stop(ExitReason{}); });
-            co_await hook;
-        } else if constexpr (requires { actor_->on_stop(); }) {
-            Task<> hook = ended([this] { return actor_->on_stop(); });
-            co_await hook;
-        }
-        Saving saving = save_last();
-        co_await saving;
-        finish_deactivation();
-    }
-
     Mailbox<Message> inbox_;
     [[no_unique_address]] InterleavedRuns<T, Message> interleaved_;
     Key key_;
@@ -289,31 +246,43 @@ concept HasSecretKey = requires { actor_traits<T>::secret_key; };
 
 template <class T> std::string masked_key_text(typename actor_traits<T>::key const& key)
 {
-    if constexpr (HasSecretKey<T>) {
-        std::string text = "(";
-        std::size_t at = 0;
-        auto const write = [&](auto const& part) {
-            text += at == 0 ? "" : ", ";
-            if (actor_traits<T>::secret_key[at++]) {
-                text += secret_mask;
-            } else {
-                write_text(text, part, true);
-            }
-        };
-        std::apply([&](auto const&... parts) { (write(parts), ...); }, key);
-        return text + ')';
-    } else {
-        return to_text(key).to_std();
-    }
+    std::string text = "(";
+    std::size_t at = 0;
+    auto const write = [&](auto const& part) {
+        text += at == 0 ? "" : ", ";
+        if (actor_traits<T>::secret_key[at++]) {
+            text += secret_mask;
+        } else {
+            write_text(text, part, true);
+        }
+    };
+    std::apply([&](auto const&... parts) { (write(parts), ...); }, key);
+    return text + ')';
 }
 
-// A key is valid only in its canonical encoding, because lookups compare bytes.
+template <class Key> std::string open_key_text(Key const& key)
+{
+    return janus::to_text(key).to_std();
+}
+
+// A key is valid only in its canonical encoding, because lookups compare bytes. This does not
+// depend on the grain class, so that the precompiled header can have it for the usual keys.
+template <class Key, std::string (*show)(Key const&) = &open_key_text<Key>>
+std::string key_text_as(std::string const& bytes)
+{
+    Option<Key> const key = decode<Key>(bytes);
+    bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
+    return fits ? shorten_key_text(show(*key)) : std::string();
+}
+
 template <class T> std::string key_text_of(std::string const& bytes)
 {
     using Key = typename actor_traits<T>::key;
-    Option<Key> const key = decode<Key>(bytes);
-    bool const fits = key.is_some() && encode_key(*key) == Option<std::string>(bytes);
-    return fits ? shorten_key_text(masked_key_text<T>(*key)) : std::string();
+    if constexpr (HasSecretKey<T>) {
+        return detail::key_text_as<Key, &masked_key_text<T>>(bytes);
+    } else {
+        return detail::key_text_as<Key>(bytes);
+    }
 }
 
 template <class Key> void show_default_key(PartVisitor& visitor)

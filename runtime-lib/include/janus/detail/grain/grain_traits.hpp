@@ -120,7 +120,7 @@ template <class T> constexpr std::string_view grain_name_of()
 template <class T> constexpr std::span<std::string_view const> capabilities_of()
 {
     if constexpr (requires { actor_traits<T>::requires_capabilities; }) {
-        return actor_traits<T>::requires_capabilities;
+        return detail::span_of(actor_traits<T>::requires_capabilities);
     } else {
         return {};
     }
@@ -129,7 +129,7 @@ template <class T> constexpr std::span<std::string_view const> capabilities_of()
 template <class T> constexpr std::span<std::string_view const> writing_messages_of()
 {
     if constexpr (requires { actor_traits<T>::writing_messages; }) {
-        return actor_traits<T>::writing_messages;
+        return detail::span_of(actor_traits<T>::writing_messages);
     } else {
         return {};
     }

@@ -3,7 +3,6 @@
 // `Start`, `Result` and `Cancel`.
 
 #include <cstdint>
-#include <tuple>
 #include <utility>
 
 #include <boost/core/nvp.hpp>
@@ -52,8 +51,8 @@ public:
     }
 
     void serialize(auto& archive, unsigned) { janus_serialize(archive); }
-    auto janus_columns() const { return std::tie(status, step, error); }
-    auto janus_workflow() { return std::tie(status, step, error, input, output); }
+    void janus_columns(auto& add) const { add(status, step, error); }
+    auto janus_workflow() { return detail::workflow_members(status, step, error, input, output); }
 
     WorkflowStatus status = WorkflowStatus::New;
     String step;

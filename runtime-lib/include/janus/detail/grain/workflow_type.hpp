@@ -5,7 +5,6 @@
 #include <functional>
 #include <memory>
 #include <string_view>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -68,13 +67,18 @@ public:
     virtual Task<StepOutcome> run() = 0;
 };
 
+inline std::unique_ptr<StepEffect> own_effect(StepEffect* effect)
+{
+    return std::unique_ptr<StepEffect>(effect);
+}
+
 template <class F> class StepEffectOf final : public StepEffect {
 public:
     explicit StepEffectOf(F function) : function_(std::move(function)) {}
 
     Task<StepOutcome> run() override
     {
-        using Returned = std::invoke_result_t<F&>;
+        using Returned = CallResult<F&>;
         if constexpr (is_task<Returned>) {
             return outcome_of_task(function_());
         } else if constexpr (std::is_void_v<Returned>) {
@@ -88,6 +92,25 @@ public:
 private:
     F function_;
 };
+
+/// The stored fields that every workflow has.
+template <class In, class Out> struct WorkflowMembers {
+    using Input = In;
+    using Output = Out;
+
+    WorkflowStatus& status;
+    String& step;
+    String& error;
+    Option<In>& input;
+    Option<Out>& output;
+};
+
+template <class In, class Out>
+WorkflowMembers<In, Out> workflow_members(WorkflowStatus& status, String& step, String& error,
+                                          Option<In>& input, Option<Out>& output)
+{
+    return {status, step, error, input, output};
+}
 
 /// The fields of the grain's object that the runtime writes.
 struct WorkflowFields {
@@ -143,11 +166,9 @@ inline WorkflowType const* workflow_type_of(GrainType const& type)
 template <class T>
     requires requires { typename actor_traits<T>::workflow; }
 struct PartCodeOf<T> {
-    template <std::size_t index>
-    using Content = typename std::remove_cvref_t<
-        std::tuple_element_t<index, decltype(std::declval<T&>().janus_workflow())>>::value_type;
-    using In = Content<3>;
-    using Out = Content<4>;
+    using Members = decltype(any_value<T&>().janus_workflow());
+    using In = typename Members::Input;
+    using Out = typename Members::Output;
     using Protocol = typename actor_traits<T>::workflow;
 
     static_assert(persist_of<T>() == Persist::turn, "a workflow is stored after every turn");
@@ -184,7 +205,7 @@ struct PartCodeOf<T> {
     }
     static void const* constant_field(T& grain)
     {
-        auto const& input = std::get<3>(grain.janus_workflow());
+        auto const& input = grain.janus_workflow().input;
         return input.is_some() ? &input : nullptr;
     }
 
@@ -204,7 +225,8 @@ struct PartCodeOf<T> {
 void* workflow_input_field(WireType const& type);
 void* workflow_output_field(WireType const& type);
 // `assign` copies the input into its field. It is called again if the first segment is undone.
-void start_workflow(void const* input, std::function<void()> assign);
+void start_workflow(std::shared_ptr<void> input, void* field,
+                    void (*assign)(void* field, void const* input));
 void repeat_start(bool has_same_input);
 void await_workflow_result(ReplySlot* request);
 // Frees the envelope.

@@ -75,7 +75,7 @@ concept HasReentrantMessages = requires { actor_traits<T>::reentrant.size(); };
 template <class T> constexpr std::span<std::string_view const> reentrant_messages()
 {
     if constexpr (HasReentrantMessages<T>) {
-        return actor_traits<T>::reentrant;
+        return detail::span_of(actor_traits<T>::reentrant);
     } else {
         return {};
     }

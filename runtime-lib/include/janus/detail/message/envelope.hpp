@@ -16,6 +16,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 #include <janus/detail/message/mailbox_level.hpp>
 #include <janus/values/footprint.hpp>
+#include <janus/values/light_utilities.hpp>
 #include <janus/values/type_info.hpp>
 
 namespace janus {
@@ -91,6 +92,11 @@ template <class M> void* payload_of(Envelope* envelope) noexcept
     return reinterpret_cast<char*>(envelope) + payload_offset<M>;
 }
 
+template <class M> void destroy_payload(void* payload) noexcept
+{
+    static_cast<M*>(payload)->~M();
+}
+
 template <class M> std::string_view name_of_case(void const* payload) noexcept
 {
     if constexpr (Sum<M> && HasTypeInfo<M>) {
@@ -129,20 +135,18 @@ template <class M>
 concept IsForRuntime = type_info<M>::is_for_runtime;
 
 template <class M>
-inline constexpr PayloadOperations payload_operations{
-    [](void* payload) noexcept { std::destroy_at(static_cast<M*>(payload)); },
-    static_cast<std::uint32_t>(payload_offset<M>),
-    static_cast<std::uint32_t>(sizeof(M)),
-    name_of_type<M>(),
-    &name_of_case<M>,
-    wire_of_type<M>(),
-    IsForRuntime<M>};
+inline constexpr PayloadOperations payload_operations{&destroy_payload<M>,
+                                                      static_cast<std::uint32_t>(payload_offset<M>),
+                                                      static_cast<std::uint32_t>(sizeof(M)),
+                                                      name_of_type<M>(),
+                                                      &name_of_case<M>,
+                                                      wire_of_type<M>(),
+                                                      IsForRuntime<M>};
 
 // True if P is a whole message of type M, or one case of M.
 template <class P, class M>
-concept PayloadFor =
-    std::is_same_v<std::remove_cvref_t<P>, M> || CaseOf<std::remove_cvref_t<P>, M> ||
-    (!Sum<M> && std::is_convertible_v<P&&, M>);
+concept PayloadFor = std::is_same_v<std::remove_cvref_t<P>, M> ||
+                     CaseOf<std::remove_cvref_t<P>, M> || (!Sum<M> && detail::Converts<P&&, M>);
 
 template <class M, class P> Envelope* make_envelope(P&& content)
 {

@@ -50,22 +50,32 @@ template <class M> void note_message(Cell& cell, M const& message) noexcept
 {
     std::size_t const number = number_of_case(message);
     // This is a compile-time constant unless there are several protocols or very many cases.
-    bool const fits = (!is_one_of<M>::value && count_cases<M>() < max_message_number) ||
-                      number < max_message_number;
+    constexpr bool always_fits = !is_one_of<M>::value && count_cases<M>() < max_message_number;
+    bool const fits = always_fits || number < max_message_number;
     cell.handled.store(static_cast<std::uint8_t>(fits ? number : max_message_number),
                        std::memory_order_relaxed);
 }
 
-template <class M> std::string name_in_protocol(std::size_t number, std::type_identity<M>)
+inline std::string name_among(std::string_view type, std::span<std::string_view const> cases,
+                              std::size_t number)
 {
-    std::string name(name_of_type<M>());
-    if constexpr (Sum<M> && HasTypeInfo<M>) {
-        if (number <= count_cases<M>()) {
-            name += '.';
-            name += type_info<M>::cases[number - 1];
-        }
+    std::string name(type);
+    if (number <= cases.size()) {
+        name += '.';
+        name += cases[number - 1];
     }
     return name;
+}
+
+template <class M> std::string name_in_protocol(std::size_t number, std::type_identity<M>)
+{
+    constexpr std::string_view type = name_of_type<M>();
+    if constexpr (Sum<M> && HasTypeInfo<M>) {
+        constexpr auto cases = detail::span_of(type_info<M>::cases);
+        return detail::name_among(type, cases, number);
+    } else {
+        return detail::name_among(type, {}, number);
+    }
 }
 
 template <class... Messages>

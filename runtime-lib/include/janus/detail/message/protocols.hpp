@@ -12,11 +12,16 @@ namespace janus::detail {
 
 using Protocols = std::vector<PayloadOperations const*>;
 
+inline Protocols protocols_in(std::initializer_list<PayloadOperations const*> listed)
+{
+    return listed;
+}
+
 template <class M> struct ProtocolsOf {
-    static Protocols list() { return {&payload_operations<M>}; }
+    static Protocols list() { return detail::protocols_in({&payload_operations<M>}); }
 };
 template <class... Messages> struct ProtocolsOf<OneOf<Messages...>> {
-    static Protocols list() { return {&payload_operations<Messages>...}; }
+    static Protocols list() { return detail::protocols_in({&payload_operations<Messages>...}); }
 };
 
 inline bool takes_all(Protocols const& known, Protocols const& wanted)

@@ -7,6 +7,7 @@
 
 #include <boost/core/nvp.hpp>
 
+#include <janus/error.hpp>
 #include <janus/string.hpp>
 #include <janus/values/type_info.hpp>
 #include <janus/values/variant.hpp>
@@ -95,5 +96,6 @@ template <> struct type_info<SqlError> {
         "Unavailable", "Overloaded", "Timeout",  "OutcomeUnknown", "Conflict",
         "Duplicate",   "Constraint", "Mismatch", "Rejected"};
 };
+extern template Error detail::declared_error(SqlError const&);
 
 } // namespace janus

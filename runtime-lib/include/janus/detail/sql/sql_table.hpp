@@ -1,12 +1,12 @@
 #pragma once
 // The result of a statement, and how its rows become structs, tuples or single values.
 
-#include <algorithm>
 #include <optional>
 #include <tuple>
 #include <vector>
 
 #include <janus/detail/sql/sql_value.hpp>
+#include <janus/values/light_utilities.hpp>
 
 namespace janus::detail {
 
@@ -55,16 +55,80 @@ template <class T, class Visit> void for_each_sql_column(T& row, Visit visit)
     }
 }
 
+/// How a column is read into a part of a row.
+struct SqlPartType {
+    SqlShape shape;
+    bool (*read)(SqlValue const& from, void* part);
+    String (*name)(void const* part);
+};
+
+template <class T> bool read_sql_part(SqlValue const& from, void* part)
+{
+    return detail::try_read_sql(from, *static_cast<T*>(part));
+}
+template <class T> String name_of_sql_part(void const* part)
+{
+    return detail::sql_type_name(*static_cast<T const*>(part));
+}
+template <class T>
+inline constexpr SqlPartType sql_part_type{sql_shape_of<T>(), &read_sql_part<T>,
+                                           &name_of_sql_part<T>};
+
+/// An archive that visits the parts of a row.
+class SqlPartVisitor {
+public:
+    virtual void part(std::string_view name, void* value, SqlPartType const& type) = 0;
+
+    template <class T> SqlPartVisitor& operator&(boost::serialization::nvp<T> const& field)
+    {
+        part(field.name(), &field.value(), sql_part_type<T>);
+        return *this;
+    }
+
+protected:
+    ~SqlPartVisitor() = default;
+};
+
+/// Describes a type of rows to the runtime.
+struct SqlRowType {
+    void (*show)(void* row, SqlPartVisitor& visitor);
+    bool is_struct = false;
+    std::string_view name = {};                      ///< The name of the struct.
+    std::span<std::string_view const> defaults = {}; ///< The fields that need no column.
+};
+
+template <class T> void show_sql_row(void* row, SqlPartVisitor& visitor)
+{
+    if constexpr (SqlStruct<T>) {
+        static_cast<T*>(row)->serialize(visitor, 0u);
+    } else {
+        detail::for_each_sql_column(*static_cast<T*>(row),
+                                    [&]<class Part>(std::string_view name, Part& part) {
+                                        visitor.part(name, &part, sql_part_type<Part>);
+                                    });
+    }
+}
+
+template <class T> constexpr SqlRowType describe_sql_row()
+{
+    SqlRowType type{&show_sql_row<T>, SqlStruct<T>};
+    if constexpr (SqlStruct<T>) {
+        type.name = type_info<T>::name;
+        if constexpr (requires { type_info<T>::defaults; }) {
+            type.defaults = detail::span_of(type_info<T>::defaults);
+        }
+    }
+    return type;
+}
+
+template <class T> inline constexpr SqlRowType sql_row_type = describe_sql_row<T>();
+
 /// Returns whether a row has a time or a float, whose text depends on the settings of a session.
+bool has_formatted_part(void* row, SqlRowType const& type);
 template <class T> bool has_formatted_sql_column()
 {
-    bool has_any = false;
     T row{};
-    for_each_sql_column(row, [&]<class Part>(std::string_view, Part&) {
-        constexpr SqlShape::Element element = sql_shape_of<Part>().element;
-        has_any = has_any || element == SqlShape::time || element == SqlShape::real;
-    });
-    return has_any;
+    return detail::has_formatted_part(&row, sql_row_type<T>);
 }
 
 /// Reads the rows of a table as values of one type. Its methods throw `SqlError::Mismatch`, in an
@@ -76,41 +140,15 @@ public:
     template <class T> T read(std::size_t row)
     {
         T made{};
-        if (columns_.empty()) {
-            find_columns(made);
-        }
-        std::size_t part = 0;
-        for_each_sql_column(made, [&]<class Part>(std::string_view, Part& field) {
-            std::size_t const column = columns_[part++];
-            constexpr SqlShape shape = sql_shape_of<Part>();
-            if (column != absent && !detail::try_read_sql(table_.read(row, column, shape), field)) {
-                refuse_value(row, column, shape, detail::sql_type_name(field));
-            }
-        });
+        read_into(&made, sql_row_type<T>, row);
         return made;
     }
 
 private:
     static constexpr std::size_t absent = SIZE_MAX;
 
-    template <class T> void find_columns(T& row)
-    {
-        columns_.reserve(table_.column_count);
-        for_each_sql_column(row, [&]([[maybe_unused]] std::string_view name, auto&) {
-            if constexpr (!SqlStruct<T>) {
-                columns_.push_back(columns_.size());
-            } else if constexpr (requires { type_info<T>::defaults; }) {
-                add_field(type_info<T>::name, name,
-                          std::ranges::count(type_info<T>::defaults, name) != 0);
-            } else {
-                add_field(type_info<T>::name, name, false);
-            }
-        });
-        if constexpr (!SqlStruct<T>) {
-            require_all_columns();
-        }
-    }
-
+    void read_into(void* made, SqlRowType const& type, std::size_t row);
+    void find_columns(void* made, SqlRowType const& type);
     void add_field(std::string_view type, std::string_view name, bool has_default);
     void require_all_columns() const;
     [[noreturn]] void refuse_value(std::size_t row, std::size_t column, SqlShape shape,

@@ -4,12 +4,18 @@
 // the first parameters of the lambda, and binds them with `bind_coroutine`.
 
 #include <cstddef>
-#include <tuple>
 #include <utility>
+
+#include <janus/values/variant.hpp>
 
 namespace janus {
 
 namespace detail {
+
+// Holds one captured variable. A `std::tuple` of them would take much longer to compile.
+template <std::size_t position, class T> struct Captured {
+    T value;
+};
 
 // The call operator has the exact parameter types of the lambda, so that arguments convert at the
 // call site as they do for any other closure.
@@ -18,23 +24,21 @@ template <class Lambda, class Operator, class Bound, class Rest> class BoundCoro
 template <class Lambda, class Result, class... Parameters, std::size_t... bound,
           std::size_t... rest>
 class BoundCoroutine<Lambda, Result (Lambda::*)(Parameters...) const, std::index_sequence<bound...>,
-                     std::index_sequence<rest...>> {
-    template <std::size_t at> using Parameter = std::tuple_element_t<at, std::tuple<Parameters...>>;
+                     std::index_sequence<rest...>>
+    : Captured<bound, typename TypeAt<bound, Parameters...>::type>... {
+    template <std::size_t at> using Parameter = typename TypeAt<at, Parameters...>::type;
 
 public:
     explicit BoundCoroutine(std::in_place_t, Parameter<bound>... captures)
-        : captures_(std::in_place, std::forward<Parameter<bound>>(captures)...)
+        : Captured<bound, typename TypeAt<bound, Parameters...>::type>{
+              std::forward<Parameter<bound>>(captures)}...
     {}
 
     Result operator()(Parameter<sizeof...(bound) + rest>... arguments) const
     {
-        return Lambda{}(std::get<bound + 1>(captures_)...,
+        return Lambda{}(static_cast<Captured<bound, Parameter<bound>> const&>(*this).value...,
                         std::forward<Parameter<sizeof...(bound) + rest>>(arguments)...);
     }
-
-private:
-    // The tag keeps `std::tuple` from mistaking a single captured tuple for one to convert.
-    std::tuple<std::in_place_t, Parameter<bound>...> captures_;
 };
 
 template <class Operator> inline constexpr std::size_t parameter_count = 0;

@@ -80,7 +80,7 @@ template <class M> constexpr std::string_view message_name()
 template <class M> constexpr std::span<std::string_view const> former_message_names()
 {
     if constexpr (requires { type_info<M>::former_names; }) {
-        return type_info<M>::former_names;
+        return detail::span_of(type_info<M>::former_names);
     } else {
         return {};
     }

@@ -52,8 +52,10 @@ template <class M> WireMessage wire_message(std::uint32_t revision = 1) noexcept
     if constexpr (detail::HasDefault<M>) {
         create = &detail::create_message<M>;
     }
-    return WireMessage(detail::message_name<M>(), detail::former_message_names<M>(), revision,
-                       detail::payload_operations<M>, detail::wire_type<M>, create);
+    constexpr std::string_view name = detail::message_name<M>();
+    constexpr auto former_names = detail::former_message_names<M>();
+    return WireMessage(name, former_names, revision, detail::payload_operations<M>,
+                       detail::wire_type<M>, create);
 }
 
 } // namespace janus

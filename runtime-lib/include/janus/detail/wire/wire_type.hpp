@@ -1,7 +1,7 @@
 #pragma once
-// WireType is a compile-time description of a type for the message codec. A single codec reads and
-// writes all types through these descriptions, so each message adds only a few small functions to a
-// program. Types that cannot be sent, such as functions, tasks and channels, have the form `none`.
+// WireType is a compile-time description of a type. The runtime reads and writes messages, JSON,
+// columns and settings through these descriptions, so each type adds only a few small functions to
+// a module. Types that cannot be sent, such as functions, tasks and channels, have the form `none`.
 
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +21,11 @@
 #include <janus/values.hpp>
 #include <janus/values/pid.hpp>
 #include <janus/values/value_shape.hpp>
+
+namespace janus {
+struct Caller;
+class JsonValue;
+} // namespace janus
 
 namespace janus::detail {
 
@@ -47,6 +52,20 @@ enum class WireForm : std::uint8_t {
     pid
 };
 
+// Tells apart types that have the same form, because the codec for messages treats them alike.
+enum class WireVariety : std::uint8_t {
+    ordinary,
+    character,
+    std_string,
+    unit, // also `None`
+    tuple,
+    json_value,
+    caller,
+    box,
+    result,
+    ask_error
+};
+
 struct ReplyWireType;
 
 // std::is_default_constructible cannot be used here. For a nested class it may be evaluated before
@@ -54,7 +73,8 @@ struct ReplyWireType;
 template <class T>
 concept HasDefault = requires { T{}; };
 
-// Passed to `WireType::make` instead of an index, to make the value empty.
+// Passed to `WireType::make` instead of an index, to empty an option or a collection, or to give a
+// `Unique` its default content.
 inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
 
 // Lists the fields of a record or sum that a message may leave out.
@@ -62,6 +82,16 @@ struct FieldDefaults {
     std::span<std::string_view const> fields; // each is "field" or "Case.field"
     std::span<std::string_view const> cases;  // the names of a sum's cases
 };
+
+// What JSON needs to know about a struct, a sum or an enum.
+struct JsonNames {
+    std::span<RenamedInJson const> renamed = {};
+    std::span<std::string_view const> cases = {};   // the names in Janus of a sum's cases
+    std::span<std::uint32_t const> case_sizes = {}; // sizeof each case
+    bool is_tagged = false;                         // the member `tag` names the case
+    std::string_view tag = {};
+};
+inline constexpr JsonNames no_json_names{};
 
 struct WireType {
     WireForm form = WireForm::none;
@@ -85,6 +115,11 @@ struct WireType {
     FieldDefaults const* defaults = nullptr; // null if every field may be missing
     bool is_map = false;                     // a sequence of keys with their values
     bool is_set = false;
+    WireVariety variety = WireVariety::ordinary;
+    bool is_trivial = false; // the value is copied as bytes, so it holds no memory
+    // `show` passes the same members of every value, or of every value with the same case.
+    bool has_fixed_fields = false;
+    JsonNames const* json = &no_json_names;
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -108,11 +143,20 @@ public:
     {
         renamed_field(name, key, value, type);
     }
+    // Visits a field that has no encoding; see `LocalField`.
+    virtual void unencoded_field(void* value, WireType const& type)
+    {
+        field("a function", value, type);
+    }
     // Visits an element of a collection, an option or a box. Returns false to discard the element.
     virtual bool element(void* value, WireType const& type) = 0;
     // See `ErrorValue::serialize_with`. `load_error` returns whether the visitor fills values in.
     virtual void save_error(ErrorValue const& /*error*/, String const& /*known_text*/) {}
     virtual bool load_error(std::string_view& /*bytes*/) { return false; }
+    // If `checks_keys` returns true, `make` looks up each key that it has added to a map or a set,
+    // and calls `on_lost_key` if the key is not found, as happens with a NaN.
+    virtual bool checks_keys() const { return false; }
+    virtual void on_lost_key() {}
 
     template <class T> PartVisitor& operator&(boost::serialization::nvp<T> const& part)
     {
@@ -131,9 +175,11 @@ public:
     }
     template <class T> PartVisitor& operator&(LocalField<T> const& part)
     {
-        field("a function", &part.value(), wire_type<T>);
+        unencoded_field(&part.value(), wire_type<T>);
         return *this;
     }
+
+    bool skips_other_elements = false; // makes `show` leave a collection
 
 protected:
     ~PartVisitor() = default;
@@ -238,6 +284,9 @@ template <class T> void show_parts(void const* place, PartVisitor& visitor)
         for (auto const& element : value) {
             using Element = std::remove_cvref_t<decltype(element)>;
             visitor.element(const_cast<Element*>(&element), wire_type<Element>);
+            if (visitor.skips_other_elements) {
+                break;
+            }
         }
     } else if constexpr (OptionShape<T> || BoxShape<T>) {
         if (value) {
@@ -291,6 +340,26 @@ template <class T> std::string_view current_case_name(void const* place)
     }
 }
 
+// A map or a set with keys that may differ from themselves.
+template <class T>
+concept MayLoseKeys = Copyable<typename T::key_type> && !TextShape<typename T::key_type> &&
+                      !Integer<typename T::key_type>;
+
+template <class T> void add_and_find(T& keyed, typename T::value_type& added, PartVisitor& visitor)
+{
+    typename T::key_type const key = [&] {
+        if constexpr (MapShape<T>) {
+            return std::get<0>(added);
+        } else {
+            return added;
+        }
+    }();
+    detail::add_element(keyed, std::move(added));
+    if (!keyed.contains(key)) {
+        visitor.on_lost_key();
+    }
+}
+
 template <class T> void make_element(T& collection, std::size_t index, PartVisitor& visitor)
 {
     using Element = typename T::value_type;
@@ -302,6 +371,11 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
         Element element{};
         if (!visitor.element(&element, wire_type<Element>)) {
             return;
+        }
+        if constexpr (MayLoseKeys<T>) {
+            if (visitor.checks_keys()) {
+                return detail::add_and_find(collection, element, visitor);
+            }
         }
         add_element(collection, std::move(element));
     }
@@ -340,7 +414,11 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
         value = T::of_default();
         visitor.element(&*value, wire_type<typename T::value_type>);
     } else if constexpr (UniqueShape<T>) {
-        visitor.element(&value.value(), wire_type<typename T::value_type>);
+        if (index == no_part) {
+            value = T();
+        } else {
+            visitor.element(&value.value(), wire_type<typename T::value_type>);
+        }
     } else if constexpr (ResultShape<T>) {
         if (index == 0) {
             value = T(typename T::value_type{});
@@ -371,9 +449,9 @@ inline constexpr std::array<std::uint32_t, 2> case_tags<Result<T, E>>{1, 2};
 
 template <class T> constexpr FieldDefaults describe_defaults()
 {
-    FieldDefaults described{type_info<T>::defaults, {}};
+    FieldDefaults described{detail::span_of(type_info<T>::defaults), {}};
     if constexpr (Sum<T>) {
-        described.cases = type_info<T>::cases;
+        described.cases = detail::span_of(type_info<T>::cases);
     }
     return described;
 }
@@ -389,6 +467,45 @@ template <class T> constexpr FieldDefaults const* defaults_of()
     } else {
         return Record<T> && !HasTypeInfo<T> ? nullptr : &no_field_defaults;
     }
+}
+
+template <class V> inline constexpr std::array<std::uint32_t, 0> case_sizes{};
+template <template <class...> class V, class... Cases>
+inline constexpr std::array<std::uint32_t, sizeof...(Cases)> case_sizes<V<Cases...>>{
+    sizeof(Cases)...};
+
+template <class T> constexpr JsonNames describe_json_names()
+{
+    JsonNames names;
+    if constexpr (requires { type_info<T>::json_names; }) {
+        names.renamed = detail::span_of(type_info<T>::json_names);
+    }
+    if constexpr (Sum<T> && HasTypeInfo<T>) {
+        names.cases = detail::span_of(type_info<T>::cases);
+        names.case_sizes = detail::span_of(case_sizes<decltype(T::value)>);
+    }
+    if constexpr (requires { type_info<T>::json_tag; }) {
+        names.is_tagged = true;
+        names.tag = type_info<T>::json_tag;
+    }
+    return names;
+}
+
+template <class T> inline constexpr JsonNames json_names_of = describe_json_names<T>();
+
+template <class T> constexpr WireVariety wire_variety()
+{
+    using enum WireVariety;
+    return Among<T, char32_t>      ? character
+           : Among<T, std::string> ? std_string
+           : Among<T, Unit, None>  ? unit
+           : TupleShape<T>         ? tuple
+           : Among<T, JsonValue>   ? json_value
+           : Among<T, Caller>      ? caller
+           : BoxShape<T>           ? box
+           : ResultShape<T>        ? result
+           : Among<T, AskError>    ? ask_error
+                                   : ordinary;
 }
 
 template <class T> constexpr WireForm wire_form()
@@ -439,6 +556,12 @@ template <class T> constexpr WireType describe_wire_type()
     using Form = WireForm;
     constexpr Form form = wire_form<T>();
     WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>, .is_set = SetShape<T>};
+    type.variety = wire_variety<T>();
+    type.is_trivial = __is_trivially_copyable(T);
+    type.has_fixed_fields = TupleShape<T> || requires { requires type_info<T>::is_plain; };
+    if constexpr (HasTypeInfo<T>) {
+        type.json = &json_names_of<T>;
+    }
     if constexpr (form == Form::actor) {
         type.protocols = &ProtocolsOf<typename T::message>::list;
     } else if constexpr (form == Form::reply) {
@@ -467,7 +590,7 @@ template <class T> constexpr WireType describe_wire_type()
         type.make = &make_part<T>;
     }
     if constexpr (form == Form::sum) {
-        type.cases = case_tags<T>;
+        type.cases = detail::span_of(case_tags<T>);
     } else if constexpr (has_parts) {
         type.element = &wire_type<typename T::value_type>;
     }

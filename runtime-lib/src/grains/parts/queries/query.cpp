@@ -1,7 +1,7 @@
 // Runs a query: checks its arguments, repeats it while the store or the index is not ready, and
 // decodes the rows.
 
-#include <janus/query.hpp>
+#include "activation/rows/query_rows.hpp"
 
 #include <algorithm>
 #include <set>
@@ -285,16 +285,6 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
         auto sleeping = sleep(backoff.next(host.runtime().random()));
         co_await sleeping;
     }
-}
-
-Error unreadable_row_error(GrainType const& type)
-{
-    host_of(current_runtime())
-        .report_once(LogLevel::error,
-                     fmt::format("a query of {} has found a key or a value that only another "
-                                 "version of the program can read",
-                                 type.name));
-    return AskError{AskError::StorageFailed{false}};
 }
 
 } // namespace janus::detail

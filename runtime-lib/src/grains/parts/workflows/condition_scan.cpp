@@ -2,7 +2,6 @@
 
 #include <janus/actor_ref.hpp>
 #include <janus/detail/node/run_on.hpp>
-#include <janus/query.hpp>
 #include <janus/spawn.hpp>
 #include <janus/values/hash.hpp>
 #include <janus/workflow.hpp>
@@ -10,6 +9,7 @@
 #include "activation/due/due_pacing.hpp"
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
+#include "activation/rows/query_rows.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/workflows.hpp"

@@ -181,17 +181,19 @@ void* workflow_output_field(WireType const& type)
     return workflow.object_fields().output;
 }
 
-void start_workflow(void const* input, std::function<void()> assign)
+void start_workflow(std::shared_ptr<void> input, void* field,
+                    void (*assign)(void* field, void const* input))
 {
     ActiveWorkflow& active = own_workflow_part().active();
     if (active.instance.stored().has_ended()) { // `Cancel` has come first
         return repeat_start(false);
     }
-    if (encode_outcome(input, workflow_type_of(own_activation().type())->input).error.is_some()) {
+    if (encode_outcome(input.get(), workflow_type_of(own_activation().type())->input)
+            .error.is_some()) {
         return refuse_start(message_too_large());
     }
-    assign();
-    active.assign_input = std::move(assign);
+    assign(field, input.get());
+    active.assign_input = [assign, field, kept = std::move(input)] { assign(field, kept.get()); };
     active.instance.start();
     active.instance.update_columns();
 }

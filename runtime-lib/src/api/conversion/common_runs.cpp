@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include <janus/api_json.hpp>
+#include "api/conversion/delta_parts.hpp"
 
 namespace janus::detail {
 

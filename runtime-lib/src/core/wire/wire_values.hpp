@@ -1,0 +1,102 @@
+#pragma once
+// Reaches the parts of a value through its WireType. Any thread may use these functions.
+
+#include <janus/detail/wire/wire_type.hpp>
+
+namespace janus::detail {
+
+/// A field of a record, a case or a tuple. It may be a temporary, which ends with the visit.
+struct WireField {
+    std::string_view name;
+    void* value;
+    WireType const& type;
+    bool is_secret;
+};
+
+/// Calls `visit(field)` for the fields that a program can see, in their order. A caller that
+/// recurses must check the stack itself.
+template <class Visit> void visit_fields(void const* value, WireType const& owner, Visit visit)
+{
+    struct Walk final : PartVisitor {
+        Walk(Visit& its_visit, bool is_error) : visit(its_visit), is_ask_error(is_error) {}
+
+        void field(std::string_view name, void* part, WireType const& type) override
+        {
+            if (!is_ask_error || name != "maybe_executed") { // see MaybeExecuted
+                visit(WireField{name, part, type, false});
+            }
+        }
+        void secret_field(std::string_view name, std::string_view, void* part,
+                          WireType const& type) override
+        {
+            visit(WireField{name, part, type, true});
+        }
+        void unencoded_field(void*, WireType const&) override {}
+        bool element(void*, WireType const&) override { return true; }
+
+        Visit& visit;
+        bool const is_ask_error;
+    } walk(visit, owner.variety == WireVariety::ask_error);
+    if (owner.show != nullptr) {
+        owner.show(value, walk);
+    }
+}
+
+/// A visitor that calls `visit(element)`, and leaves the collection if that returns false.
+template <class Visit> struct ElementWalk final : PartVisitor {
+    explicit ElementWalk(Visit its_visit) : visit(std::move(its_visit)) {}
+
+    void field(std::string_view, void*, WireType const&) override {}
+    bool element(void* part, WireType const&) override
+    {
+        if constexpr (std::is_void_v<decltype(visit(part))>) {
+            visit(part);
+        } else {
+            skips_other_elements = !visit(part);
+        }
+        return true;
+    }
+
+    Visit visit;
+};
+
+/// Calls `visit(element)` for the elements of a collection, until `visit` returns false.
+template <class Visit> void visit_elements(void const* value, WireType const& type, Visit visit)
+{
+    ElementWalk<Visit> walk(std::move(visit));
+    type.show(value, walk);
+}
+
+/// Calls `WireType::make`, and `fill(part)` for an element or a content that it makes.
+template <class Fill>
+void make_and_fill(void* value, WireType const& type, std::size_t index, Fill fill)
+{
+    ElementWalk<Fill> walk(std::move(fill));
+    type.make(value, index, walk);
+}
+
+/// Calls `WireType::make` with `no_part`, or with the position of a case.
+void make_default(void* value, WireType const& type, std::size_t index);
+
+/// Returns the content of an option or a wrapper, or the first element of a collection, or null.
+void const* first_part(void const* value, WireType const& type);
+std::size_t count_fields(void const* value, WireType const& type);
+
+/// The key and the value in an element of a map.
+struct EntryParts {
+    void* key;
+    WireType const* key_type;
+    void* value;
+    WireType const* value_type;
+};
+EntryParts parts_of_entry(void const* entry, WireType const& type);
+
+/// Returns the bits of an integer or an enum of `size` bytes. A signed number keeps its sign.
+u128 load_bits(void const* value, std::size_t size, bool is_signed = false);
+/// Reverses `load_bits`.
+void store_bits(void* value, std::size_t size, u128 bits);
+
+/// Returns what `janus::footprint` returns for the value.
+std::size_t footprint_of(void const* value, WireType const& type);
+
+} // namespace janus::detail

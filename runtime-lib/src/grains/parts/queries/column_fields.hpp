@@ -1,0 +1,24 @@
+#pragma once
+// Converts between the fields of a grain and the values of its columns. Any thread may use it.
+
+#include <janus/detail/store/column_value.hpp>
+#include <janus/detail/wire/wire_type.hpp>
+
+namespace janus::detail {
+
+/// Returns null for a type that no column can hold, and for an enum's value that has no name.
+ColumnValue to_column(void const* field, WireType const& type);
+/// Returns false if `field` cannot hold the value, which another version of the program has then
+/// written. Null makes a float NaN, empties an option, and leaves any other field as it is.
+bool from_column(ColumnValue const& value, void* field, WireType const& type);
+
+template <class T> ColumnValue to_column(T const& field)
+{
+    return to_column(&field, wire_type<T>);
+}
+template <class T> bool from_column(ColumnValue const& value, T& field)
+{
+    return from_column(value, &field, wire_type<T>);
+}
+
+} // namespace janus::detail

@@ -1,0 +1,416 @@
+// Decodes JSON into a value of any type, through its WireType.
+
+#include <vector>
+
+#include "wire/missing_fields.hpp"
+#include "wire/wire_values.hpp"
+#include "json/json_place.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+template <class T> void assign_decoded(void* into, T value)
+{
+    *static_cast<T*>(into) = std::move(value);
+}
+
+WireType const& without_unique(WireType const& type)
+{
+    bool const is_unique = type.form == WireForm::wrapper && type.variety != WireVariety::box;
+    return is_unique ? without_unique(*type.element) : type;
+}
+
+bool is_json_integer(WireType const& type)
+{
+    return type.form == WireForm::integer && type.variety != WireVariety::character;
+}
+
+/// Reads into a value that has just been constructed with its defaults, and counts its memory.
+void read_new_value(void* made, WireType const& type, JsonPlace const& from)
+{
+    if (from.api != nullptr) {
+        from.api->charge(type.size + footprint_of(made, type));
+    }
+    read_json_into(made, type, from);
+}
+
+void read_json_integer(void* into, WireType const& type, JsonPlace const& from)
+{
+    bool const is_signed = type.kind == WireKind::signed_number;
+    if (type.variety == WireVariety::character) {
+        String text;
+        read_new_value(&text, wire_type<String>, from);
+        List<char32_t> const letters = text.chars();
+        assign_decoded(into,
+                       from.expect(letters.len() == 1 ? letters.get(0) : none, "one character"));
+    } else if (type.size > 8) {
+        store_bits(into, type.size, from.wide_integer(is_signed));
+    } else {
+        store_bits(into, type.size, static_cast<u128>(from.integer(type.size, is_signed)));
+    }
+}
+
+// -- Fields
+
+/// Applies the rules of `http_api` to the object for a record. This comes before its fields are
+/// read, so that a misspelt member is reported instead of the one that is missing.
+void check_api_members(void const* record, WireType const& type, JsonPlace const& from,
+                       std::string_view case_name)
+{
+    std::vector<std::string_view> names;
+    bool is_object = true;
+    visit_fields(record, type, [&](WireField const& field) {
+        is_object = !is_positional_field(field.name);
+        names.push_back(json_name(*type.json, case_name, field.name));
+    });
+    // A field takes time even if it is small and has been left out.
+    constexpr std::size_t bytes_per_field = 32;
+    from.api->charge(names.size() * bytes_per_field);
+    // A case that is written as its name has no content.
+    if (is_object && !from.value.is_null()) {
+        from.refuse_unknown_members(names);
+    }
+}
+
+/// Reads the fields of a struct, or of the case that a sum holds.
+void read_json_fields(void* record, WireType const& type, JsonPlace const& from)
+{
+    check_nesting();
+    bool const is_case = type.form == WireForm::sum;
+    std::size_t const case_index = is_case ? type.count(record) : 0;
+    std::string_view const case_name = is_case ? type.json->cases[case_index] : "";
+    if (from.api != nullptr) {
+        check_api_members(record, type, from, case_name);
+    }
+    std::int64_t count = 0;
+    std::int64_t position = 0;
+    visit_fields(record, type, [&](WireField const& field) {
+        std::string_view const key = json_name(*type.json, case_name, field.name);
+        if (is_positional_field(field.name)) {
+            count = count != 0 ? count : static_cast<std::int64_t>(count_fields(record, type));
+            JsonPlace place = count == 1 ? from : (from.length(count), from.at(position++));
+            place.is_secret = place.is_secret || field.is_secret;
+            read_json_into(field.value, field.type, place);
+        } else if (Option<JsonValue> const found = from.value.get(key)) {
+            read_json_into(field.value, field.type, {*found, &from, key, -1, field.is_secret});
+        } else if (from.value.kind() != "object") {
+            from.is_not("an object");
+        } else if (!has_json_default(type, case_index, field.name)) {
+            read_missing_json_field(field.value, field.type, {{}, &from, key});
+        }
+    });
+}
+
+void read_json_record(void* into, WireType const& type, JsonPlace const& from)
+{
+    if (type.variety == WireVariety::json_value) {
+        assign_decoded(into, from.writable(from.value));
+    } else if (type.variety == WireVariety::unit) {
+        from.expect(from.value.is_null() ? some(Unit{}) : none, "null");
+    } else if (type.variety == WireVariety::tuple) {
+        from.length(static_cast<std::int64_t>(count_fields(into, type)));
+        std::int64_t position = 0;
+        visit_fields(into, type, [&](WireField const& part) {
+            read_json_into(part.value, part.type, from.at(position++));
+        });
+    } else if (from.value.kind() != "object") {
+        from.is_not("an object");
+    } else {
+        read_json_fields(into, type, from);
+    }
+}
+
+// -- Enums and sums
+
+/// The names in JSON of the cases of an enum or a sum.
+class JsonCases {
+public:
+    explicit JsonCases(WireType const& type) : type_(type) {}
+
+    std::size_t size() const
+    {
+        return type_.enumeration ? type_.enumeration->cases.size() : type_.json->cases.size();
+    }
+    std::string_view operator[](std::size_t index) const
+    {
+        return json_name(*type_.json, {},
+                         type_.enumeration ? type_.enumeration->cases[index].name
+                                           : type_.json->cases[index]);
+    }
+    /// Returns the position of `name`, which is the string `from` or a part of it.
+    std::size_t named(JsonPlace const& from, std::string_view name) const
+    {
+        for (std::size_t index = 0; index < size(); ++index) {
+            if ((*this)[index] == name) {
+                return index;
+            }
+        }
+        from.is_no_case(all());
+    }
+    /// Returns the position of the case that is written as "Name" or as {"Name": …}.
+    std::size_t wrapped(JsonPlace const& from) const
+    {
+        if (auto const members = from.value.len() == 1 ? from.value.as_object() : none) {
+            return named(from, std::get<0>(*members->begin()).view());
+        }
+        if (from.value.kind() == "object") {
+            from.refuse_unknown_members(all());
+        }
+        return named(from, from.value.as_string().unwrap_or("").view());
+    }
+
+private:
+    std::vector<std::string_view> all() const
+    {
+        std::vector<std::string_view> names;
+        for (std::size_t index = 0; index < size(); ++index) {
+            names.push_back((*this)[index]);
+        }
+        return names;
+    }
+
+    WireType const& type_;
+};
+
+void read_json_enum(void* into, WireType const& type, JsonPlace const& from)
+{
+    auto const bits_of = [&](String const& name) {
+        return type.enumeration->cases[JsonCases(type).named(from, name.view())].bits;
+    };
+    String const text = from.value.as_string().unwrap_or("");
+    std::uint64_t bits = 0;
+    if (!type.enumeration->is_flags) {
+        bits = bits_of(text);
+    } else if (text != "none") {
+        for (String const& name : text.split(" | ")) {
+            bits |= bits_of(name);
+        }
+    }
+    store_bits(into, type.size, bits);
+}
+
+/// Reads the case at `index`, whose fields are in `from`.
+void read_json_case(void* sum, WireType const& type, std::size_t index, JsonPlace const& from)
+{
+    make_default(sum, type, index);
+    if (type.count(sum) != index) { // The case has no default value.
+        panic_no_json_form();
+    }
+    if (from.api != nullptr) {
+        from.api->charge(type.json->case_sizes[index] + footprint_of(sum, type));
+    }
+    read_json_fields(sum, type, from);
+}
+
+void read_json_tagged(void* into, WireType const& type, JsonPlace const& from)
+{
+    if (from.value.kind() != "object") {
+        from.is_not("an object");
+    }
+    Option<JsonValue> const found = from.value.get(type.json->tag);
+    JsonPlace const tag{found.unwrap_or(JsonValue()), &from, type.json->tag};
+    if (found.is_none()) {
+        tag.fail("is missing");
+    }
+    JsonPlace object = from;
+    object.tag = type.json->tag;
+    if (type.form == WireForm::enumeration) {
+        read_json_enum(into, type, tag);
+        object.refuse_unknown_members({});
+    } else {
+        String const name = tag.value.as_string().unwrap_or("");
+        read_json_case(into, type, JsonCases(type).named(tag, name.view()), object);
+    }
+}
+
+void read_json_choice(void* into, WireType const& type, JsonPlace const& from)
+{
+    if (type.json->is_tagged) {
+        return read_json_tagged(into, type, from);
+    }
+    if (type.form == WireForm::enumeration) {
+        return read_json_enum(into, type, from);
+    }
+    if (type.json->cases.empty()) { // a result or a `OneOf`
+        panic_no_json_form();
+    }
+    JsonCases const cases(type);
+    std::size_t const index = cases.wrapped(from);
+    std::string_view const name = cases[index];
+    read_json_case(into, type, index, {from.value.get(name).unwrap_or(JsonValue()), &from, name});
+    if (type.variety == WireVariety::ask_error) {
+        static_cast<AskError*>(into)->set_maybe_executed(); // JSON does not carry that field.
+    }
+}
+
+// -- Collections
+
+/// Fills in an element that `WireType::make` adds to a list, a set or a map.
+class ElementReader final : public PartVisitor {
+public:
+    /// For a map, `from` has the value and its key.
+    ElementReader(JsonPlace const& from, bool is_entry) : from_(from), is_entry_(is_entry) {}
+
+private:
+    void field(std::string_view, void*, WireType const&) override {}
+    bool element(void* value, WireType const& type) override
+    {
+        if (!is_entry_) {
+            read_new_value(value, type, from_);
+            return true;
+        }
+        EntryParts const entry = parts_of_entry(value, type);
+        JsonPlace const& map = *from_.parent;
+        read_new_value(entry.key, *entry.key_type,
+                       {read_json_key(from_.key, *entry.key_type, map), &map, from_.key});
+        read_new_value(entry.value, *entry.value_type, from_);
+        return true;
+    }
+    // A client must not add a key that its collection cannot find, such as a NaN in a hash table.
+    // All such keys have one hash, and they would have one name in JSON.
+    bool checks_keys() const override { return from_.api != nullptr; }
+    void on_lost_key() override
+    {
+        from_.fail("cannot be a key, because it is not equal to itself");
+    }
+
+    JsonPlace const& from_;
+    bool const is_entry_;
+};
+
+void read_json_sequence(void* into, WireType const& type, JsonPlace const& from)
+{
+    make_default(into, type, no_part);
+    auto const add = [&](JsonPlace const& place) {
+        ElementReader reader(place, type.is_map);
+        type.make(into, 0, reader);
+    };
+    if (type.is_map) {
+        for (auto const& [key, value] : from.expect(from.value.as_object(), "an object")) {
+            add({value, &from, key});
+        }
+    } else {
+        for (std::int64_t count = from.length(), i = 0; i < count; ++i) {
+            add(from.at(i));
+        }
+    }
+}
+
+void read_json_content(void* into, WireType const& type, JsonPlace const& from)
+{
+    if (type.form == WireForm::array) {
+        from.length(static_cast<std::int64_t>(type.count(into)));
+        std::int64_t position = 0;
+        return visit_elements(into, type, [&](void* element) {
+            read_json_into(element, *type.element, from.at(position++));
+        });
+    }
+    if (type.make == nullptr) {
+        panic_no_json_form();
+    }
+    if (type.form == WireForm::sequence) {
+        return read_json_sequence(into, type, from);
+    }
+    // `null` belongs to the inner of two options. The outer one is for a missing member.
+    if (type.form == WireForm::option && type.element->form != WireForm::option &&
+        from.value.is_null()) {
+        return make_default(into, type, no_part);
+    }
+    if (&without_unique(type) != &type) {
+        make_default(into, type, no_part);
+    }
+    make_and_fill(into, type, 0, [&](void* made) { read_new_value(made, *type.element, from); });
+}
+
+} // namespace
+
+void read_json_into(void* into, WireType const& type, JsonPlace const& from)
+{
+    switch (type.form) {
+    case WireForm::boolean:
+        return assign_decoded(into, from.expect(from.value.as_bool(), "true or false"));
+    case WireForm::integer:
+        return read_json_integer(into, type, from);
+    case WireForm::floating:
+        return type.size == sizeof(float)    ? assign_decoded(into, from.single_precision())
+               : type.size == sizeof(double) ? assign_decoded(into, from.number())
+                                             : assign_decoded<long double>(into, from.number());
+    case WireForm::string:
+        return assign_decoded(into, from.expect(from.value.as_string(), "a string"));
+    case WireForm::bytes: {
+        auto const bytes = base64_decode(from.expect(from.value.as_string(), "a string"));
+        return assign_decoded(
+            into, from.expect(bytes.is_ok() ? some(*bytes) : none, "a string in base64"));
+    }
+    case WireForm::duration:
+        return assign_decoded(into, from.writable(from.duration()));
+    case WireForm::timestamp:
+        return assign_decoded(into, from.writable(from.timestamp()));
+    case WireForm::record:
+        return read_json_record(into, type, from);
+    case WireForm::enumeration:
+    case WireForm::sum:
+        return read_json_choice(into, type, from);
+    case WireForm::sequence:
+    case WireForm::array:
+    case WireForm::option:
+    case WireForm::wrapper:
+        return read_json_content(into, type, from);
+    case WireForm::none:
+    case WireForm::actor:
+    case WireForm::reply:
+    case WireForm::pid:
+        break;
+    }
+    panic_no_json_form();
+}
+
+void read_missing_json_field(void* into, WireType const& type, JsonPlace const& place)
+{
+    if (type.make != nullptr && type.form == WireForm::option) {
+        make_default(into, type, no_part);
+    } else if (type.make != nullptr && type.variety == WireVariety::box) {
+        make_and_fill(into, type, 0,
+                      [&](void* made) { read_missing_json_field(made, *type.element, place); });
+    } else {
+        place.fail("is missing");
+    }
+}
+
+bool has_json_default(WireType const& owner, std::size_t case_index, std::string_view field)
+{
+    return owner.defaults != nullptr && declares_default(*owner.defaults, case_index, field);
+}
+
+bool is_written_as_text(WireType const& type)
+{
+    WireType const& content = without_unique(type);
+    return content.form == WireForm::string || content.form == WireForm::bytes ||
+           content.variety == WireVariety::character ||
+           (content.form == WireForm::enumeration && !content.json->is_tagged);
+}
+
+JsonValue read_json_key(String const& key, WireType const& type, JsonPlace const& map)
+{
+    bool const is_text = is_written_as_text(type) ||
+                         (type.form == WireForm::sum && !key.starts_with("{")) ||
+                         (is_json_integer(type) && type.size > 8) ||
+                         (is_json_integer(without_unique(type)) && map.api != nullptr);
+    return is_text ? to_json(key) : map.parse_key(key);
+}
+
+void panic_no_json_form()
+{
+    panic("P004", "a part of this type has no form in JSON");
+}
+
+Option<DecodeError> decode_json_text(String const& text, void* into, WireType const& type)
+try {
+    read_json_into(into, type, JsonPlace::root(text));
+    return none;
+} catch (DecodeError const& error) {
+    return error;
+}
+
+} // namespace janus::detail
