@@ -6,6 +6,7 @@
 
 #include "browser.hpp"
 #include "sample_room.hpp"
+#include "wire/wire_values.hpp"
 
 namespace api_test {
 
@@ -50,7 +51,101 @@ struct Counted {
     }
 };
 
+/// With `is_plain`, deltas find its fields by their offsets, as they do in generated types.
+template <bool is_plain> struct Card {
+    struct Rank {
+        std::int8_t high = 0;
+        String suit = {};
+
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("high", high);
+            archive& boost::serialization::make_nvp("suit", suit);
+        }
+    };
+    struct Joker {
+        janus::Option<double> weight = {};
+
+        template <class Archive> void serialize(Archive& archive, unsigned)
+        {
+            archive& boost::serialization::make_nvp("0", weight);
+        }
+    };
+    enum class Case : std::uint8_t { Rank, Joker };
+
+    janus::Variant<Rank, Joker> value;
+};
+
+/// Claims to be plain, but presents a temporary as its field.
+struct Doubled {
+    int half = 0;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        int whole = 2 * half;
+        archive& boost::serialization::make_nvp("whole", whole);
+    }
+};
+
 } // namespace
+
+} // namespace api_test
+
+template <bool plain> struct janus::type_info<api_test::Card<plain>> {
+    static constexpr std::string_view name = "api_test.Card";
+    static constexpr bool is_plain = plain;
+    static constexpr std::array<std::string_view, 2> cases{"Rank", "Joker"};
+};
+template <> struct janus::type_info<api_test::Doubled> {
+    static constexpr std::string_view name = "api_test.Doubled";
+    static constexpr bool is_plain = true;
+};
+
+namespace api_test {
+
+TEST_CASE("a delta is the same whether fields are found by their offsets or names", "[api]")
+{
+    auto const delta_of = []<class Hand>(Hand, unsigned seed) {
+        using One = typename Hand::value_type;
+        std::mt19937 random(seed);
+        auto const draw = [&] {
+            auto const number = static_cast<std::int8_t>(random() % 3);
+            return random() % 2 == 0 ? One{typename One::Rank{number, random() % 2 ? "a" : "b"}}
+                   : number == 0     ? One{typename One::Joker{}}
+                                     : One{typename One::Joker{0.5 * number}};
+        };
+        Hand before;
+        Hand after;
+        for (int i = 0; i < 8; ++i) {
+            before.push(draw());
+            after.push(random() % 3 == 0 ? draw() : before[i]);
+        }
+        return delta_for(before, after);
+    };
+    for (unsigned seed = 0; seed < 50; ++seed) {
+        REQUIRE(delta_of(janus::List<Card<true>>(), seed) ==
+                delta_of(janus::List<Card<false>>(), seed));
+    }
+    CHECK(delta_for(Doubled{1}, Doubled{2}) == R"({"whole":4})");
+}
+
+TEST_CASE("the runtime finds the same footprint as the template", "[api]")
+{
+    auto const check = []<class T>(T const& value) {
+        CHECK(janus::footprint(value) != 0);
+        CHECK(janus::detail::footprint_of(&value, janus::detail::wire_type<T>) ==
+              janus::footprint(value));
+    };
+    auto const text = [](std::size_t length) { return String(std::string(length, 'x')); };
+    check(std::tuple(janus::Box(text(100)), janus::some(janus::Bytes("abc")), 1));
+    check(Card<true>{Card<true>::Rank{1, text(200)}});
+    check(std::array{text(50), text(60)});
+    janus::HashMap<std::int64_t, String> texts;
+    for (std::size_t length = 40; length < 80; ++length) { // beyond the sample of 32
+        texts.set(texts.len(), text(length));
+        check(texts);
+    }
+}
 
 TEST_CASE("each type has one form", "[api]")
 {
