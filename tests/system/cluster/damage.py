@@ -278,7 +278,7 @@ def check_older_table_after_purge():
         shop.kill()
         expect_output("0 damaged", *STATE, "verify", "--store", FILE)
         damage_table("grains", "older")
-        expect_output("lacks the last write", "shop", "--store", FILE, input="show\n", code=1)
+        expect_output("lacks the last write", "shop", "--store", FILE, input="show\n", code=2)
 
 
 def check_index(server):
