@@ -27,7 +27,7 @@ public:
         archive & boost::make_nvp("notes", notes);
     }
 
-    auto janus_columns() const { return std::tie(city, balance, tier, visits); }
+    void janus_columns(auto& archive) const { archive(city, balance, tier, visits); }
 
 private:
     void handle(AccountMsg& message);

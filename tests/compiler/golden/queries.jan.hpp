@@ -28,8 +28,6 @@ struct AccountRow {
     Tier tier{};
     std::uint64_t visits = 0;
 
-    auto janus_fields() { return std::tie(bank, owner, city, balance, tier, visits); }
-
     friend bool operator==(AccountRow const&, AccountRow const&) = default;
     void serialize(auto& archive, unsigned)
     {

@@ -30,7 +30,7 @@ public:
             janus::secret_field("last", last));
     }
 
-    auto janus_columns() const { return std::tie(status, step, error, notes); }
+    void janus_columns(auto& archive) const { archive(status, step, error, notes); }
 
 private:
     janus::Task<> handle(Message& message);

@@ -64,8 +64,6 @@ struct PlainRow {
     janus::String step;
     janus::String error;
 
-    auto janus_fields() { return std::tie(status, step, error); }
-
     friend bool operator==(PlainRow const&, PlainRow const&) = default;
     void serialize(auto& archive, unsigned)
     {

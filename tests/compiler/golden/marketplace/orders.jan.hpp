@@ -51,8 +51,6 @@ struct OrderRow {
     janus::String step;
     janus::String error;
 
-    auto janus_fields() { return std::tie(buyer, id, status, step, error); }
-
     friend bool operator==(OrderRow const&, OrderRow const&) = default;
     void serialize(auto& archive, unsigned)
     {

@@ -39,7 +39,7 @@ public:
         archive & boost::make_nvp("revenue", revenue);
     }
 
-    auto janus_columns() const { return std::tie(stock, price, reserved, sold, revenue); }
+    void janus_columns(auto& archive) const { archive(stock, price, reserved, sold, revenue); }
 
 private:
     void handle(ProductMsg& message, janus::Reply<void> acknowledgement);

@@ -102,8 +102,6 @@ struct ProductRow {
     std::int64_t sold = 0;
     std::int64_t revenue = 0;
 
-    auto janus_fields() { return std::tie(seller, name, stock, price, reserved, sold, revenue); }
-
     friend bool operator==(ProductRow const&, ProductRow const&) = default;
     void serialize(auto& archive, unsigned)
     {

@@ -33,7 +33,7 @@ public:
         archive & boost::make_nvp("entries", entries);
     }
 
-    auto janus_columns() const { return std::tie(city, balance); }
+    void janus_columns(auto& archive) const { archive(city, balance); }
 
 private:
     void book(std::int64_t amount, janus::String entry);

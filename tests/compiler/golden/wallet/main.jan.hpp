@@ -74,8 +74,6 @@ struct AccountRow {
     janus::Option<janus::String> city;
     std::int64_t balance = 0;
 
-    auto janus_fields() { return std::tie(owner, city, balance); }
-
     friend bool operator==(AccountRow const&, AccountRow const&) = default;
     void serialize(auto& archive, unsigned)
     {
