@@ -39,7 +39,7 @@ run test --sim --faults mild,crash --seeds "$seeds" --filter correct: "$program"
 expect_report 0 "$seeds seeds passed"
 
 if ((seeds > 10)); then
-    expect_found retrying 'a name that nobody has is blocked' --nodes 3 --faults all,no-failover
+    expect_found retrying 'a name that nobody has is blocked' --nodes 3 --faults mild,crash
     run test --sim --nodes 3 --faults all,no-failover --time 1h --seeds "$seeds" \
         --filter 'correct: workflow' "$program"
     expect_report 0 "$seeds seeds passed"
