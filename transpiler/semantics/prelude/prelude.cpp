@@ -43,12 +43,21 @@ ast::Module const& parse_part(Environment& environment, std::string_view part)
 /// Each literal that omits such a field checks its default again.
 void record_library_defaults(Environment& environment, Declarations const& declarations)
 {
-    for (auto const& declared : declarations.structs) {
-        for (std::size_t at = 0; at < declared.syntax->fields.size(); ++at) {
-            if (ast::Expr const* const value = declared.syntax->fields[at].value) {
-                environment.field_defaults[&declared.entity->fields[at]] = {
-                    value, declared.scope, &declared.entity->generics};
+    auto const record = [&](auto const& declared, ast::List<ast::Field> syntax, auto& fields) {
+        for (std::size_t at = 0; at < syntax.size(); ++at) {
+            if (ast::Expr const* const value = syntax[at].value) {
+                environment.field_defaults[&fields[at]] = {value, declared.scope,
+                                                           &declared.entity->generics};
             }
+        }
+    };
+    for (auto const& declared : declarations.structs) {
+        record(declared, declared.syntax->fields, declared.entity->fields);
+    }
+    for (auto const& declared : declarations.variants) {
+        for (std::size_t at = 0; at < declared.syntax->variants.size(); ++at) {
+            record(declared, declared.syntax->variants[at].fields,
+                   declared.entity->cases[at].fields);
         }
     }
 }
