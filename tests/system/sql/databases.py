@@ -1,12 +1,12 @@
 """Runs the tests of databases.jan on SQLite, in the simulator and on PostgreSQL."""
 
+import runpy
 import shutil
 import sys
 import time
 from pathlib import Path
 from random import Random
 
-import random_values
 from postgresql import UNPRIVILEGED, Server
 from processes import Process, Skip, expect, expect_equal, expect_output, run
 
@@ -34,7 +34,8 @@ def check_views_everywhere():
 def compare_values(server=None):
     seed, count = (int(time.time()), 300) if "long" in sys.argv else (1, 20)
     print(f"the values have the seed {seed}")
-    random_values.compare(Random(seed), count, lambda address: check("values", address), server)
+    compare = runpy.run_path(Path(__file__).with_name("random_values.py"))["compare"]
+    compare(Random(seed), count, lambda address: check("values", address), server)
 
 
 def check_pooler(server, round_robin):
