@@ -24,7 +24,7 @@ sed -i 's/^inline/static inline/' one.hpp
 prints 10
 sed -i 's/x: i64/x: i64, y: i64/' b.jan
 prints 18
-compiled 3
+compiled 2
 
 # The headers of installed libraries count too, however they are included.
 write main.jan 'use cpp "one.hpp"' 'extern func one() -> i64 = "::one"' 'println(one())'
