@@ -33,6 +33,12 @@ before=$(checksums)
 rehearse --store real.db
 expect_code 0
 expect_report 'pending posts: [1-9].* with a key: [1-9]' '^the upgrade and the rollback passed$'
+# Each version is loaded once for all its steps. glibc's loader can log what it starts.
+if getconf GNU_LIBC_VERSION >/dev/null 2>&1; then
+    LD_DEBUG=reloc LD_DEBUG_OUTPUT=$work/loaded rehearse
+    starts=$(cat loaded.* | grep -cE 'transferring control: .*/(old|new)-program$')
+    ((starts == 2)) || fail "the two versions have been started $starts times"
+fi
 rehearse --store damaged.db
 expect_code 1
 expect_report 'Account.* cannot be loaded' 'in the real store'
