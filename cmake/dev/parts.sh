@@ -6,12 +6,12 @@
 needs_demo_runtime='!(janusc|janus-lsp)'
 needs_runtime='!(janusc|janus-lsp|demo)'
 parts=(
-    "bin/janusc 150 !(janus-state) the compiler"
-    "lib*/libjanus_sim.a 250 $needs_demo_runtime the runtime"
-    "lib*/libjanus_sql.a 80 $needs_runtime PostgreSQL, SQL, the dashboard and the other components"
-    "lib*/janus/precompiled 15 janus_@(precompiled|installed) the precompiled header"
-    "bin/janus-lsp 15 janus@(-lsp|_installed) the language server"
-    "bin/janus-state 50 janus@(-state|_installed) the tool for stores"
+    "bin/janusc 140 !(janus-state) the compiler"
+    "lib*/libjanus_sim.a 180 $needs_demo_runtime the runtime"
+    "lib*/libjanus_sql.a 60 $needs_runtime PostgreSQL, SQL, the dashboard and the other components"
+    "lib*/janus/precompiled 10 janus_@(precompiled|installed) the precompiled header"
+    "bin/janus-lsp 20 janus@(-lsp|_installed) the language server"
+    "bin/janus-state 40 janus@(-state|_installed) the tool for stores"
 )
 
 # The parts have too few large units to use more cores than this.
