@@ -333,7 +333,7 @@ def check_deleted_rows(server):
     server.sql("DELETE FROM janus_grains WHERE position('cart1' IN key) > 0")
     expect_output("20 intact, 0 unverified, 10 damaged", *STATE, "verify", *store, code=1)
     expect_equal(carts_in(attempt("shop", *store, input="add cart11 d\n").stdout), {})
-    run(*STATE, "rm", "shop.Cart", "cart12", *store)
+    run(*STATE, "rm", "main.Cart", "cart12", *store)
     expect_output("20 intact, 0 unverified, 9 damaged", *STATE, "verify", *store, code=1)
     run(*STATE, "restore", "whole.dump", *store)
     expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", *store)

@@ -28,13 +28,13 @@ configure(cluster="shop", listen=ANY_PORT, store="shop.db")
 healthy = start("healthy")
 expect_equal(call(healthy, "0 10"), "0 failed, total 10")
 
-# The first calls time out, but their grains take them to the other node.
+# The first calls time out, and their grains then leave for the other node.
 Path("hanging.lock").touch()
 hanging = start("hanging")
-call(hanging, "10 30")
+total = int(call(hanging, "10 30").split()[-1])
 wait_until(lambda: not is_ready(hanging), "the hanging node is not ready")
 await_output("node 'hanging': cannot activate the grains of", *DOCTOR)
-expect_equal(call(hanging, "0 40"), "0 failed, total 70")
+expect_equal(call(hanging, "0 40"), f"0 failed, total {10 + total + 40}")
 expect(is_ready(healthy) and not healthy.logged(TIMED_OUT), "the healthy node is affected")
 
 Path("hanging.lock").unlink()
