@@ -66,6 +66,25 @@ function(janus_precompile_for_generated target header)
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()
 
+# Links an unoptimised executable with mold, because GNU ld takes longer than compiling an edited
+# module. A linker that the project has chosen is left alone.
+function(janus_link_quickly target)
+  get_target_property(type "${target}" LINKER_TYPE)
+  set(flags "${CMAKE_CXX_COMPILER_ARG1} ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_DEBUG}")
+  string(APPEND flags " ${CMAKE_EXE_LINKER_FLAGS} ${CMAKE_EXE_LINKER_FLAGS_DEBUG}")
+  if(type OR CMAKE_CROSSCOMPILING OR flags MATCHES "-fuse-ld|--ld-path| -B")
+    return()
+  endif()
+  include(CheckLinkerFlag)
+  set(CMAKE_REQUIRED_QUIET ON)
+  check_linker_flag(CXX -fuse-ld=mold JANUS_HAS_MOLD)
+  if(JANUS_HAS_MOLD)
+    # The last choice counts, so the target's own options override this one.
+    target_link_options("${target}" BEFORE PRIVATE
+      "$<$<OR:$<CONFIG:Debug>,$<CONFIG:>>:-fuse-ld=mold>")
+  endif()
+endfunction()
+
 # Stops with an explanation unless janusc and the given components can be used.
 function(janus_check_available target)
   if(NOT TARGET janus::janusc)
@@ -132,6 +151,7 @@ function(janus_add_sources target)
     # The runtime's object files are large, so the linker should omit their unused functions.
     target_link_options("${target}" PRIVATE
       "$<$<NOT:$<CONFIG:Debug>>:LINKER:$<IF:$<PLATFORM_ID:Darwin>,-dead_strip,--gc-sections>>")
+    janus_link_quickly("${target}")
   endif()
 
   # On CMake 3.31 and later the built-in target `codegen` runs the rules too.
@@ -263,9 +283,12 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     endif()
     set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS ${maps})
   else() # Only here, because a precompiled header would embed its absolute path.
-    # The larger header has the optional components too.
+    # The larger header has the optional components too. With clang it also has instances of
+    # templates, which take longer to precompile than they save in a few modules.
     set(header actor.hpp)
-    if(arg_COMPONENTS STREQUAL "runtime")
+    list(LENGTH units count)
+    if(arg_COMPONENTS STREQUAL "runtime"
+        AND (count GREATER 4 OR CMAKE_CXX_COMPILER_ID STREQUAL "GNU"))
       set(header precompiled.hpp)
     endif()
     cmake_language(EVAL CODE

@@ -47,6 +47,10 @@ counts "first build" 4 4
 expect "output" "answer 42
 words 43 of 42" "$(run)"
 counts "nothing changed" 0 0
+if command -v ld.mold >/dev/null; then
+    comment="$(readelf -p .comment "$(program_in "$build/app" app)")"
+    expect "links by mold" 1 "$(echo "$comment" | grep -c mold)"
+fi
 
 sed -i 's/gets edited/got edited/' "$numbers"
 counts "comment edited in a module imported by all" 4 1
