@@ -16,20 +16,13 @@ namespace janus::driver {
 namespace {
 
 /// Returns nothing after it has printed why the program has no API.
-std::optional<api::Description> describe_program(CommandLine const& line)
+std::optional<api::Description> describe_program(CommandLine const& line, Result const& checked)
 {
-    Options options = line.options;
-    options.goal = Goal::check;
-    auto const result = compile(Disk{}, options);
-    if (!result->ok()) {
-        report(*result, line.json);
-        return std::nullopt;
-    }
     std::string title = line.project_name.empty()
-                            ? std::filesystem::path{options.load.files.front()}.stem().string()
+                            ? std::filesystem::path{line.options.load.files.front()}.stem().string()
                             : line.project_name;
     api::Description made =
-        api::describe(*result->program, result->loaded.sources, std::move(title));
+        api::describe(*checked.program, checked.loaded.sources, std::move(title));
     if (made.grains.empty()) {
         fail("the program serves no grain; write `@expose(calls: […], views: […])` before one, "
              "and list it in `http.api`");
@@ -43,6 +36,19 @@ std::optional<api::Description> describe_program(CommandLine const& line)
         }
     }
     return made;
+}
+
+/// Works like the overload above, but checks the program first.
+std::optional<api::Description> describe_program(CommandLine const& line)
+{
+    Options options = line.options;
+    options.goal = Goal::check;
+    auto const result = compile(Disk{}, options);
+    if (!result->ok()) {
+        report(*result, line.json);
+        return std::nullopt;
+    }
+    return describe_program(line, *result);
 }
 
 std::string client_text(api::Description const& description, std::string_view form)
@@ -81,12 +87,13 @@ int api_command(CommandLine const& line)
     return std::cout ? 0 : fail("cannot write to standard output");
 }
 
-bool write_clients(CommandLine const& line)
+bool write_clients(CommandLine const& line, Result const* compiled)
 {
     if (line.clients.empty()) {
         return true;
     }
-    std::optional<api::Description> const description = describe_program(line);
+    std::optional<api::Description> const description =
+        compiled ? describe_program(line, *compiled) : describe_program(line);
     return description && std::ranges::all_of(line.clients, [&](std::string const& path) {
                auto const problem = write_client(*description, path);
                return !problem || fail(*problem) == 0;

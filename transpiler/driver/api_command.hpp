@@ -5,11 +5,14 @@
 
 namespace janus::driver {
 
+struct Result;
+
 /// Implements `janusc api`.
 int api_command(CommandLine const& line);
 
 /// Brings the files that `clients` in janus.toml names up to date. Replaces only files that janusc
-/// has written. If that fails, prints the reason and returns false.
-bool write_clients(CommandLine const& line);
+/// has written. If that fails, prints the reason and returns false. `compiled` is the program
+/// without errors, or null if the caller has not compiled it.
+bool write_clients(CommandLine const& line, Result const* compiled);
 
 } // namespace janus::driver

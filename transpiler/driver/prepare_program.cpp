@@ -186,8 +186,9 @@ std::optional<PreparedProgram> find_cached_run(BuildCache const& cache, std::str
 }
 
 /// Builds the program from `parts`, which it fills. Adds the files that it looks at to `inputs`, so
-/// that the caller has them if it throws ProjectError.
-PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Inputs& inputs)
+/// that the caller has them if it throws ProjectError. Leaves `result` null if the run is cached.
+PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Inputs& inputs,
+                             std::unique_ptr<Result>& result)
 {
     Packages const& packages = line.options.load.packages;
     BuildCache const cache = cache_of(line);
@@ -203,7 +204,7 @@ PreparedProgram prepare_from(CommandLine const& line, ProgramParts& parts, Input
         return *known;
     }
 
-    auto const result = compile(Disk{}, line.options);
+    result = compile(Disk{}, line.options);
     inputs.add(inputs_of(result->loaded, line.options.load));
     GraftObjects const grafts{*result, cache};
     if (int const code = report(*result, line.json)) {
@@ -245,9 +246,10 @@ PreparedProgram prepare_program(CommandLine const& line)
         add_pkg_config_files(line.options.load.packages, inputs);
     }
     try {
-        PreparedProgram program = prepare_from(line, parts, inputs);
+        std::unique_ptr<Result> compiled;
+        PreparedProgram program = prepare_from(line, parts, inputs, compiled);
         program.inputs.add(inputs);
-        if (program.executable && !write_clients(line)) {
+        if (program.executable && !write_clients(line, compiled.get())) {
             return {std::nullopt, 2, program.inputs};
         }
         return program;
