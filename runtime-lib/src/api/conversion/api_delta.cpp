@@ -168,13 +168,18 @@ private:
             return api_key(in(entry, parts.key), *parts.key_type);
         };
         MemberDeltas members(out_);
+        // Comparing is faster than `write`, and has the same limit as for lists.
+        bool const may_compare = compared_maps_++ < max_compared_levels;
         std::size_t at = 0;
-        for (; at < former.size() && at < latter.size() &&
-               pairs_.are_identical(in(former[at], parts.key), in(latter[at], parts.key),
-                                    *parts.key_type);
-             ++at) {
-            if (write(in(former[at], parts.value), in(latter[at], parts.value),
-                      *parts.value_type)) {
+        for (; at < former.size() && at < latter.size(); ++at) {
+            if (!pairs_.are_identical(in(former[at], parts.key), in(latter[at], parts.key),
+                                      *parts.key_type)) {
+                break;
+            }
+            void const* const old = in(former[at], parts.value);
+            void const* const value = in(latter[at], parts.value);
+            if (!(may_compare && pairs_.are_identical(old, value, *parts.value_type)) &&
+                write(old, value, *parts.value_type)) {
                 members.add(key_of(latter[at]));
             }
         }
@@ -194,6 +199,7 @@ private:
             out_ += "[]";
             members.add(key.view());
         }
+        --compared_maps_;
         return members.finish();
     }
 
@@ -278,6 +284,7 @@ private:
     std::string& out_;
     ValuePairs pairs_;
     int compared_levels_ = 0; // the lists around the value that is being written
+    int compared_maps_ = 0;   // the maps around that value
 };
 
 } // namespace

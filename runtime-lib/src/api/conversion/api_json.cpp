@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <cstring>
 
 #include "wire/wire_values.hpp"
 #include "json/json_place.hpp"
@@ -58,7 +59,11 @@ void write_api_integer(std::string& out, void const* value, WireType const& type
     bool const is_signed = type.kind == WireKind::signed_number;
     if (type.variety == WireVariety::character) {
         write_json(out, value_at<char32_t>(value));
-    } else if (type.size < 8 || (type.size == 8 && is_signed)) {
+    } else if (type.size == 8 && is_signed) {
+        std::int64_t number = 0;
+        std::memcpy(&number, value, sizeof number);
+        write_api_scalar(out, number);
+    } else if (type.size < 8) {
         write_api_scalar(out, static_cast<std::int64_t>(load_bits(value, type.size, is_signed)));
     } else {
         out += '"';

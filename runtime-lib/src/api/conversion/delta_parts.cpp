@@ -1,14 +1,14 @@
 #include "api/conversion/delta_parts.hpp"
 
-#include <fmt/format.h>
-
 #include <janus/values/text.hpp>
 
 namespace janus::detail {
 
 void MemberDeltas::add(std::string_view quoted_key)
 {
-    out_.insert(end_, fmt::format("{}{}:", end_ == start_ ? '{' : ',', quoted_key));
+    out_.insert(end_, quoted_key.size() + 2, ':');
+    out_[end_] = end_ == start_ ? '{' : ',';
+    quoted_key.copy(&out_[end_ + 1], quoted_key.size());
     end_ = out_.size();
 }
 
@@ -70,16 +70,19 @@ bool ElementDeltas::finish()
     if (steps_.empty() || step_.kept != 0 || !step_.deltas.empty() || !step_.items.empty()) {
         end_step();
     }
-    out_ += fmt::format("[{}]", steps_);
+    out_.append(1, '[').append(steps_) += ']';
     return true;
 }
 
 void ElementDeltas::end_step()
 {
-    std::string const kept =
-        step_.deltas.empty() ? fmt::to_string(step_.kept) : fmt::format("[{}]", step_.deltas);
-    steps_ +=
-        fmt::format("{}{},{},[{}]", steps_.empty() ? "" : ",", step_.dropped, kept, step_.items);
+    steps_.append(steps_.empty() ? "" : ",").append(std::to_string(step_.dropped)) += ',';
+    if (step_.deltas.empty()) {
+        steps_ += std::to_string(step_.kept);
+    } else {
+        steps_.append(1, '[').append(step_.deltas) += ']';
+    }
+    steps_.append(",[").append(step_.items) += ']';
     step_ = {};
 }
 

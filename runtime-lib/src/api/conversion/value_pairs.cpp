@@ -4,6 +4,15 @@
 
 namespace janus::detail {
 
+namespace {
+
+template <class T> bool are_equal(void const* a, void const* b)
+{
+    return *static_cast<T const*>(a) == *static_cast<T const*>(b);
+}
+
+} // namespace
+
 ValuePairs::Layout const* ValuePairs::layout_of(void const* value, WireType const& type)
 {
     if (!type.has_fixed_fields) {
@@ -16,6 +25,8 @@ ValuePairs::Layout const* ValuePairs::layout_of(void const* value, WireType cons
         }
     }
     Layout& made = layouts_.emplace_front(Layout{&type, case_index});
+    constexpr std::size_t usual_fields = 8;
+    made.members.reserve(usual_fields);
     visit_fields(value, type, [&](WireField const& field) {
         std::size_t const offset =
             reinterpret_cast<std::uintptr_t>(field.value) - reinterpret_cast<std::uintptr_t>(value);
@@ -48,9 +59,9 @@ bool ValuePairs::are_identical(void const* a, void const* b, WireType const& typ
 {
     switch (type.form) {
     case WireForm::string:
-        return *static_cast<String const*>(a) == *static_cast<String const*>(b);
+        return are_equal<String>(a, b);
     case WireForm::bytes:
-        return *static_cast<Bytes const*>(a) == *static_cast<Bytes const*>(b);
+        return are_equal<Bytes>(a, b);
     case WireForm::boolean:
     case WireForm::integer:
     case WireForm::enumeration:
@@ -74,7 +85,13 @@ bool ValuePairs::are_identical(void const* a, void const* b, WireType const& typ
                all_fields(
                    a, b, type,
                    [this](std::string_view, void const* left, void const* right,
-                          WireType const& field) { return are_identical(left, right, field); });
+                          WireType const& field) { // The commonest fields need no further call.
+                       if (field.form == WireForm::integer && field.size == 8) {
+                           return std::memcmp(left, right, 8) == 0;
+                       }
+                       return field.form == WireForm::string ? are_equal<String>(left, right)
+                                                             : are_identical(left, right, field);
+                   });
     case WireForm::none:
     case WireForm::actor:
     case WireForm::reply:

@@ -1,5 +1,6 @@
 #include "values/json_string.hpp"
 
+#include <array>
 #include <iterator>
 
 #include <fmt/format.h>
@@ -11,6 +12,37 @@
 namespace janus::detail {
 
 namespace {
+
+/// Whether a byte is printable ASCII that needs no escape.
+constexpr auto is_plain_byte = [] {
+    std::array<bool, 256> plain{};
+    for (std::size_t byte = ' '; byte <= '~'; ++byte) {
+        plain[byte] = byte != '"' && byte != '\\';
+    }
+    return plain;
+}();
+
+/// Appends a short text in quotes, in one step. Returns false, and appends nothing, unless all its
+/// bytes are plain.
+bool try_append_plain_quoted(std::string& out, std::string_view text)
+{
+    constexpr std::size_t max_length = 62; // enough for names and most values
+    if (text.size() > max_length) {
+        return false;
+    }
+    std::array<char, max_length + 2> quoted;
+    quoted[0] = '"';
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        char const byte = text[at];
+        if (!is_plain_byte[static_cast<unsigned char>(byte)]) {
+            return false;
+        }
+        quoted[at + 1] = byte;
+    }
+    quoted[text.size() + 1] = '"';
+    out.append(quoted.data(), text.size() + 2);
+    return true;
+}
 
 void append_json_string(std::string& out, std::string_view text, ControlEscapes escapes)
 {
@@ -44,7 +76,9 @@ void append_json_string(std::string& out, std::string_view text, ControlEscapes 
 
 void write_json_text(std::string& out, std::string_view text)
 {
-    append_json_string(out, text, ControlEscapes::shortest);
+    if (!try_append_plain_quoted(out, text)) {
+        append_json_string(out, text, ControlEscapes::shortest);
+    }
 }
 
 std::string json_quoted(std::string_view text, ControlEscapes escapes)

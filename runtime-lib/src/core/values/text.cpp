@@ -127,10 +127,15 @@ void write_float(std::string& out, float value)
 void write_quoted(std::string& out, std::string_view text)
 {
     out += '"';
-    for (char const byte : text) {
-        write_escaped(out, static_cast<unsigned char>(byte));
+    std::size_t written = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        auto const byte = static_cast<unsigned char>(text[at]);
+        if (byte < 0x20 || byte == 0x7F || byte == '"' || byte == '\\') {
+            write_escaped(out.append(text, written, at - written), byte);
+            written = at + 1;
+        }
     }
-    out += '"';
+    out.append(text, written) += '"';
 }
 
 void write_bytes(std::string& out, std::string_view bytes)
