@@ -43,12 +43,19 @@ announce_build() { # PRESET [TARGET...]
     say "  ${titles#; }"
 }
 
-# Removes the programs and libraries that Ninja would link again. janusc finds them by their paths,
-# and would otherwise mix them with newer ones. It reports a part that is missing.
-remove_outdated_parts() (
-    cd "$root/build/dev"
+# Prints the programs and libraries that Ninja would link again for these targets.
+outdated_parts() { # [TARGET...]
     # Under its own name, the file would always seem outdated to a dry run, because of the globs.
     echo "include build.ninja" >dry_run.ninja
-    NINJA_STATUS="" ninja -f dry_run.ninja -n janus_installed |
-        sed -nE 's/^Linking .* ((bin|lib[^ ]*)\/[^ ]+)$/\1/p' | xargs -r rm -f
+    NINJA_STATUS="" ninja -f dry_run.ninja -n "$@" |
+        sed -nE 's/^Linking .* ((bin|lib[^ ]*)\/[^ ]+)$/\1/p' | sort
+}
+
+# Removes the outdated parts, because janusc finds them by their paths, and would otherwise mix them
+# with newer ones. It reports a part that is missing. The parts of the targets that have just been
+# built are kept, even if a source was saved during that build.
+remove_outdated_parts() ( # [TARGET...]
+    cd "$root/build/dev"
+    outdated="$(outdated_parts janus_installed)"
+    [[ -z "$outdated" ]] || comm -23 - <(outdated_parts "$@") <<<"$outdated" | xargs -r rm -f
 )

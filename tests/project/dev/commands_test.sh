@@ -59,6 +59,11 @@ touch program.sh
 dev 0 janusc check
 built dev/bin/janusc
 not_built dev/bin/janus-lsp
+# A part that it needs stays, even if a source is still newer after the build.
+touch -d tomorrow program.sh
+dev 0 janusc check
+built dev/bin/janusc
+touch program.sh
 dev 0 janusc build --help
 not_built release
 for arguments in "test --release" build; do
