@@ -249,7 +249,6 @@ SqlValue SqlValueTable::at(std::size_t row, std::size_t column) const
     return values[row * column_count + column];
 }
 
-// PostgreSQL turns unquoted names into lower case, so the case counts only if a name fits exactly.
 namespace {
 
 /// Calls `visit(name, value, type)` for each part of a row.
@@ -309,6 +308,7 @@ void SqlRowReader::find_columns(void* made, SqlRowType const& type)
     }
 }
 
+// PostgreSQL turns unquoted names into lower case, so the case counts only if a name fits exactly.
 void SqlRowReader::add_field(std::string_view type, std::string_view name, bool has_default)
 {
     std::size_t found = absent;
