@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nodes import configure
 from postgresql import Server
-from processes import SKIPPED, Skip, attempt, wait_until
+from processes import SKIPPED, Skip, attempt, run, wait_until
 from sqlite_store import on_grains
 
 KILLED = 137  # the exit code of interrupt.cpp after SIGKILL
