@@ -10,8 +10,8 @@ from servers import Service, cpu_seconds, serial_numbers
 
 ARTICLES = 5000
 AUTHORS = 10
-PAGES = 100
-WARM_UP_PAGES = 5
+PAGES = 20
+WARM_UP_PAGES = 2
 
 
 async def post(connection, path, token="", **members):
@@ -21,10 +21,14 @@ async def post(connection, path, token="", **members):
     return json.loads((await connection.request(f"POST /api{path}", headers, body))[1])
 
 
-async def write_articles(service, author):
+async def sign_up(service, name):
     with contextlib.closing(await service.connect(0)) as connection:
-        user = {"username": f"u{author}", "email": f"u{author}@example.com", "password": "password"}
-        token = (await post(connection, "/users", user=user))["user"]["token"]
+        user = {"username": name, "email": f"{name}@example.com", "password": "password"}
+        return (await post(connection, "/users", user=user))["user"]["token"]
+
+
+async def write_articles(service, token):
+    with contextlib.closing(await service.connect(0)) as connection:
         for number in range(ARTICLES // AUTHORS):
             article = {"title": f"Article {number}", "description": "What it is about"}
             article |= {"body": "Some words. " * 100, "tagList": [f"tag{number % 20}", "news"]}
@@ -32,7 +36,8 @@ async def write_articles(service, author):
 
 
 async def fill(service):
-    await asyncio.gather(*(write_articles(service, author) for author in range(AUTHORS)))
+    tokens = [await sign_up(service, f"author{number}") for number in range(AUTHORS)]
+    await asyncio.gather(*(write_articles(service, token) for token in tokens))
 
 
 async def read_pages(service, count):
