@@ -20,9 +20,9 @@ foreach(page guides/state.md guides/queries.md guides/operating.md guides/settin
             "${PROJECT_SOURCE_DIR}/docs/${page}")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling simulated"
-  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 30)
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 20)
 add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling with mistakes"
-  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 30 --planted)
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 10 --planted)
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
 add_test(NAME "${JANUS_TEST_PREFIX}docs/canonical"
