@@ -50,25 +50,6 @@ try {
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }
 
-// Returns a place such as `Order.charge` with the full name of its workflow.
-std::string full_place(std::string const& place, json::array const& schemas)
-{
-    FullNames workflows;
-    for (json::value const& facts : schemas) {
-        if (is_workflow({facts})) {
-            workflows.insert(Schema{facts}.name());
-        }
-    }
-    for (std::size_t end = place.size(); end != place.npos && end != 0;
-         end = place.rfind('.', end - 1)) {
-        if (std::string const name = full_name_of(workflows, place.substr(0, end));
-            workflows.contains(name)) {
-            return name + place.substr(end);
-        }
-    }
-    return place;
-}
-
 // Turns the differences that need a review into notes, if they are at the place or in its workflow.
 // An empty place stands for all.
 void accept(std::string const& place, json::array const& schemas, std::vector<Difference>& found)
@@ -115,7 +96,8 @@ int diff(std::span<std::string const> words, bool as_json)
         differences(before, schemas_in(words[1]), census ? &*census : nullptr);
     for (std::string const& word : words.subspan(2)) {
         if (word != "--store") {
-            accept(full_place(word.substr(word.find('=') + 1), before), before, found);
+            std::string const place = word.substr(word.find('=') + 1);
+            accept(full_place_of(type_names_in(before), place), before, found);
         }
     }
     for (Difference const& one : found) {

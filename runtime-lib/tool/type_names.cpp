@@ -3,9 +3,16 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "schema/schema.hpp"
-
 namespace janus::tool {
+
+FullNames type_names_in(boost::json::array const& schemas)
+{
+    FullNames names;
+    for (boost::json::value const& facts : schemas) {
+        names.insert(schema::Schema{facts}.name());
+    }
+    return names;
+}
 
 FullNames names_matching(FullNames const& full_names, std::string const& name)
 {
@@ -29,6 +36,18 @@ std::string full_name_of(FullNames const& full_names, std::string const& name)
         throw schema::Problem(ambiguity_text(name, matches));
     }
     return matches.empty() ? name : *matches.begin();
+}
+
+std::string full_place_of(FullNames const& full_names, std::string const& place)
+{
+    for (std::size_t end = place.size(); end != place.npos && end != 0;
+         end = place.rfind('.', end - 1)) {
+        if (std::string const name = full_name_of(full_names, place.substr(0, end));
+            full_names.contains(name)) {
+            return name + place.substr(end);
+        }
+    }
+    return place;
 }
 
 } // namespace janus::tool

@@ -103,12 +103,24 @@ Snapshot read_real_store(std::string const& address)
     return snapshot;
 }
 
+std::vector<std::string> with_full_names(std::vector<std::string> places, json::array const& older,
+                                         json::array const& newer)
+{
+    FullNames types = type_names_in(older);
+    types.merge(type_names_in(newer));
+    for (std::string& place : places) {
+        place = full_place_of(types, place);
+    }
+    return places;
+}
+
 class Rehearsal {
 public:
     explicit Rehearsal(std::span<std::string const> words)
         : plan_(read_plan(words.subspan(6))),
           old_{false, words[0], words[1], plan_.program_arguments},
-          new_{true, words[3], words[4], plan_.program_arguments}, report_(plan_.accepted),
+          new_{true, words[3], words[4], plan_.program_arguments},
+          report_(with_full_names(plan_.accepted, read_schemas(words[2]), read_schemas(words[5]))),
           older_(read_schemas(words[2])), newer_(read_schemas(words[5]))
     {
         for (json::value const& facts : newer_) {

@@ -79,7 +79,7 @@ rehearse --store real.db --accept no-rollback
 expect_code 1
 expect_report 'upgrade: Account.* loses `pin`' 'in the real store' '--accept bank.Account.pin'
 ! grep sesame output || fail "the report shows a secret"
-rehearse --accept bank.Account.pin
+rehearse --accept Account.pin
 expect_code 1
 expect_report '^accepted .*`pin`' 'LedgerMsg.Credit .* becomes a dead letter' \
     'with --seed 1 in the old version.s test "payments"'

@@ -68,7 +68,7 @@ verdict 1 "before the step:
     \+ order.jan:14: Tally.*
   after the step:
     \+ order.jan:16: Tally" "s#// before#$post#; s#// after#$post#"
-for place in order.Order.approval order.Order ''; do
+for place in order.Order.approval Order.approval order.Order ''; do
     run schema diff old.json order.jan --accept $place
     expect_code 0
 done
