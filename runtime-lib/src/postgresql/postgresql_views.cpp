@@ -331,13 +331,13 @@ private:
         server().run();
     }
 
-    // The advisory lock keeps this process from taking an index that another one is still building
-    // for the remains of a crash. An error releases the lock, because it closes the session.
     static ViewResult execute(GrainView const&, CopyColumns const&)
     {
         return {.refusal = ViewResult::Refusal::forbidden};
     }
 
+    // The advisory lock keeps this process from taking an index that another one is still building
+    // for the remains of a crash. An error releases the lock, because it closes the session.
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         if (find_changes(view, update).empty()) {
