@@ -21,6 +21,13 @@ bool is_standard_method(std::string_view method)
     return std::ranges::find(methods, method) != methods.end();
 }
 
+// Returns null if the node exports no spans, because it then takes no part in a trace.
+SpanRecorder* open_span_recorder()
+{
+    SpanRecorder* const spans = current().spans;
+    return spans != nullptr && !spans->is_closed() ? spans : nullptr;
+}
+
 SpanContext context_of_request(SpanRecorder& spans, HashMap<String, String> const& headers)
 {
     if (Option<String> const parent = headers.get("traceparent")) {
@@ -36,7 +43,7 @@ SpanContext context_of_request(SpanRecorder& spans, HashMap<String, String> cons
 
 void HttpSpan::begin_serving(HttpRequest const& request, bool is_secure)
 {
-    SpanRecorder* const spans = current().spans;
+    SpanRecorder* const spans = open_span_recorder();
     if (spans == nullptr) {
         return;
     }
@@ -61,7 +68,7 @@ void HttpSpan::begin_serving(HttpRequest const& request, bool is_secure)
 // A proxy that copies its client's headers would otherwise leave its own spans out of the trace.
 void HttpSpan::begin_sending(String const& method, Url const& url, HashMap<String, String>& headers)
 {
-    SpanRecorder* const spans = current().spans;
+    SpanRecorder* const spans = open_span_recorder();
     if (spans == nullptr) {
         return;
     }
