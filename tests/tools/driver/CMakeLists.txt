@@ -41,7 +41,7 @@ if(TARGET janus_runtime)
   janus_add_driver_test(simulator)
   janus_add_driver_test(handler_crashes)
   add_test(NAME "${JANUS_TEST_PREFIX}driver/handler_crashes_in_a_cluster"
-    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/handler_crashes.sh" "$<TARGET_FILE:janusc>" 100)
+    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/handler_crashes.sh" "$<TARGET_FILE:janusc>" 20)
   set_tests_properties("${JANUS_TEST_PREFIX}driver/handler_crashes"
     "${JANUS_TEST_PREFIX}driver/handler_crashes_in_a_cluster" PROPERTIES LABELS driver
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

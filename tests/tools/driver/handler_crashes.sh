@@ -23,9 +23,10 @@ expect_found() {
 for title in retrying task actor; do
     expect_found $title 'a name that nobody has is blocked' --faults crash --seeds 20
 done
-for title in 'two sends' defer WebSocket 'an actor of the test'; do
+for title in 'two sends' defer WebSocket 'an actor of the test' 'a loose' 'an awaited'; do
     expect_found "$title" 'half of a transfer is lost' --faults crash --seeds 20
 done
+expect_found 'a job in memory' 'an accepted job is lost' --faults crash --seeds 20
 expect_found 'a lost response' 'the request has counted twice' --faults crash --seeds 20
 
 # The command of the report repeats the shrunk run.
@@ -41,7 +42,7 @@ expect_report 0 "$seeds seeds passed"
 if ((seeds > 10)); then
     expect_found retrying 'a name that nobody has is blocked' --nodes 3 --faults mild,crash
     run test --sim --nodes 3 --faults all,no-failover --time 1h --seeds "$seeds" \
-        --filter 'correct: workflow' "$program"
+        --filter correct: "$program"
     expect_report 0 "$seeds seeds passed"
 fi
 

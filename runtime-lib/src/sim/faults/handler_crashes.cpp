@@ -10,6 +10,7 @@
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/dead_letter.hpp"
+#include "message/mailbox/delay_predictor.hpp"
 #include "message/node_directory.hpp"
 #include "sim/observe_sends.hpp"
 
@@ -22,6 +23,8 @@ namespace {
 constexpr std::uint64_t max_numbered_effects = 8;
 // The number of a site is small, so that the command that reproduces a failure is short.
 constexpr std::uint64_t handler_site_numbers = 100'000;
+// A doomed cell might otherwise poll an actor of the test forever. Few handlers hold more locks.
+constexpr std::uint64_t max_doomed_asks = 8;
 
 std::uint64_t number_of_site(std::string_view text)
 {
@@ -50,9 +53,8 @@ HandlerCrashes::HandlerCrashes(Runtime& node, FaultSchedule const& schedule, Rep
     }
 }
 
-HandlerCrashes::Victim* HandlerCrashes::find_victim(Cell const& cell)
+HandlerCrashes::Victim* HandlerCrashes::find_victim(Address address)
 {
-    Address const address = address_of(cell);
     auto const found = victims_.find(address.number);
     return found != victims_.end() && found->second.address == address ? &found->second : nullptr;
 }
@@ -61,27 +63,25 @@ HandlerCrashes::Victim* HandlerCrashes::find_victim(Cell const& cell)
 void HandlerCrashes::spawns(Cell const& parent, Cell const& child, bool is_actor)
 {
     Victim const* const spawner = find_victim(parent);
-    if (spawner == nullptr || spawner->is_kept) {
+    if (spawner == nullptr || (spawner->is_kept && (is_actor || !spawner->is_busy))) {
         return;
     }
-    bool const is_kept = is_actor && current().strand != nullptr && !spawner->is_killed;
     Address const address = address_of(child);
     victims_[address.number] = {.address = address,
+                                .parent = is_actor ? Address() : spawner->address,
                                 .connection = spawner->connection,
                                 .request = spawner->request,
                                 .is_spawned_actor = is_actor || spawner->is_spawned_actor,
-                                .is_kept = is_kept,
-                                .is_killed = spawner->is_killed};
-    if (spawner->is_killed) {
-        request_kill(address);
-    }
+                                .is_kept =
+                                    spawner->is_kept || (is_actor && current().strand != nullptr),
+                                .fate = spawner->fate == Fate::alive ? Fate::alive : Fate::doomed};
 }
 
 // The handlers of the other nodes end when those nodes crash.
 void HandlerCrashes::serves(Cell const& task, ServedRequest const& request)
 {
     Victim const* const known = find_victim(task);
-    if (task.runtime != &node_ || (known != nullptr && known->is_killed)) {
+    if (task.runtime != &node_ || (known != nullptr && known->fate != Fate::alive)) {
         return;
     }
     observe_sends(node_, *this);
@@ -109,16 +109,20 @@ void HandlerCrashes::responds(Cell const& task)
 void HandlerCrashes::takes(Cell const& cell, Envelope const& message)
 {
     auto delegated = delegated_.extract(&message);
+    if (delegated && delegated.mapped().receiver != address_of(cell)) {
+        delegated = {}; // the envelope has been forwarded, or its memory has been reused
+    }
     if (delegated && find_victim(cell) == nullptr && cell.owner != Owner::function) {
         running_ = address_of(cell);
         victims_[running_.number] = {.address = running_, .is_kept = true};
     }
     if (Victim* const victim = find_victim(cell); victim != nullptr && victim->is_kept) {
         victim->is_busy = delegated || victim->is_spawned_actor;
-        victim->effect_count = effects_before_turn_ = 0;
+        victim->fate = delegated ? delegated.mapped().fate : Fate::alive;
+        victim->effect_count = effects_before_turn_ = victim->doomed_ask_count = 0;
         victim->last_effect.clear();
         if (delegated) {
-            victim->request = std::move(delegated.mapped());
+            victim->request = std::move(delegated.mapped().request);
         }
     }
 }
@@ -129,6 +133,7 @@ void HandlerCrashes::before_turn(Cell const& cell)
         running_ = victim->address;
         effects_before_turn_ = victim->effect_count;
         pass(*victim, Moment::resumes);
+        kill_doomed_cells();
     }
 }
 
@@ -140,13 +145,18 @@ void HandlerCrashes::after_turn()
     }
     if (!still_occupies_cell(ran)) {
         victims_.erase(ran.number);
-    } else if (Victim const* const victim = find_victim(*ran.cell);
-               victim != nullptr && victim->effect_count != effects_before_turn_) {
-        pass(*victim, Moment::waits);
+    } else if (Victim* const victim = find_victim(ran)) {
+        if (victim->is_kept && ran.cell->waiter != nullptr && ran.cell->waiter->receives) {
+            victim->is_busy = false;
+            victim->fate = Fate::alive;
+        } else if (victim->effect_count != effects_before_turn_) {
+            pass(*victim, Moment::waits);
+        }
     }
+    kill_doomed_cells();
     for (LostMessage const& lost : std::exchange(lost_messages_, {})) {
-        Victim const* const sender = find_victim(*lost.sender.cell);
-        if (sender != nullptr && sender->address == lost.sender && sender->is_killed) {
+        Victim const* const sender = find_victim(lost.sender);
+        if (sender != nullptr && sender->fate != Fate::alive) {
             lost_messages_.push_back(lost);
         } else {
             drop_silently(lost.envelope, AskError{AskError::Cancelled{}});
@@ -154,29 +164,31 @@ void HandlerCrashes::after_turn()
     }
 }
 
-// A killed cell runs until its next wait, and then runs its `defer`s that do not wait. It may still
-// tidy up in the actors of the test, because those would have ended in a real crash.
+// A doomed cell runs at least until its next wait, and then runs its `defer`s that do not wait. It
+// may still tidy up in the actors of the test, because those would have ended in a real crash.
 bool HandlerCrashes::try_intercept(Cell& sender, Address to, Envelope& message) noexcept
 {
+    delegated_.erase(&message);
     Victim* const victim = find_victim(sender);
     if (victim == nullptr || to.cell == nullptr) {
         return false;
     }
+    if (is_ask(message)) {
+        victim->asked_actor = {};
+    }
     if (!to.is_grain() && !is_elsewhere(to)) {
-        Victim const* const receiver = find_victim(*to.cell);
-        if (victim->is_busy && !victim->is_killed && is_alive(to) &&
-            (receiver == nullptr || receiver->is_kept)) {
-            delegated_[&message] = victim->request;
-            keep_actors_of(victim->connection);
+        Victim const* const receiver = find_victim(to);
+        if (victim->is_busy && is_alive(to) && (receiver == nullptr || receiver->is_kept)) {
+            delegate(*victim, to, message);
         }
         return false;
     }
     pass(*victim, Moment::sends);
-    if (victim->is_killed) {
+    ++victim->effect_count;
+    if (victim->fate != Fate::alive) {
         lost_messages_.push_back({victim->address, &message});
         return true;
     }
-    ++victim->effect_count;
     victim->last_effect = message.operations->case_name(message.payload());
     if (to.is_grain()) {
         victim->last_effect += host_of(node_).name_of(to.generation).type;
@@ -192,37 +204,31 @@ void HandlerCrashes::on_request(Cell& sender, std::string const& title, std::str
     }
 }
 
+void HandlerCrashes::delegate(Victim& sender, Address to, Envelope const& message)
+{
+    bool const is_doomed = sender.fate != Fate::alive;
+    delegated_[&message] = {to, sender.request, is_doomed ? Fate::doomed : Fate::alive};
+    if (is_ask(message) && (!is_doomed || ++sender.doomed_ask_count <= max_doomed_asks)) {
+        sender.asked_actor = to;
+    }
+    keep_actors_of(sender.connection);
+}
+
 // An actor that outlasts the crash may now know these actors, and need not expect them to vanish.
 void HandlerCrashes::keep_actors_of(std::uint32_t connection)
 {
     for (auto& [number, victim] : victims_) {
-        if (victim.connection == connection && victim.is_spawned_actor && !victim.is_killed) {
+        if (victim.connection == connection && victim.is_spawned_actor &&
+            victim.fate == Fate::alive) {
             victim.is_kept = true;
-            victim.is_busy = victim.address.cell->owner != Owner::function;
         }
-    }
-}
-
-// The actor keeps its variables and its loose tasks, and continues with its next message.
-void HandlerCrashes::end_message(Cell& actor)
-{
-    ColdState& cold_state = cold_state_of(actor);
-    if (actor.phase == Phase::running && cold_state.interrupted.empty() &&
-        (actor.waiter == nullptr || !actor.waiter->receives)) {
-        std::shared_ptr<Scope> loose_tasks = std::exchange(cold_state.loose_tasks, nullptr);
-        destroy_frames(actor);
-        cold_state.loose_tasks = std::move(loose_tasks);
-        actor.next = actor.root = actor.body->run().release();
-    }
-    if (Victim* const victim = find_victim(actor)) {
-        victim->is_killed = victim->is_busy = false;
     }
 }
 
 // The path is not part of a site, because it usually contains ids.
 void HandlerCrashes::pass(Victim const& victim, Moment moment)
 {
-    if (victim.is_killed || !victim.is_busy) {
+    if (victim.fate != Fate::alive || !victim.is_busy) {
         return;
     }
     std::uint64_t const site = number_of_site(
@@ -243,16 +249,87 @@ void HandlerCrashes::crash(std::string const& request)
         }
     }
     for (auto& [number, victim] : victims_) {
-        // A message that has had no effect yet might as well have arrived after the crash.
-        bool const is_spared = victim.is_kept && (!victim.is_busy || victim.effect_count == 0);
-        if (is_spared || std::exchange(victim.is_killed, true)) {
-            continue;
+        if (victim.fate == Fate::alive && (victim.is_busy || !victim.is_kept)) {
+            victim.fate = Fate::doomed;
         }
-        if (victim.is_kept) {
-            post_call(victim.address, make_call([this](Cell& actor) { end_message(actor); }));
-        } else {
-            request_kill(victim.address);
+    }
+    for (auto& [message, delegation] : delegated_) {
+        delegation.fate = Fate::doomed;
+    }
+}
+
+// The reply may lend the cell something, such as a lock. Only after the reply can the cell reach
+// the `defer` that returns it.
+bool HandlerCrashes::awaits_kept_actor(Victim const& victim)
+{
+    if (victim.fate != Fate::doomed || !is_alive(victim.address) ||
+        victim.asked_actor.cell == nullptr) {
+        return false;
+    }
+    Waiter const* const waiter = victim.address.cell->waiter;
+    return waiter != nullptr && waiter->asks;
+}
+
+// A cell must not see that another cell has been killed, so it dies together with the actor that it
+// asks, and together with its tasks.
+bool HandlerCrashes::must_die(Victim const& victim)
+{
+    if (victim.fate != Fate::doomed) {
+        return false;
+    }
+    if (awaits_kept_actor(victim)) {
+        Victim const* const asked = find_victim(victim.asked_actor);
+        return asked != nullptr && asked->fate == Fate::killed;
+    }
+    if (victim.is_kept) {
+        return victim.effect_count != 0;
+    }
+    return std::ranges::none_of(victims_, [&](auto const& entry) {
+        Victim const& other = entry.second;
+        return other.connection == victim.connection && !other.is_kept && awaits_kept_actor(other);
+    });
+}
+
+void HandlerCrashes::kill_doomed_cells()
+{
+    for (bool has_killed = true; std::exchange(has_killed, false);) {
+        for (auto& [number, victim] : victims_) {
+            if (must_die(victim)) {
+                kill(victim);
+                has_killed = true;
+            }
         }
+    }
+}
+
+void HandlerCrashes::kill(Victim& victim)
+{
+    victim.fate = Fate::killed;
+    if (victim.is_kept && victim.parent.cell == nullptr) {
+        post_call(victim.address, make_call([this](Cell& actor) { end_message(actor); }));
+        return;
+    }
+    request_kill(victim.address);
+    if (Victim* const parent = find_victim(victim.parent);
+        parent != nullptr && parent->fate == Fate::doomed) {
+        kill(*parent);
+    }
+}
+
+// The actor keeps its variables and its loose tasks, and continues with its next message.
+void HandlerCrashes::end_message(Cell& actor)
+{
+    ColdState& cold_state = cold_state_of(actor);
+    if (actor.phase == Phase::running && cold_state.interrupted.empty() &&
+        (actor.waiter == nullptr || !actor.waiter->receives)) {
+        std::shared_ptr<Scope> loose_tasks = std::exchange(cold_state.loose_tasks, nullptr);
+        destroy_frames(actor);
+        cold_state.loose_tasks = std::move(loose_tasks);
+        actor.next = actor.root = actor.body->run().release();
+    }
+    if (Victim* const victim = find_victim(actor)) {
+        victim->fate = Fate::alive;
+        victim->is_busy = false;
     }
 }
 

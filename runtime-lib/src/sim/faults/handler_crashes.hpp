@@ -45,38 +45,59 @@ public:
 private:
     enum class Moment : std::uint8_t { resumes, sends, waits, responds };
 
+    // A crash dooms all work for the present requests. Nothing of doomed work reaches a grain, but
+    // it may go on for a while, so that it leaves the actors of the test in a consistent state.
+    enum class Fate : std::uint8_t { alive, doomed, killed };
+
     // A cell that works for a request: the task of a connection, a cell that such a task has
-    // started, or an actor of the test that has got a message from one of those cells.
+    // started, an actor of the test that has got a message from one of those cells, or its task.
     struct Victim {
         Address address;
+        Address parent = {};          // is set only for a task that a victim has started
         std::uint32_t connection = 0; // the number of the connection's task
         std::string request = {};     // such as `PUT /users/7`
         std::string last_effect = {};
         std::uint64_t effect_count = 0;
+        Address asked_actor = {}; // the receiver of the last `ask`, if it outlasts a crash
+        std::uint64_t doomed_ask_count = 0;
         bool is_spawned_actor = false; // true for the tasks of such an actor too
-        // The test may still need this actor, so a crash ends only its present message.
+        // The test may still need this cell, so a crash ends only work that has had an effect. Of
+        // an actor, that is only the present message.
         bool is_kept = false;
         bool is_busy = true; // false while the cell works for no request
-        bool is_killed = false;
+        Fate fate = Fate::alive;
     };
-    // A message of a killed cell. Dropping it fails its reply, which the sender must not see.
+    // A message from a victim to an actor that outlasts a crash.
+    struct Delegation {
+        Address receiver;
+        std::string request;
+        Fate fate = Fate::alive;
+    };
+    // A message of a doomed cell. Dropping it fails its reply, which the sender must not see.
     struct LostMessage {
         Address sender;
         Envelope* envelope;
     };
 
-    Victim* find_victim(Cell const& cell);
+    Victim* find_victim(Address address);
+    Victim* find_victim(Cell const& cell) { return find_victim(address_of(cell)); }
+    void delegate(Victim& sender, Address to, Envelope const& message);
+    void keep_actors_of(std::uint32_t connection);
     void pass(Victim const& victim, Moment moment);
     void crash(std::string const& request);
-    void keep_actors_of(std::uint32_t connection);
+    bool awaits_kept_actor(Victim const& victim);
+    bool must_die(Victim const& victim);
+    // Call it only between two turns.
+    void kill_doomed_cells();
+    void kill(Victim& victim);
     void end_message(Cell& actor);
 
     Runtime& node_;
     Report const report_;
     std::vector<HandlerStep> fatal_steps_;
     StepCounts counts_;
-    std::map<std::uint32_t, Victim> victims_;          // by the number of the cell
-    std::map<Envelope const*, std::string> delegated_; // the request of each message to an actor
+    std::map<std::uint32_t, Victim> victims_; // by the number of the cell
+    std::map<Envelope const*, Delegation> delegated_;
     std::vector<std::weak_ptr<Stream>> connections_;
     std::vector<LostMessage> lost_messages_;
     Address running_;                       // the victim whose turn it is, if any
