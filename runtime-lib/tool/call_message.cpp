@@ -157,7 +157,7 @@ std::string encode_argument(Member const& message, Member const& field, json::va
                                   signature_of(message)));
     }
     try {
-        return field_of_json(field.tag, field.type, *given, Required::fields_without_default);
+        return member_of_json(field, *given, Required::fields_without_default);
     } catch (Problem const& problem) {
         throw Problem(
             fmt::format("the field '{}' of {}: {}", field.name, message.name, problem.what()));

@@ -197,11 +197,12 @@ int set(Command const& command)
                                   "terminate it on the dashboard",
                                   name));
     }
-    Type type = schema.state();
+    Member target{{}, 0, schema.state()};
     std::vector<std::uint32_t> path;
     std::istringstream names(words[words.size() - 2] + '.');
     for (std::string name; std::getline(names, name, '.');) {
-        Member const* const field = type.form() == "struct" ? member_named(type, name) : nullptr;
+        Member const* const field =
+            target.type.form() == "struct" ? member_named(target.type, name) : nullptr;
         if (field == nullptr) {
             throw Problem(fmt::format(
                 "there is no field '{}'; `get` shows the fields, which are those of revision {}",
@@ -211,10 +212,10 @@ int set(Command const& command)
             refuse_mask(name, parse(words.back()));
         }
         path.push_back(static_cast<std::uint32_t>(field->tag));
-        type = Type(field->type);
+        target = Member(*field);
     }
     std::string operations;
-    detail::append_replace(operations, path, field_of_json(path.back(), type, parse(words.back())));
+    detail::append_replace(operations, path, member_of_json(target, parse(words.back())));
     command.store.own({&key, 1});
     StoreRow row = with_state(command.store.read(key));
     if (row.revision != found.revision || row.layout != layout) {

@@ -169,8 +169,10 @@ private:
             return {Kind::string, "One character."};
         case TypeKind::unique:
             return shape(type->arguments[0], direction);
-        case TypeKind::option:
-            return composed(Kind::option);
+        case TypeKind::option: // The outer of two options says whether a member is missing.
+            return type->arguments[0]->kind == TypeKind::option
+                       ? shape(type->arguments[0], direction)
+                       : composed(Kind::option);
         case TypeKind::tuple:
             return composed(Kind::tuple);
         case TypeKind::array:

@@ -142,6 +142,9 @@ private:
     {
         for (Member const& member : type.members()) {
             json::value const* const value = before.if_contains(member.name);
+            if (value == nullptr && is_patch_field(member) && after.contains(member.name)) {
+                compare(outer / member, member.type, nullptr, after.at(member.name));
+            }
             if (value == nullptr || (member.name == "archive" && member.type.form() == "Bytes")) {
                 continue;
             }

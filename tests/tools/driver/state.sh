@@ -151,4 +151,42 @@ for older in saved.json ../deployed ../deployed/src/main.jan; do
     expect_code 1
 done
 
+# A field of the type `??T` tells `null` from a missing member in exposed calls and in the tool.
+cd "$work" || exit 2
+cat >patches.jan <<'TEXT'
+struct Patch { a: ??i64, b: ??i64, c: ??i64 }
+message DraftMsg { Edit { patch: Patch, note: ??String }, Show }
+@expose(calls: [.Edit])
+grain Draft(id: String) implements DraftMsg do
+    var last: Patch
+    var remark: ??String
+    on_authorize do true end
+    receive do
+        | Edit { patch, note } => (last, remark) = (patch, note)
+        | Show => println(last, " ", remark)
+    end
+end
+func main() -> !void do
+    if let Some(body) = args().first do
+        let server = http.listen(0)?
+        async server.serve(|request| http.api(request, [Draft], |_| Caller { id: "ann" }))
+        _ = http.request("POST", $"http://127.0.0.1:{server.port}/api/Draft/d/Edit", body: body,
+            headers: { "content-type": "application/json" })?
+    end
+    Draft("d").ask(.Show)?
+end
+TEXT
+export JANUS_STORE=patches.db
+run api typescript patches.jan
+grep -qF 'note?: string | null }' output || fail "$called has no optional member that may be null"
+run run patches.jan -- '{"patch": {"b": null, "c": 1}, "note": null}'
+expect_output 'Patch { a: null, b: Some(null), c: Some(Some(1)) } Some(null)'
+run state get Draft d
+expect_output 'last: {"b":null,"c":1}
+remark: null'
+run state set Draft d last '{"a":null,"b":2}'
+run state set Draft d last.c null
+run run patches.jan
+expect_output 'Patch { a: Some(null), b: Some(Some(2)), c: Some(null) } Some(null)'
+
 finish

@@ -14,7 +14,8 @@ namespace janus::semantics {
 
 namespace {
 
-enum class Direction : std::uint8_t { from_client, to_client };
+/// `in_call` is for the arguments of a call, and `from_client` for keys and those of a view.
+enum class Direction : std::uint8_t { in_call, from_client, to_client };
 
 struct Refusal {
     std::string reason;
@@ -47,6 +48,11 @@ bool resembles_caller(Environment const& environment, TypeRef type,
            });
 }
 
+bool is_double_option(TypeRef type)
+{
+    return type->kind == TypeKind::option && type->arguments[0]->kind == TypeKind::option;
+}
+
 /// Applies the rules that go beyond those of JSON.
 std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
 {
@@ -73,11 +79,12 @@ std::optional<Refusal> refuse_part(ValuePart part, Direction direction)
         return because("is a result, which has no form in JSON",
                        "declare `Reply[T]`, and pass an error to `reply.send`");
     }
-    if (type->kind == TypeKind::option && type->arguments[0]->kind == TypeKind::option) {
+    // A client compares keys and the arguments of views without their members that are null.
+    if (is_double_option(type) && direction != Direction::in_call) {
         return because("has two values that are both written as `null`",
-                       "use numbers, strings, collections, and structs or enums of these");
+                       "use one `?`; only a named field that a call sends can have two");
     }
-    if (direction == Direction::from_client && is_caller(type)) {
+    if (direction != Direction::to_client && is_caller(type)) {
         return because("would come from the client, which could then pose as any caller",
                        "make the `Caller` a field of the case itself, as in `Add { by: Caller }`, "
                        "where the server fills it in");
@@ -115,7 +122,7 @@ std::optional<Refusal> refuse_type(TypeTable& types, TypeRef whole, Direction di
 }
 
 /// Checks a type that a client sends. `files` are those in which the type may have been written.
-std::optional<Refusal> refuse_argument(Environment& environment, TypeRef whole,
+std::optional<Refusal> refuse_argument(Environment& environment, TypeRef whole, Direction direction,
                                        std::set<std::uint32_t> files)
 {
     auto reason = find_rejected_part(environment.types, whole, [&](ValuePart part) -> PartVerdict {
@@ -132,7 +139,7 @@ std::optional<Refusal> refuse_argument(Environment& environment, TypeRef whole,
         return Refusal{*std::move(reason),
                        "remove that declaration to get the library's `Caller`, or rename it"};
     }
-    return refuse_type(environment.types, whole, Direction::from_client);
+    return refuse_type(environment.types, whole, direction);
 }
 
 Substitution arguments_of_variants(TypeRef type)
@@ -164,9 +171,14 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed)
         }
         TypeRef const type = substitute(environment.types, field.type, arguments);
         bool const is_reply = &field - message.fields.data() == message.reply_field;
+        Direction const direction = exposed.is_view ? Direction::from_client : Direction::in_call;
+        // The outer of two options says whether the member is missing.
+        bool const is_patch = !exposed.is_view && !message.tuple && is_double_option(type) &&
+                              !is_double_option(type->arguments[0]);
         auto const refusal =
             is_reply ? refuse_type(environment.types, type->arguments[0], Direction::to_client)
-                     : refuse_argument(environment, type, {field.span.file, exposed.span.file});
+                     : refuse_argument(environment, is_patch ? type->arguments[0] : type, direction,
+                                       {field.span.file, exposed.span.file});
         if (!refusal) {
             continue;
         }
@@ -185,7 +197,8 @@ void check_exposed_types(Environment& environment, ExposedCase const& exposed)
 void check_exposed_key(Environment& environment, Actor const& grain)
 {
     for (Local const* const part : grain.parameters) {
-        if (auto const refusal = refuse_argument(environment, part->type, {part->span.file})) {
+        if (auto const refusal = refuse_argument(environment, part->type, Direction::from_client,
+                                                 {part->span.file})) {
             environment.report(
                 Diagnostic{Code::S8002, part->span,
                            fmt::format("a client cannot send `{}`, which is in the key of `{}`",

@@ -113,6 +113,10 @@ std::string record_of(Type const& type, json::value const& value, Required requi
         json::value const* const given = is_tuple
                                              ? &value.at(static_cast<std::size_t>(field.tag - 1))
                                              : value.as_object().if_contains(field.name);
+        if (given == nullptr && required == Required::all_fields && is_patch_field(field)) {
+            bytes += field_of_json(field.tag, field.type, nullptr);
+            continue;
+        }
         if (given == nullptr) {
             std::optional<std::string> const omitted = omitted_field(field);
             expect(omitted && required == Required::fields_without_default, type, value,
@@ -123,7 +127,7 @@ std::string record_of(Type const& type, json::value const& value, Required requi
         if (field.is_secret) {
             refuse_mask(field.name, *given);
         }
-        bytes += field_of_json(field.tag, field.type, *given, required);
+        bytes += member_of_json(field, *given, required);
     }
     return bytes;
 }
@@ -266,6 +270,22 @@ std::string field_of_json(std::int64_t tag, Type const& type, json::value const&
     std::string key;
     append_varint(key, static_cast<u128>(tag) << 3 | kind);
     return key + bytes;
+}
+
+bool is_patch_field(Member const& field)
+{
+    return field.type.form() == "option" && field.type.element().form() == "option" &&
+           field.name.find_first_not_of("0123456789") != field.name.npos;
+}
+
+std::string member_of_json(Member const& field, json::value const& value, Required required)
+{
+    if (!value.is_null() || !is_patch_field(field)) {
+        return field_of_json(field.tag, field.type, value, required);
+    }
+    std::string bytes;
+    append_varint(bytes, static_cast<u128>(field.tag) << 3 | static_cast<unsigned>(WireKind::some));
+    return bytes + static_cast<char>(WireKind::null);
 }
 
 // A node refuses a message that lacks a field without a default, even an optional one.

@@ -30,6 +30,14 @@ enum class Required { all_fields, fields_without_default };
 std::string field_of_json(std::int64_t tag, Type const& type, json::value const& value,
                           Required required = Required::all_fields);
 
+// Returns whether the field has a name and a type `??T`. The JSON lacks such a field if its outer
+// option is null, so `null` in the JSON means `Some(null)`.
+bool is_patch_field(Member const& field);
+
+// Works like `field_of_json` for a field of a struct or a case.
+std::string member_of_json(Member const& field, json::value const& value,
+                           Required required = Required::all_fields);
+
 // Returns what a message contains in place of a field that its JSON leaves out, or nothing if the
 // field is required.
 std::optional<std::string> omitted_field(Member const& field);

@@ -58,11 +58,13 @@ public:
                 add_error_value(fields, from);
                 continue;
             }
-            json::value held =
-                value(known ? known->type : Type(), static_cast<Kind>(key & 7), from);
-            bool const may_be_secret = known ? known->is_secret : type.form() == "struct";
-            fields[known ? known->name : '#' + std::to_string(tag)] =
-                masks_ && may_be_secret ? json::value(secret_mask) : std::move(held);
+            auto const kind = static_cast<Kind>(key & 7);
+            json::value held = value(known ? known->type : Type(), kind, from);
+            bool const is_masked = masks_ && (known ? known->is_secret : type.form() == "struct");
+            if (is_masked || kind != Kind::null || known == nullptr || !is_patch_field(*known)) {
+                fields[known ? known->name : '#' + std::to_string(tag)] =
+                    is_masked ? json::value(secret_mask) : std::move(held);
+            }
         }
         if (type.form() != "tuple") {
             return fields;
