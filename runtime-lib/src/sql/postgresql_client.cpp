@@ -25,17 +25,17 @@ namespace {
 constexpr Duration abandoned_statement_grace = milliseconds(100);
 
 struct ClientSetting {
-    char const* statement;
+    char const* name;
+    char const* value;
     char const* is_needed; // a condition on a session that has its defaults
 };
 
 // A statement must mean what it means for other programs, so the session keeps the defaults of the
 // server and the role, such as the time zone. These settings change no result, and the first one
 // lets the warning through that a standby may lack a commit.
-constexpr std::array<ClientSetting, 3> client_settings{{
-    {"SET client_min_messages = warning", "current_setting('client_min_messages') = 'error'"},
-    {"SET client_encoding = 'UTF8'", "current_setting('client_encoding') <> 'UTF8'"},
-    {"RESET ROLE", "current_user <> session_user"},
+constexpr std::array<ClientSetting, 2> client_settings{{
+    {"client_min_messages", "warning", "current_setting('client_min_messages') = 'error'"},
+    {"client_encoding", "UTF8", "current_setting('client_encoding') <> 'UTF8'"},
 }};
 
 // Some defaults make the server round floats, or name zones by ambiguous abbreviations. They also
@@ -101,6 +101,7 @@ public:
             Primary found = server_->options.read_only && !server_->is_store
                                 ? server_->finder.find_any_role(limits)
                                 : server_->finder.find(limits);
+            is_behind_pooler_ = found.backend != found.connection->announced_backend();
             configure(*found.connection);
             LockGuard const guard(lock_);
             link_ = std::move(found);
@@ -184,35 +185,57 @@ private:
         fresh.queue("SELECT WHERE current_setting('statement_timeout')::interval"
                     " BETWEEN interval '1 ms' AND $1::bigint * interval '1 ms'",
                     {static_cast<std::uint64_t>(timeout_ms)});
+        fresh.queue("SELECT WHERE current_user <> session_user");
         for (ClientSetting const& setting : client_settings) {
             fresh.queue(fmt::format("SELECT WHERE {}", setting.is_needed).c_str());
         }
         std::vector<Pipeline::Rows> const found = fresh.run();
         has_lossy_formats_ = found.at(1).count() != 0;
+        must_reset_role_ = found.at(3).count() != 0;
         settings_.clear();
         if (found.at(2).count() == 0) { // A shorter timeout of the role stays.
-            settings_.push_back(fmt::format("SET statement_timeout = {}", timeout_ms));
+            settings_.emplace_back("statement_timeout", fmt::to_string(timeout_ms));
         }
         for (std::size_t index = 0; index < client_settings.size(); ++index) {
-            if (found.at(index + 3).count() != 0) {
-                settings_.emplace_back(client_settings[index].statement);
+            if (found.at(index + 4).count() != 0) {
+                settings_.emplace_back(client_settings[index].name, client_settings[index].value);
             }
         }
         if (server_->is_store) {
-            SearchPath(fresh).queue_restriction(fresh);
+            SearchPath const path(fresh);
+            fresh.queue("BEGIN");
+            path.queue_restriction(fresh);
+            fresh.queue("ROLLBACK");
+            settings_.emplace_back("search_path", fresh.run().at(1).bytes(0));
         }
-        queue_all(fresh, settings_);
-        queue_all(fresh, keepalive_settings);
-        fresh.run();
         try { // The server then ends the statement of a connection that `reset` has closed.
-            char const* const setting = "SET client_connection_check_interval = 250";
-            fresh.queue(setting);
+            fresh.queue("SELECT set_config('client_connection_check_interval', '250', true)");
             fresh.run();
-            settings_.emplace_back(setting);
+            settings_.emplace_back("client_connection_check_interval", "250");
         } catch (PostgresError const& error) { // Some versions and systems lack the setting.
             if (error.may_have_committed()) {
                 throw;
             }
+        }
+        if (!is_behind_pooler_) {
+            queue_settings(fresh, "SESSION");
+            queue_all(fresh, keepalive_settings);
+        }
+        queue_role(fresh);
+        fresh.run();
+    }
+
+    void queue_settings(Pipeline& server, char const* scope) const
+    {
+        for (auto const& [name, value] : settings_) {
+            server.queue(fmt::format("SET {} {} = {}", scope, name, value).c_str());
+        }
+    }
+
+    void queue_role(Pipeline& server) const
+    {
+        if (must_reset_role_) {
+            server.queue("RESET ROLE");
         }
     }
 
@@ -272,26 +295,48 @@ private:
         link_.reset();
     }
 
-    void send()
+    // A pooler may give the session to another client after any transaction, whatever its mode was
+    // at the login. Behind one, every setting therefore ends with its transaction.
+    void queue_preamble(bool is_begin)
     {
-        auto const parameters = postgresql_parameters(call_->statement.values);
-        bool const is_first = !server_->options.read_only && !pipeline().is_in_transaction();
-        // Statements such as BEGIN and VACUUM must be the first of their transaction.
-        bool const is_separate = is_first && !is_sql_data_statement(call_->statement.code.view());
+        bool is_separate = false;
         if (server_->options.read_only) {
             pipeline().queue("BEGIN READ ONLY");
-        } else if (is_first) { // Any statement may have called a function that changes the session.
+            if (is_behind_pooler_) {
+                queue_settings(pipeline(), "LOCAL");
+            }
+        } else if (!pipeline().is_in_transaction()) {
+            // Any statement may have called a function that changes the session.
             pipeline().queue("DISCARD ALL");
+            // Statements such as BEGIN and VACUUM must be the first of their transaction.
+            is_separate =
+                is_behind_pooler_ ? is_begin : !is_sql_data_statement(call_->statement.code.view());
             if (is_separate) {
                 pipeline().queue("BEGIN");
-                queue_all(pipeline(), keepalive_settings);
             }
-            queue_all(pipeline(), settings_);
+            queue_role(pipeline());
+            if (!is_behind_pooler_) {
+                queue_settings(pipeline(), "SESSION");
+                if (is_separate) {
+                    queue_all(pipeline(), keepalive_settings);
+                }
+            } else if (!is_begin) { // SET LOCAL would log a warning outside of a block.
+                for (auto const& [name, value] : settings_) {
+                    pipeline().queue("SELECT set_config($1, $2, true)", {name, value});
+                }
+            }
         }
         queue_postgresql_type_check(pipeline(), call_->statement);
         if (is_separate) {
             pipeline().queue("COMMIT");
         }
+    }
+
+    void send()
+    {
+        auto const parameters = postgresql_parameters(call_->statement.values);
+        bool const is_begin = first_sql_keyword(call_->statement.code.view()) == "BEGIN";
+        queue_preamble(is_begin);
         auto const reads_formatted_values = call_->statement.reads_formatted_values;
         bool const changes_formats =
             has_lossy_formats_ && reads_formatted_values != nullptr && reads_formatted_values();
@@ -305,6 +350,10 @@ private:
         if (changes_formats && call_->statement.transaction_number != 0) {
             pipeline().queue(end_exact_formats);
             call_->later_results = 1;
+        }
+        if (is_begin && is_behind_pooler_) { // After a query, SET TRANSACTION would be refused.
+            queue_settings(pipeline(), "LOCAL");
+            call_->later_results += settings_.size();
         }
         pipeline().send();
         if (server_->options.read_only) { // No setting and no lock outlasts the query.
@@ -370,7 +419,9 @@ private:
     std::optional<Primary> link_;
     int polled_socket_ = -1;
     std::optional<Call> call_;
-    std::vector<std::string> settings_; // the statements that have configured the session
+    std::vector<std::pair<std::string, std::string>> settings_; // names and values
+    bool is_behind_pooler_ = false;
+    bool must_reset_role_ = false;
     bool has_lossy_formats_ = false;
 };
 

@@ -40,21 +40,33 @@ def compare_values(server=None):
 
 def check_pooler(server, round_robin):
     """A pooler that rotates its connections would pass a check with one round."""
+    Path("pooler_users").write_text('"janus" ""\n')
     Path("pooler.ini").write_text(
         "[databases]\n"
         f"session = host={server.host} dbname=postgres user=janus pool_mode=session\n"
         f"transaction = host={server.host} dbname=postgres user=janus pool_mode=transaction\n"
-        f"[pgbouncer]\nunix_socket_dir = {server.host}\nauth_type = any\n"
-        f"server_round_robin = {round_robin}\n"
+        f"[pgbouncer]\nunix_socket_dir = {server.host}\nauth_type = trust\n"
+        f"auth_file = pooler_users\nadmin_users = janus\nserver_round_robin = {round_robin}\n"
     )
     pooler = Process([*UNPRIVILEGED, "pgbouncer", "pooler.ini"], f"pooler_{round_robin}.log")
     pooler.await_log("process up")
-    url = f"postgresql:///MODE?host={server.host}&port=6432"
+    url = f"postgresql:///MODE?host={server.host}&port=6432&user=janus"
     psql = [*server.psql()[:-1], url.replace("MODE", "transaction")]
     # The second connection of the pool opens because the first one is in a transaction.
     run(*psql, "-c", "BEGIN", "-c", f"\\! psql '{psql[-1]}' -c 'SELECT 1'", "-c", "COMMIT")
     check("pooler", url)
-    expect_equal(run(*psql, *["-c", "SHOW statement_timeout"] * 4).split(), ["0"] * 4)
+    variables = {"DATABASE": url.replace("MODE", "session")}
+    log = f"switch_{round_robin}.log"
+    program = Process([*TEST, "switch:"], log, env=variables, reads_input=True)
+    program.await_log("please switch")
+    settings = Path("pooler.ini")
+    settings.write_text(settings.read_text().replace("=session", "=transaction"))
+    run(*psql[:-1], url.replace("MODE", "pgbouncer"), "-c", "RELOAD")
+    program.send("done")
+    program.expect_exit()
+    for mode in "transaction", "session":
+        shown = run(*psql[:-1], url.replace("MODE", mode), *["-c", "SHOW statement_timeout"] * 4)
+        expect_equal(shown.split(), ["0"] * 4)
     pooler.kill()
 
 
