@@ -47,6 +47,13 @@ def add(node, key):
     return int(node.logged(pattern)[replies])
 
 
+def due_times_of_job():
+    state = run("janusc", "state", "get", "wrong_clock.Job")
+    due_times = [int(digits) / 1000 for digits in re.findall(r"\b\d{13}\b", state)]
+    expect(len(due_times) == 2, state)
+    return due_times
+
+
 def jumps_with_sqlite():
     """Each jump is logged. Schedules that have fired too early continue once they are set again."""
     configure(store="jobs.db")
@@ -55,9 +62,7 @@ def jumps_with_sqlite():
         output = expect_output("it has fired", PROGRAM, input="fire\n", env=shifted_clock(shift))
         if jump == "backwards" or Path("/proc/sys/kernel/random/boot_id").exists():
             expect(f"jumped {jump} by 30 days since the store was last used" in output, output)
-    state = run("janusc", "state", "get", "wrong_clock.Job")
-    due_times = [int(digits) / 1000 for digits in re.findall(r"\b\d{13}\b", state)]
-    expect(len(due_times) == 2 and max(due_times) < time.time() + 7200, state)
+    expect(max(due_times_of_job()) < time.time() + 7200, "a schedule has not continued")
 
     alone = start("alone")
     expect_equal(add(alone, "first"), 1)
@@ -139,6 +144,21 @@ def jump_of_monotonic_clock():
     node.crash()
 
 
+def schedule_after_unconfirmed_gap():
+    """A schedule that is set after a pause has no occurrence within that pause."""
+    node = start("paused", FAKETIME_DONT_FAKE_MONOTONIC=0)
+    add(node, "before")
+    set_clock("server", "-100d")
+    node.await_log("100 days ahead of")
+    set_clock("paused", "+400d")
+    add(node, "before")
+    node.await_log("500 days ahead of")
+    node.send("remind")
+    node.await_log("the reminders are set")
+    node.crash()
+    expect(min(due_times_of_job()) > time.time() + 399 * 86400, "a reminder is due in the past")
+
+
 jumps_with_sqlite()
 post_after_jump_back()
 set_clock("server", "+0")
@@ -147,3 +167,4 @@ configure(store=Server().create().start(variables).url())
 wrong_clock_at_start()
 jumps_with_postgresql()
 jump_of_monotonic_clock()
+schedule_after_unconfirmed_gap()

@@ -77,6 +77,8 @@ public:
 
     Reminders& reminders() const { return state().ensure_field<RemindersField>().value; }
     std::int64_t now() const { return wall_milliseconds(grain_.cell()); }
+    // A schedule that began at `now` could repeat an occurrence within an unconfirmed gap.
+    std::int64_t start_of_schedule() const { return wall_time(grain_).millis(); }
     void set(Reminder const& reminder)
     {
         reminders().set(reminder, now());
@@ -433,7 +435,8 @@ void grain_remind(String const& name, Timestamp at, Duration every)
     Timestamp const time = std::clamp(at, detail::min_due_time, detail::max_due_time);
     detail::Reminder first{name, detail::millis_rounded_up(time), detail::period_of(every)};
     first.rounding_micros = (Timestamp::from_milliseconds(first.due) - time).micros();
-    if (auto& part = detail::own_reminders(); !part.reminders().has_series(first, part.now())) {
+    auto& part = detail::own_reminders();
+    if (!part.reminders().has_series(first, part.start_of_schedule())) {
         part.set(first);
     }
 }
@@ -444,12 +447,12 @@ void grain_remind_cron(String const& name, String const& cron, String const& zon
     auto& part = detail::own_reminders();
     if (part.reminders().has_rule(name, {cron, zone})) {
         auto const latest = detail::next_cron_reminder(
-            name, {cron, zone}, part.now() + detail::max_clock_difference.millis());
+            name, {cron, zone}, part.start_of_schedule() + detail::max_clock_difference.millis());
         if (latest.is_error() || !part.is_due_after(name, latest->due)) {
             return;
         }
     }
-    auto const reminder = detail::next_cron_reminder(name, {cron, zone}, part.now());
+    auto const reminder = detail::next_cron_reminder(name, {cron, zone}, part.start_of_schedule());
     if (reminder.is_error()) {
         panic("",
               fmt::format("reminder '{}' cannot be set: {}", name.view(),
