@@ -5,6 +5,8 @@ and the memory is that of the largest one. No compiler cache is used.
 """
 
 import argparse
+import contextlib
+import ctypes
 import functools
 import os
 import re
@@ -20,6 +22,7 @@ import services
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+PR_SET_CHILD_SUBREAPER = 36
 
 
 def timed(*command, cwd=None, env=None):
@@ -33,7 +36,12 @@ def timed(*command, cwd=None, env=None):
         if status != 0:
             log.seek(0)
             sys.exit(f"{log.read().decode()}bench: {' '.join(process.args)} has failed")
-    return time.monotonic() - begun, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
+    seconds, usages = time.monotonic() - begun, [usage]
+    with contextlib.suppress(ChildProcessError):
+        while True:
+            usages.append(os.wait4(-1, 0)[2])
+    return (seconds, sum(one.ru_utime + one.ru_stime for one in usages),
+            max(one.ru_maxrss for one in usages) / 1024)
 
 
 def edit_string(file):
@@ -251,6 +259,8 @@ def main():
     options = parser.parse_intermixed_args()
     if options.rounds < 1 or not set(options.parts) <= set(PARTS):
         parser.error(f"--rounds must be positive, and the parts are {', '.join(PARTS)}")
+    # mold links in a child that outlives it. Adopt such processes, so that their time counts.
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)
     with tempfile.TemporaryDirectory() as work:
         builds = {"now": options.build, "before": options.against}
         systems = {name: Janus(folder, Path(work, name), options.marketplace)
