@@ -72,7 +72,8 @@ constexpr std::array headers{
     Header{"values/loan.hpp", " CopiedLoan Loan Reference borrowed_payload place_of "},
     Header{"values/trait_objects.hpp", " LentObject changeable_dyn separated "},
     Header{"values/type_spelling.hpp", " generic_name "},
-    Header{"workflow.hpp", " workflow_ask "},
+    Header{"workflow.hpp", " StepKind WorkflowTable workflow_ask workflow_error "
+                           "workflow_has_failed "},
 };
 
 /// A file that includes the first header of a pair need not name the second.

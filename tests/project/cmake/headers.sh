@@ -26,7 +26,7 @@ cd "$JANUS_SOURCE/transpiler"
 { cat ../templates/cpp/*; find . \( -name '*.cpp' -o -name '*.jan' \) \
     -exec grep -h '"' {} +; } |
     grep -oE 'janus::[A-Za-z][A-Za-z0-9_]*[A-Za-z0-9](::)?' | sed 's/janus:://' | sort -u |
-    grep -vx sleep_for >"$WORK/names" # which is written as a `sleep`
+    grep -vx -e sleep_for -e workflow >"$WORK/names" # written as `sleep`, and only a prefix
 for order in 1 -1; do
     awk -v order="$order" '
         function begin_header(header) {
