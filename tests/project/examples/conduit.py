@@ -105,6 +105,7 @@ def check_articles():
 
 def check_deletion():
     ok("POST", tea + "/comments", bob, 201, comment={"body": "Mmm"})
+    expect_equal(ok("GET", "/user", bob)["user"]["token"], bob)  # A token is never renewed.
     ok("DELETE", "/user", bob, 204)
     refused(401, "token", "GET", "/user", bob)
     expect_page("", ["Tea"])
