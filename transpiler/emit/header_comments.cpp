@@ -48,7 +48,7 @@ std::string header_comments_text(cpp::Unit const& unit)
         }
     }
     for (cpp::Global const& global : unit.globals) {
-        text += comment_entry(global.name, global.doc);
+        text += global.is_private ? "" : comment_entry(global.name, global.doc);
     }
     for (cpp::Actor const& actor : unit.actors) {
         text += actor.is_opaque() ? "" : comment_entry(actor.name, actor.doc, actor.comments);

@@ -131,7 +131,7 @@ private:
     void declarations()
     {
         for (cpp::Function const& function : unit_.functions) {
-            if (function.declared) {
+            if (function.declared && !function.is_private) {
                 std::string const& head = function.template_head;
                 add(head + (head.empty() ? "" : "\n") + signature_text(function, false, ";", 0), {})
                     .run = Run::prototypes;
@@ -141,6 +141,9 @@ private:
         // Each source file initialises the variables of its imports before its own, even if it does
         // not name them, because its initial values may call functions that do.
         for (cpp::Global const& global : unit_.globals) {
+            if (global.is_private) {
+                continue;
+            }
             add(member_text((global.constant ? "inline constexpr " : "inline ") + global.type,
                             global.name, &global.value, 0),
                 global.constant ? global.name : "")

@@ -199,6 +199,29 @@ std::string private_types_text(cpp::Unit const& unit, HeaderText const& header)
     return text;
 }
 
+/// Returns the prototypes and the variables that the header lacks. Each list begins with a blank
+/// line.
+std::string private_declarations_text(cpp::Unit const& unit)
+{
+    std::string prototypes;
+    for (cpp::Function const& function : unit.functions) {
+        if (function.declared && function.is_private) {
+            prototypes += signature_text(function, false, ";", 0);
+        }
+    }
+    std::string variables;
+    for (cpp::Global const& global : unit.globals) {
+        if (global.is_private) {
+            // Without `inline`, C++ would warn about an unused constant.
+            std::string const kind = global.constant ? "inline constexpr " : "constinit ";
+            variables += lines_text(global.doc) +
+                         member_text(kind + global.type, global.name, &global.value, 0);
+        }
+    }
+    return (prototypes.empty() ? "" : "\n") + prototypes + (variables.empty() ? "" : "\n") +
+           variables;
+}
+
 std::string source_head(std::string includes, cpp::Unit const& unit, std::string_view version)
 {
     for (std::string const& include : unit.source_includes) {
@@ -263,7 +286,7 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
         writer.text(comments->empty() ? "" : "\n" + lines_text(*comments));
     }
     writer.text(header_comments_text(unit) + private_types_text(unit, header));
-    writer.text("\nnamespace " + unit.name_space + " {\n");
+    writer.text("\nnamespace " + unit.name_space + " {\n" + private_declarations_text(unit));
     for (cpp::Definition const& definition : unit.definitions) {
         switch (definition.kind) {
         case cpp::Definition::Kind::function:

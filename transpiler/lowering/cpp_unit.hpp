@@ -46,6 +46,7 @@ struct Function {
     bool maps_lines = false;   // has `#line` even in the header, because C++ reports mistakes in it
     bool is_operation = false; // C++ finds it through the types of its parameters, not by name
     bool declared = true;      // has a declaration before its definition
+    bool is_private = false;   // that declaration is in the source file
     std::vector<Stmt> body;
     std::uint32_t place = 0; // the offset in the Janus file, which orders the definitions
     source::Span written;    // from the head to `end`; empty for a generated function
@@ -242,6 +243,7 @@ struct Global {
     Expr value;
     bool constant = false;    // inline constexpr
     bool is_per_node = false; // may change, so each node of a process has a copy
+    bool is_private = false;  // is defined in the source file, and its value runs no code
 };
 
 /// Refers to one definition of the source file. They are printed in the order of the Janus file.

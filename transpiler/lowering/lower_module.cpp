@@ -9,13 +9,16 @@
 #include "lowering/declarations/functions.hpp"
 #include "lowering/declarations/impls.hpp"
 #include "lowering/declarations/supervisors.hpp"
+#include "lowering/values/effects.hpp"
 #include "lowering/values/operations.hpp"
 #include "semantics/analyse/grains/startup.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/text/schema.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -26,13 +29,161 @@ using namespace semantics;
 
 namespace {
 
+/// Finds the functions and variables that only the source file of a module can name. The answer
+/// does not depend on the importers. It goes by names, so a header has all overloads or none.
+class PrivateNames final : Visitor {
+public:
+    PrivateNames(Program const& program, Module const& module, source::SourceFile const* file)
+        : module_(module)
+    {
+        // Siblings and hand-written C++ may name any declaration.
+        if (module.siblings || !module.cpp_includes.empty() || !module.syntax || !file) {
+            return;
+        }
+        text_ = file->text();
+        for (ast::Item const& item : module.syntax->items) {
+            auto const* const statement = ast::get_if<ast::DeclStmt>(item.statement);
+            if (statement && statement->declaration->kind == ast::DeclKind::namespace_) {
+                namespaces_.push_back(statement->declaration->span);
+            }
+        }
+        for (Declaration const& declared : module.declarations) {
+            declaration(declared);
+        }
+        for (Function const& one : program.functions) {
+            if (marks_exports_ && one.module == &module) {
+                function(one);
+            }
+        }
+    }
+
+    [[nodiscard]] bool contains(Entity const& entity) const
+    {
+        return marks_exports_ && !shared_.contains(entity.name) &&
+               copied_text_.find(entity.name) == std::string::npos;
+    }
+
+private:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        Entity const* named = nullptr;
+        if (slot->kind == ExprKind::global) {
+            named = as<GlobalRef>(*slot).global;
+        } else if (slot->kind == ExprKind::call) {
+            named = as<Call>(*slot).function;
+        } else if (slot->kind == ExprKind::function_reference) {
+            named = as<FunctionRef>(*slot).function;
+        }
+        if (named && named->module == &module_) {
+            shared_.insert(named->name);
+        }
+        for_each_child(*slot, *this);
+    }
+
+    /// Notes the names in code that is in the header, or that an importer may copy.
+    void share(Expr* code)
+    {
+        if (code) {
+            visit(code);
+        }
+    }
+
+    void share_defaults(auto const& fields)
+    {
+        for (Field const& field : fields) {
+            share(field.initial);
+        }
+    }
+
+    /// A namespace has its own rule of visibility, so its names count as exported.
+    void note_visibility(Entity const* entity)
+    {
+        if (!entity) {
+            return;
+        }
+        bool const is_nested =
+            !entity->prefix.empty() || std::ranges::any_of(namespaces_, [&](source::Span space) {
+                return space.begin <= entity->span.begin && entity->span.begin < space.end;
+            });
+        marks_exports_ = marks_exports_ || (entity->visible && !is_nested);
+        if (entity->visible || is_nested) {
+            shared_.insert(entity->name);
+        }
+    }
+
+    void declaration(Declaration const& declared)
+    {
+        for (Entity const* const entity : std::initializer_list<Entity const*>{
+                 declared.variants, declared.trait, declared.global, declared.actor,
+                 declared.supervisor}) {
+            note_visibility(entity);
+        }
+        if (declared.function && !declared.function->variant_of) {
+            note_visibility(declared.function);
+        }
+        if (Struct const* const structure = declared.structure) {
+            note_visibility(structure->is_row || structure->implied ? nullptr : structure);
+            share_defaults(structure->fields);
+        }
+        if (declared.variants) {
+            for (Case const& one : declared.variants->cases) {
+                share_defaults(one.fields);
+            }
+        }
+        // An initial value that runs code becomes a function of the source file.
+        if (Expr* const value = declared.global ? declared.global->initial : nullptr;
+            value && effect_of(*value) == Effect::none) {
+            share(value);
+        }
+        if (declared.actor && !declared.actor->generics.empty()) {
+            for_each_root(*declared.actor, *this);
+        }
+        if (declared.supervisor) {
+            for_each_root(*declared.supervisor, *this);
+        }
+    }
+
+    void function(Function const& function)
+    {
+        if (function.kind == FunctionKind::closure) {
+            return;
+        }
+        for (Expr* const value : function.defaults) {
+            share(value);
+        }
+        bool const is_template = !template_parameters(function).empty() ||
+                                 (function.actor && !function.actor->generics.empty());
+        bool const may_have_variants = std::ranges::any_of(
+            function.parameters, [](Local* one) { return one->type->kind == TypeKind::function; });
+        if (is_template || may_have_variants) {
+            share(function.body);
+        }
+        if (is_template || function.variant_of || is_native(function)) {
+            shared_.insert(function.name);
+        }
+        // Default methods and functions with steps are only copied, so they have no checked body.
+        if (source::Span const span = function.declaration;
+            !function.body && !is_native(function) && span.file == module_.file) {
+            copied_text_ += text_.substr(span.begin, span.size());
+        }
+    }
+
+    Module const& module_;
+    std::vector<source::Span> namespaces_;
+    std::string_view text_;
+    std::set<std::string_view> shared_;
+    std::string copied_text_;    // every name in it is shared too
+    bool marks_exports_ = false; // a file without `pub` exports everything
+};
+
 class ModuleLowering {
 public:
     ModuleLowering(Program const& program, Module const& module, EntityNames const& names,
                    source::SourceSet const& sources, LowerOptions const& options,
                    diagnostics::Diagnostics& diagnostics)
         : module_(program, module, names, sources, diagnostics, options.wrap), sources_(sources),
-          options_(options)
+          options_(options), private_names_(program, module, module_.file)
     {
         module_.tests = options.tests;
         module_.has_stand_ins = options.tests && has_stand_ins(program);
@@ -318,6 +469,7 @@ private:
         }
         made.comments = std::move(comments);
         made.declared = !is_main || declared.named;
+        made.is_private = declared.kind == FunctionKind::free && private_names_.contains(declared);
         define(std::move(made));
     }
 
@@ -334,7 +486,7 @@ private:
     void global(Global& declared)
     {
         cpp::Lines comments = leading(declared);
-        lower_global(module_, declared, unit_);
+        lower_global(module_, declared, private_names_.contains(declared), unit_);
         std::ranges::move(module_.comments.take_around(declared.declaration),
                           std::back_inserter(comments));
         std::ranges::copy(doc(declared), std::back_inserter(comments));
@@ -376,6 +528,7 @@ private:
     ModuleContext module_;
     source::SourceSet const& sources_;
     LowerOptions options_;
+    PrivateNames const private_names_;
     cpp::Unit unit_;
     std::map<std::string, std::vector<std::size_t>> types_by_name_;
     std::set<Function const*> done_;

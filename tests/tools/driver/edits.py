@@ -111,6 +111,11 @@ def kinds_of_edits(project):
         "a function": (edit("base", "^pub func weigh", r"pub func added#() do end\n\g<0>"),
                        "base", everything),
         "a constant": (edit("base", rf"STEP = {NUMBER}", "STEP = #"), "orders", everything),
+        "a private function": (edit("base", "^pub func weigh", r"func helper#() do end\n\g<0>"),
+                               "base", "base"),
+        "a private constant": (edit("base", rf"FIRST = {NUMBER}", "FIRST = #"), "base", "base"),
+        "a private variable": (edit("base", rf"second = {NUMBER}", "second = #"), "base", "base"),
+        "a private text": (edit("base", rf'THIRD = "{NUMBER}', 'THIRD = "#'), "base", "base"),
     }
 
 

@@ -174,7 +174,7 @@ cpp::Expr on_demand_value(ModuleContext const& module, Global const& global)
                      {cpp::name(quoted(global.name))});
 }
 
-void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
+void lower_global(ModuleContext& module, Global& global, bool is_private, cpp::Unit& unit)
 {
     module.place = global.span;
     cpp::Global made;
@@ -199,8 +199,12 @@ void lower_global(ModuleContext& module, Global& global, cpp::Unit& unit)
                         : zero_runs_nothing(global.type));
     // Another variable that the value names may be known only at run time.
     bool const names_variable = global.initial && !accesses_of(*global.initial).places.empty();
-    made.constant = literal && !names_variable && is_small(global.type) && !global.mutable_;
-    if (!literal) {
+    bool const is_ready_at_load = literal && !names_variable && is_small(global.type);
+    made.constant = is_ready_at_load && !global.mutable_;
+    // Any other variable must be in the header, to be initialised before those of importers.
+    made.is_private = is_private && is_ready_at_load;
+    bool const hides_value = is_private && global.initial && !is_ready_at_load;
+    if (!literal || hides_value) {
         cpp::Function initial;
         initial.name = initialiser_name(module, global);
         initial.result = made.type;

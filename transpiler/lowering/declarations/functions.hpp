@@ -29,9 +29,10 @@ cpp::Function lower_function(ModuleContext& module, semantics::Function& functio
 std::string parameter_type(ModuleContext& module, semantics::Function const& function,
                            semantics::Local const& parameter);
 
-/// Adds an `inline` variable to the header. An initialiser that runs code becomes a function in the
-/// source file.
-void lower_global(ModuleContext& module, semantics::Global& global, cpp::Unit& unit);
+/// Adds a variable to the unit. An initialiser that runs code becomes a function in the source
+/// file. `is_private` says that only the source file names the variable.
+void lower_global(ModuleContext& module, semantics::Global& global, bool is_private,
+                  cpp::Unit& unit);
 
 /// Returns a reference to a variable with `Global::is_on_demand`, which initialises it if needed.
 cpp::Expr on_demand_value(ModuleContext const& module, semantics::Global const& global);

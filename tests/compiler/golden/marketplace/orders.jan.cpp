@@ -55,6 +55,9 @@ template <> struct janus::type_info<orders::OrderFrame> {
 
 namespace orders {
 
+janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider(
+    janus::String method, janus::String order, janus::String body);
+
 // grain Order
 /// `Start` is not exposed, so every line has passed the checks of a cart.
 class Order : public janus::WorkflowGrain<janus::List<products::Line>, janus::Unit, OrderFrame> {

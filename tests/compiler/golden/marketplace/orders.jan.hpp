@@ -90,8 +90,6 @@ namespace orders {
 
 janus::Task<janus::Result<bool, janus::Error>> charge(janus::String order, std::int64_t cents);
 janus::Task<janus::Result<janus::Unit, janus::Error>> refund(janus::String order);
-janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider(
-    janus::String method, janus::String order, janus::String body);
 
 class Order;
 

@@ -13,12 +13,13 @@
 //
 // Line
 //   A quantity of one product, at the price that the buyer has agreed to.
-// MAX_AMOUNT
-//   Limits every price and quantity that a seller sends, so that no sum can overflow.
 // SALES_OF_SELLER
 //   PostgreSQL needs the casts, because its sums have the type `numeric`.
 
 namespace products {
+
+/// Limits every price and quantity that a seller sends, so that no sum can overflow.
+inline constexpr std::int64_t MAX_AMOUNT = 1000000;
 
 // grain Product
 /// Each unit is in `stock`, `reserved` or `sold`. The sums are kept here because orders expire.

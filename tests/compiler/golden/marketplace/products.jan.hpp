@@ -146,7 +146,6 @@ janus::Task<janus::Result<janus::List<Listing>, janus::Error>> catalogue();
 janus::String SALES_OF_SELLER_initial();
 janus::Task<janus::Result<janus::Option<Sales>, janus::Error>> sales(janus::String seller);
 
-inline constexpr std::int64_t MAX_AMOUNT = 1000000;
 inline constexpr std::int64_t MAX_NAME_LENGTH = 40;
 inline janus::String const SALES_OF_SELLER = janus::first_value(SALES_OF_SELLER_initial);
 
