@@ -2,11 +2,14 @@
 
 #include "commands.hpp"
 
+#include <future>
 #include <iostream>
 
 #include <fmt/format.h>
 
+#include "delivery/row_posts.hpp"
 #include "dump_file.hpp"
+#include "store/purging.hpp"
 #include "store/restore_mark.hpp"
 #include "store/runtime_rows.hpp"
 #include "workflow_diff.hpp"
@@ -34,6 +37,38 @@ bool is_wanted(StoreKey const& key, StoreRow const& dumped, LoadResult const& pr
     return intact == IntactState::replace ||
            (present.status == StoreStatus::done ? lacks_state(present.row, dumped)
                                                 : is_of_grain(key));
+}
+
+// The sender of a mark may have been deleted before the dump, and must number its next post above
+// that mark. A store records the logical time of a deletion even if it matches no row.
+void record_senders_as_deleted(OpenStore& store, std::span<StoreRow const> rows)
+{
+    constexpr std::uint64_t impossible_epoch = INT64_MAX;
+    std::map<StoreKey, detail::PostNumber> senders;
+    for (StoreRow const& row : rows) {
+        if (auto const posts = detail::decode_posts(row.bytes); posts.is_some()) {
+            for (auto const& [sender, mark] : posts->marks) {
+                auto& highest = senders[{sender.type.to_std(), std::string(sender.key.view())}];
+                highest = std::max(highest, mark.number);
+            }
+        }
+    }
+    std::vector<std::future<CommitResult>> results;
+    for (auto const& [key, number] : senders) {
+        auto const result = std::make_shared<std::promise<CommitResult>>();
+        results.push_back(result->get_future());
+        store.engine().features().purging->edit(
+            {.kind = detail::RowEdit::Kind::remove,
+             .key = key,
+             .row = {.bytes = {}, .epoch = impossible_epoch},
+             .logical_time = detail::time_that_passes(number)},
+            [result](CommitResult done) { result->set_value(std::move(done)); });
+    }
+    for (std::future<CommitResult>& result : results) {
+        if (CommitResult const done = result.get(); done.status != StoreStatus::conflict) {
+            throw Problem(done.failure.text);
+        }
+    }
 }
 
 // Returns the number of rows that it has written. It judges each row again when it owns the row,
@@ -66,6 +101,7 @@ std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intac
         }
         carry_over_posts(present[i].row, row);
     }
+    record_senders_as_deleted(store, written.rows);
     store.write(written.keys, written.rows);
     return written.keys.size();
 }

@@ -185,6 +185,7 @@ public:
         main_->add({.call = Call::list, .write = {}, .limit = 1, .listed = std::move(submit)});
     }
     std::uint64_t owner() const override { return context_.owner; }
+    Timestamp deleted_logical_time() const override { return context_.deleted_logical_time; }
     void renew_owner() override
     {
         context_.owner = next_owner(context_.owner);

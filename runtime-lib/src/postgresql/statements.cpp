@@ -80,7 +80,9 @@ void prepare_reads(Preparer const& prepare)
             CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
                 WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END,
-            next_reminder, place, indexed_fields::text, plain_fields::text
+            next_reminder, place, indexed_fields::text, plain_fields::text,
+            (SELECT d.etag FROM janus_changes d WHERE d.type = '' AND d.key = 'deleted'
+                 /*+AND d.bucket = ?*/ ORDER BY d.etag DESC LIMIT 1)
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
         LEFT JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
         /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/)");

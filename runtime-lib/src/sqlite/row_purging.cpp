@@ -92,6 +92,9 @@ SqliteStatement& RowPurging::statement_for(RowEdit const& change)
 
 CommitResult RowPurging::edit(RowEdit const& change)
 {
+    if (change.kind == RowEdit::Kind::remove) { // a restore relies on this despite a conflict
+        file_.progress().note_deleted(change.logical_time);
+    }
     auto const owner = static_cast<std::int64_t>(change.row.owner);
     if (change.only_if_owner_dead && owner != 0 && file_.is_alive(owner)) {
         return {StoreStatus::conflict};
@@ -105,7 +108,6 @@ CommitResult RowPurging::edit(RowEdit const& change)
     }
     if (change.kind == RowEdit::Kind::remove && change.row.etag != 0) {
         for_row(drop_key_, change.key).run();
-        file_.progress().note_deleted(change.logical_time);
     }
     return {StoreStatus::done};
 }

@@ -72,24 +72,30 @@ def jumps_with_sqlite():
     alone.crash()
 
 
-def post_after_jump_back():
-    """The sink still has a mark from before the relay's row was deleted."""
-    configure(store="posts.db", purge_after="1s")
-    relays = "SELECT count(*) FROM grains WHERE type = 'wrong_clock.Relay'"
+def post_after_jump_back(store, count_in_store, restored_store):
+    """The sink still has a mark from before the relay's row was deleted, and so has a dump."""
+    configure(store=store, purge_after="1s")
     node = start("relay")
     node.send("pass")
     node.await_log("it has passed")
-    wait_until(lambda: on_grains("posts.db", relays) == 0, "the relay's row is deleted")
+    relays = "SELECT count(*) FROM grains WHERE type = 'wrong_clock.Relay'"
+    wait_until(lambda: count_in_store(relays) == 0, "the relay's row is deleted")
     node.crash()
-    env = {**shifted_clock("-3h"), "JANUS_NODE": None}
-    node = Node("behind", PROGRAM, env=env, reads_input=True)
-    node.send("pass")
-    node.await_log("it has passed")
-    wait_until(lambda: not run("janusc", "state", "outbox", "ls"), "the post is delivered")
-    node.send("count")
-    node.await_log("have arrived")
-    expect(node.logged("^2 have arrived"), "a post is lost")
-    node.crash()
+    Path("posts.dump").write_text(run("janusc", "state", "dump") + "\n")
+    run("janusc", "state", "restore", "posts.dump", env={"JANUS_STORE": restored_store})
+    set_clock("server", "-3h")
+    for address in store, restored_store:
+        configure(store=address)
+        env = {**shifted_clock("-3h"), "JANUS_NODE": None}
+        node = Node("behind", PROGRAM, env=env, reads_input=True)
+        node.send("pass")
+        node.await_log("it has passed")
+        wait_until(lambda: not run("janusc", "state", "outbox", "ls"), "the post is delivered")
+        node.send("count")
+        node.await_log("have arrived")
+        expect(node.logged("^2 have arrived"), f"a post is lost in {address}")
+        node.crash()
+    set_clock("server", "+0")
     configure(purge_after=None)
 
 
@@ -160,10 +166,17 @@ def schedule_after_unconfirmed_gap():
 
 
 jumps_with_sqlite()
-post_after_jump_back()
-set_clock("server", "+0")
+post_after_jump_back("posts.db", lambda query: on_grains("posts.db", query), "restored.db")
 variables = [f"{name}={value}" for name, value in settable_clock("server.clock").items()]
-configure(store=Server().create().start(variables).url())
+server = Server().create().start(variables)
+for database in "restored", "carts":
+    server.sql(f"CREATE DATABASE {database}")
+post_after_jump_back(
+    server.url(),
+    lambda query: int(server.sql(query.replace("grains", "janus_grains"))),
+    server.url("restored"),
+)
+configure(store=server.url("carts"))
 wrong_clock_at_start()
 jumps_with_postgresql()
 jump_of_monotonic_clock()

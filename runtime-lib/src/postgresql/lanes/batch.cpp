@@ -267,7 +267,8 @@ void Batch::queue_reads(Group const& reads)
     for (Request const* const one : reads) {
         readers.add(one->call == Call::read ? 0 : owner_);
     }
-    queue("read", {rows.types, rows.keys, readers}, [reads](Rows const& found) {
+    queue("read", {rows.types, rows.keys, readers}, [this, reads](Rows const& found) {
+        note_deleted(Timestamp::from_microseconds(static_cast<std::int64_t>(found.number(12))));
         for (int row = 0; row < found.count(); ++row) {
             Request& one = *reads[found.number(9, row) - 1];
             one.load_result.row = row_in(found, row);

@@ -3,6 +3,7 @@
 // type share a statement where their order does not matter, which costs the server far less than
 // one statement each.
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <set>
@@ -34,6 +35,8 @@ public:
     TypeTables const& types() const { return types_; }
     // Names the dead processes, which statements with buckets cannot find out themselves.
     void set_dead_owners(std::set<std::uint64_t> owners) { dead_owners_ = std::move(owners); }
+    // Makes each read of a row raise `highest` to the logical time of the rows deleted before it.
+    void report_deletions_to(std::atomic<Timestamp>& highest) { deleted_logical_time_ = &highest; }
     // Queues the statements for requests whose rows are all in `tables`.
     void add(Tables tables, BatchingStore::Requests requests);
     // Fills in the result of each request that was added. Call it only once. Throws PostgresError.
@@ -73,6 +76,8 @@ private:
     void queue_candidates(Request& request);
     void queue_edits(Group edits);
     void queue_edits_with(std::string_view sql, Group const& edits);
+    void queue_deleted_logical_time(Group const& edits);
+    void note_deleted(Timestamp logical_time) const;
     void queue_whole_key_removal(std::string_view stored_key);
     void queue_purge_times(Group const& commits);
 
@@ -88,6 +93,7 @@ private:
     StoredKeys const& keys_;
     TypeTables const& types_;
     std::set<std::uint64_t> dead_owners_;
+    std::atomic<Timestamp>* deleted_logical_time_ = nullptr;
     Tables all_types_ = Tables::plain(); // the tables of the requests that are being added
     Tables tables_ = Tables::plain();    // the same, or the partition whose requests are queued
     std::vector<BatchingStore::Requests> added_;

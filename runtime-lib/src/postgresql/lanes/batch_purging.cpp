@@ -146,6 +146,46 @@ void Batch::queue_edits(Group edits)
             queue_whole_key_removal(keys_.of(*one).second);
         }
     }
+    queue_deleted_logical_time(edits);
+}
+
+// The time is the `etag` of a row of `janus_changes`, which the statement "read" returns. Each
+// transaction adds a row and removes the lower ones, so that it need not wait for another node.
+void Batch::queue_deleted_logical_time(Group const& edits)
+{
+    Timestamp highest;
+    for (Request const* const one : edits) {
+        if (RowEdit const& edit = one->purge->edit; edit.kind == RowEdit::Kind::remove) {
+            highest = std::max(highest, edit.logical_time);
+        }
+    }
+    if (highest == Timestamp()) {
+        return;
+    }
+    auto const micros = static_cast<std::uint64_t>(highest.micros());
+    queue_text(all_types_, R"(
+        INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
+        VALUES ('', 'deleted', $1::int8, ''/*+, ?*/) ON CONFLICT DO NOTHING)",
+               {micros});
+    queue_text(all_types_, R"(
+        DELETE FROM janus_changes WHERE type = '' AND key = 'deleted'
+            /*+AND bucket = ? AND etag < $1::int8*/
+            /*-AND etag = ANY (ARRAY(
+                SELECT etag FROM janus_changes
+                WHERE type = '' AND key = 'deleted' AND etag < $1::int8
+                FOR UPDATE SKIP LOCKED))*/)",
+               {micros});
+}
+
+void Batch::note_deleted(Timestamp logical_time) const
+{
+    if (deleted_logical_time_ == nullptr) {
+        return;
+    }
+    Timestamp known = *deleted_logical_time_;
+    while (known < logical_time &&
+           !deleted_logical_time_->compare_exchange_weak(known, logical_time)) {
+    }
 }
 
 void Batch::queue_edits_with(std::string_view sql, Group const& edits)

@@ -391,6 +391,7 @@ void Lane::for_each_group(Requests requests, std::function<void(Tables, Requests
 Batch Lane::begin_batch(Requests requests, StoredKeys const& keys, Locks locks, char const* first)
 {
     Batch batch(session_.server(), owner_, keys, types_);
+    batch.report_deletions_to(context_.deleted_logical_time);
     if (first != nullptr) {
         session_.server().queue(first);
         batch.skip_result();

@@ -41,7 +41,8 @@ struct LaneContext {
     std::atomic<std::uint64_t> owner{0};
     std::atomic<std::uint64_t> wanted_timeline{0};
     std::atomic<bool> wants_snapshot{false};
-    std::atomic<Log*> watch_log{nullptr}; ///< Switches the DatabaseWatch on.
+    std::atomic<Timestamp> deleted_logical_time{Timestamp()}; ///< The highest that a read has seen.
+    std::atomic<Log*> watch_log{nullptr};                     ///< Switches the DatabaseWatch on.
 };
 
 /// Holds what the lanes to one server share. Any thread may use it.

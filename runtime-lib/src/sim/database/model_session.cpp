@@ -308,6 +308,11 @@ void ModelSession::edit(RowEdit change, Committed done)
            });
 }
 
+Timestamp ModelSession::deleted_logical_time() const
+{
+    return model_.server_of(node_).rows.open(owner_)->features().purging->deleted_logical_time();
+}
+
 bool ModelSession::try_notify_once(std::function<void()> notify)
 {
     notify_ = std::move(notify);

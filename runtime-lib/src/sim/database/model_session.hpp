@@ -54,6 +54,7 @@ public:
     void list_candidates(CandidateQuery query, CandidatesListed done) override;
     void edit(RowEdit change, Committed done) override;
     bool try_notify_once(std::function<void()> notify) override;
+    Timestamp deleted_logical_time() const override;
     StoreFeatures features() override
     {
         return {.views = this, .timelines = this, .purging = this};

@@ -87,4 +87,22 @@ TEMPLATE_TEST_CASE("a store lists, trims and deletes rows for the purge", "[stor
     CHECK(load(*store, erased).row.etag == 0);
 }
 
+TEMPLATE_TEST_CASE("a reader learns the highest logical time of the deleted rows", "[store][purge]",
+                   DURABLE_PROVIDERS)
+{
+    TestType provider;
+    auto const store = provider.open();
+    janus::StoreKey const key{"t", "k"};
+    for (std::int64_t const micros : {5, 9, 7}) {
+        REQUIRE(commit(*store, write_of(key, 0, load(*store, key).row.epoch, "state")).status ==
+                StoreStatus::done);
+        RowEdit removal{RowEdit::Kind::remove, key, load(*store, key).row};
+        removal.logical_time = janus::Timestamp::from_microseconds(micros);
+        REQUIRE(edit(*store, removal) == StoreStatus::done);
+    }
+    auto const other = provider.open();
+    REQUIRE(load(*other, key).status == StoreStatus::done);
+    CHECK(other->features().purging->deleted_logical_time().micros() == 9);
+}
+
 } // namespace purging_test

@@ -281,9 +281,12 @@ private:
 
     void edit(Store& store, Keys const& keys, RowEdit::Kind kind)
     {
+        static std::int64_t edits = 0; // each deletion replaces the record of the previous one
         read(keys);
         run_together<CommitResult>(store, keys.size(), [&](std::size_t i, auto done) {
-            store.features().purging->edit({kind, keys[i], rows_[keys[i]]}, done);
+            RowEdit change{kind, keys[i], rows_[keys[i]]};
+            change.logical_time = janus::Timestamp::from_microseconds(++edits);
+            store.features().purging->edit(std::move(change), done);
         });
     }
 
