@@ -1,5 +1,6 @@
 """A node on which `on_activate` hangs gets no grains. Grains that are slow everywhere harm none."""
 
+import itertools
 from pathlib import Path
 
 from nodes import ANY_PORT, configure, join, request
@@ -18,6 +19,11 @@ def start(name):
 def call(node, line):
     node.send(line)
     return node.await_log(f"^{line}: (.*)$")
+
+
+def await_replies(node, line):
+    lines = ("0" * zeros + line for zeros in itertools.count(1))  # each has its own log line
+    wait_until(lambda: call(node, next(lines)).startswith("0 failed"), "all reply", interval=1)
 
 
 def is_ready(node):
@@ -45,7 +51,11 @@ hanging.drain()
 other = start("other")
 call(healthy, "1000 1001")
 wait_until(lambda: healthy.logged(TIMED_OUT) or other.logged(TIMED_OUT), "the grain times out")
-lines = ("0" * zeros + "1000 1001" for zeros in range(1, 20))
-expect(any(call(healthy, line).startswith("0 failed") for line in lines), "it never replies")
+await_replies(healthy, "1000 1001")
 expect_equal(len(healthy.logged(TIMED_OUT) + other.logged(TIMED_OUT)), 1)
 await_output("no problems found", *DOCTOR)
+
+# The node has learned how slow the type is, although that took more than a minute.
+first = healthy if healthy.logged(TIMED_OUT) else other
+await_replies(healthy, "1001 1009")
+expect_equal(len(first.logged(TIMED_OUT)), 1)

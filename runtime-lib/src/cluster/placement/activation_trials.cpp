@@ -17,6 +17,8 @@ constexpr std::int64_t max_members_per_trial = 4;
 // A grain has one failed trial in this time. Recovered grains also count for this long after the
 // last proof, because there may be no active one with which to probe.
 constexpr Duration trial_memory = minutes(1);
+// A trial of a slow activation is kept beyond that time, so that the node learns its duration.
+constexpr std::size_t max_kept_trials = 256;
 // A type may have 64 failed trials at once, and then one each second.
 constexpr Duration trial_cost = seconds(1);
 constexpr Duration trial_allowance = seconds(64);
@@ -76,7 +78,9 @@ bool ActivationTrials::TypeRecord::may_begin_trial(Failure const& failure, bool 
     }
     Duration& refilled = refilled_at[failure.is_stored];
     bool const is_recovered = std::ranges::count(recovered, key, &RecoveredGrain::key) != 0;
-    if (trials.contains(key) || (!is_recovered && refilled >= now + trial_allowance)) {
+    auto const last = trials.find(key);
+    bool const is_tried = last != trials.end() && now < last->second.failed_at + trial_memory;
+    if (is_tried || (!is_recovered && refilled >= now + trial_allowance)) {
         return false;
     }
     refilled = std::max(refilled, now) + trial_cost;
@@ -166,7 +170,8 @@ void ActivationTrials::advance(Placement& placement)
         bool has_recovered = false;
         for (auto& [name, record] : records_) {
             std::erase_if(record.trials, [&](auto const& trial) {
-                return now >= trial.second.failed_at + trial_memory;
+                bool const is_kept = trial.second.waited && record.trials.size() <= max_kept_trials;
+                return !is_kept && now >= trial.second.failed_at + trial_memory;
             });
             if (now >= record.last_proof_at + trial_memory) {
                 record.recovered.clear();
