@@ -22,10 +22,6 @@ constexpr Duration heartbeat_timeout = seconds(3);
 
 constexpr char const* is_synchronous_sql = "current_setting('synchronous_standby_names') <> ''";
 
-// A new table gets this row, which distinguishes it from one that was emptied.
-constexpr char const* insert_empty_document_sql =
-    "INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING";
-
 constexpr char const* heartbeat_sql = R"(
     INSERT INTO janus_heartbeats AS h (node, counter, at, report)
     SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
@@ -61,7 +57,7 @@ void queue_replacement(Pipeline& server, TableRequest const& request)
         silent_counters.add(counter);
     }
     if (request.version == 0) { // the table may have been emptied
-        server.queue(insert_empty_document_sql);
+        server.queue("INSERT INTO janus_members VALUES (0, '') ON CONFLICT DO NOTHING");
     }
     // The row locks order this update with a late heartbeat. Either the heartbeat comes first and
     // prevents the update, or its node reads that it has been declared dead.
@@ -232,7 +228,11 @@ private:
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_members (
                     version bigint, document bytea, id bigint PRIMARY KEY DEFAULT 1))");
-            server.queue(insert_empty_document_sql);
+            // Only a store's first table gets a row, so a dropped table counts as an emptied one.
+            server.queue(R"(
+                INSERT INTO janus_members SELECT 0, ''
+                WHERE to_regclass('janus_had_members') IS NULL ON CONFLICT DO NOTHING)");
+            server.queue("CREATE TABLE IF NOT EXISTS janus_had_members (id bigint PRIMARY KEY)");
             server.run();
         }
         session_.queue_takeover(number_);
