@@ -97,6 +97,53 @@ PostgresError stale_table(Tables const& tables, std::string_view type)
                         tables.sql("janus_writes"), quote_sql(type, '\''))};
 }
 
+// Returns a row if most of the first written rows lack their keys. A single row may be damaged.
+constexpr char const* lacks_keys_sql = R"(
+    SELECT ''::text FROM (SELECT type, key, etag FROM janus_grains /*+WHERE bucket = ?*/
+                          ORDER BY type, key LIMIT 16) g
+    WHERE etag <> 0 HAVING count(*) > 2 * count((
+        SELECT true FROM janus_keys k
+        WHERE k.type = g.type AND k.key = g.key /*+AND k.bucket = ?*/)))";
+
+PostgresError emptied_keys(Tables const& tables)
+{
+    return {tables.sql("its table janus_keys lacks the keys of its grains, so it was emptied or "
+                       "replaced, and a grain whose row is lost would seem to be new"),
+            PostgresError::Kind::refused,
+            fmt::format("Restore all tables from one backup. If no grain's row is lost, stop all "
+                        "nodes instead and run: INSERT INTO {} FROM {} WHERE etag <> 0 "
+                        "ON CONFLICT DO NOTHING",
+                        tables.sql("janus_keys SELECT type, key/*+, bucket*/"),
+                        tables.sql("janus_grains"))};
+}
+
+// Returns the first tables for which the query has a row, and its value. Locked and damaged tables
+// fail only the requests that need them.
+std::optional<std::pair<Tables, std::string>> find_first(Pipeline& server,
+                                                         std::set<Tables> const& all,
+                                                         std::string_view sql)
+try {
+    if (all.empty()) {
+        return std::nullopt;
+    }
+    for (Tables const& tables : all) {
+        server.queue(tables.sql(sql).c_str());
+    }
+    auto tables = all.begin();
+    for (Pipeline::Rows const& found : server.run()) {
+        if (found.count() != 0) {
+            return std::pair(*tables, std::string(found.bytes(0)));
+        }
+        ++tables;
+    }
+    return std::nullopt;
+} catch (PostgresError const& error) {
+    if (error.kind() != PostgresError::Kind::locked && !error.is_damaged_page()) {
+        throw;
+    }
+    return std::nullopt;
+}
+
 // The keys of the statements distinguish the two kinds of mark.
 std::string key_for(Tables const& own, MarkedTable const& table, std::string_view statement)
 {
@@ -159,27 +206,15 @@ std::string store_status_sql(Tables const& all)
 }
 
 std::optional<PostgresError> find_stale_table(Pipeline& server, std::set<Tables> const& all)
-try {
-    if (all.empty()) {
-        return std::nullopt;
-    }
+{
     std::string const sql =
         fmt::format("SELECT type FROM janus_writes w WHERE {} {} /*+AND bucket = ?*/ LIMIT 1",
                     any_mark_lookup_sql(), differs_sql);
-    for (Tables const& tables : all) {
-        server.queue(tables.sql(sql).c_str());
+    if (auto const stale = find_first(server, all, sql)) {
+        return stale_table(stale->first, stale->second);
     }
-    auto tables = all.begin();
-    for (Pipeline::Rows const& stale : server.run()) {
-        if (stale.count() != 0) {
-            return stale_table(*tables, stale.bytes(0));
-        }
-        ++tables;
-    }
-    return std::nullopt;
-} catch (PostgresError const& error) {
-    if (error.kind() != PostgresError::Kind::locked && !error.is_damaged_page()) {
-        throw;
+    if (auto const emptied = find_first(server, all, lacks_keys_sql)) {
+        return emptied_keys(emptied->first);
     }
     return std::nullopt;
 }

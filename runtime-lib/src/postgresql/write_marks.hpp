@@ -49,8 +49,9 @@ std::string table_id_sql(Tables const& all);
 /// Returns two expressions: that id and the server's time.
 std::string store_status_sql(Tables const& all);
 
-/// Returns the error to report if a table lacks a write that `janus_writes` records. A table that
-/// is locked or damaged is passed over, because its own requests will fail. Throws PostgresError.
+/// Returns the error to report if a table lacks a write that `janus_writes` records, or if
+/// `janus_keys` was emptied. A table that is locked or damaged is passed over, because its own
+/// requests will fail. Throws PostgresError.
 std::optional<PostgresError> find_stale_table(Pipeline& server, std::set<Tables> const& all);
 /// Queues a statement that divides by zero unless the table has the write, and `janus_grains` has
 /// the object id `table_id`.

@@ -48,6 +48,27 @@ bool has_checksum(std::string_view bytes)
 
 constexpr char const* missing_record = "its record of its own progress is missing or damaged";
 
+// Returns whether most of the first rows lack their keys. A single row or page may be damaged.
+bool lacks_keys(RowTables& tables)
+try {
+    int balance = 0;
+    SqliteStatement& rows =
+        tables.union_of("SELECT type, key, EXISTS (SELECT 1 FROM stored_keys k"
+                        " WHERE k.type = g.type AND k.key = g.key) FROM grains AS g",
+                        "ORDER BY 1, 2 LIMIT 16");
+    while (rows.step()) {
+        balance += rows.number(2) != 0 ? 1 : -1;
+    }
+    rows.reset();
+    return balance < 0;
+} catch (SqliteError const& error) {
+    tables.reset();
+    if (error.code() != SQLITE_CORRUPT) {
+        throw;
+    }
+    return false;
+}
+
 } // namespace
 
 std::vector<CommitId> read_acknowledged(ProcessLock const& lock_file)
@@ -174,7 +195,9 @@ std::string StoreProgress::find_stale_part()
     if (is_file_older_than_log(*record) && is_file_older_than_log(*record)) {
         return "its file does not belong to its write-ahead log, or is damaged";
     }
-    return find_stale_table();
+    std::string const stale = find_stale_table();
+    return stale.empty() && lacks_keys(tables_) ? "its table `stored_keys` was emptied or replaced"
+                                                : stale;
 }
 
 // If the count has risen, another process has made the same checks before its commit.

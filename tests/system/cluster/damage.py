@@ -13,7 +13,7 @@ import sqlite3
 import sys
 from pathlib import Path
 
-from nodes import configure
+from nodes import ANY_PORT, configure
 from postgresql import Server
 from processes import Process, attempt, expect, expect_equal, expect_output, run, wait_until
 
@@ -254,6 +254,11 @@ def check_sample():
     fill(FILE, *CHANGES)
     check_columns(FILE, sql, "grains", "pieces", lambda cart: f"instr(key, CAST('{cart}' AS BLOB))")
 
+    begin("stopped")
+    damage_table("stored_keys", "emptied")
+    expect_output("`stored_keys` was emptied", "shop", "--store", FILE, input="show\n", code=2)
+    expect_equal(check("stored_keys", "emptied", "stopped")[1], set(ITEMS))
+
     check(FILE, "older", "killed")
     check(FILES[1], "deleted", "killed")
     check(FILES[1], "emptied", "running")
@@ -339,6 +344,25 @@ def check_deleted_rows(server):
     expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", *store)
 
 
+def check_emptied_keys(server):
+    """The store is refused until the statement in the message has added the keys again."""
+    store = "--store", server.url()
+    server.sql("DELETE FROM janus_keys")
+    refusal = attempt("shop", *store, input="add cart11 d\n").stderr
+    expect("janus_keys lacks the keys" in refusal, "a store without its keys is served")
+    server.sql(re.search("INSERT INTO.*NOTHING", refusal)[0])
+    expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", *store)
+
+
+def check_dropped_members(server):
+    """Only a store that has had a cluster may have forgotten a member."""
+    node = "shop", "--store", server.url(), "--cluster", "shop", "--listen", ANY_PORT
+    for had_members in False, True:
+        started = attempt(*node, "--store-grace-period", "5s", input="show\n")
+        expect_equal((started.returncode, "no node can join" in started.stderr), (0, had_members))
+        server.sql("DROP TABLE janus_members, janus_heartbeats")
+
+
 def check_link():
     """A store has the same locks under each of its names."""
     _, shop = begin("running")
@@ -357,6 +381,8 @@ def check_postgresql(has_files):
     expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", server.url())
     check_deleted_rows(server)
     if has_files:
+        check_emptied_keys(server)
+        check_dropped_members(server)
         check_index(server)
         check_pages(server)
     tables = "janus_grains", "janus_changes"
