@@ -187,7 +187,7 @@ public:
     {}
 
     /// Returns the result, or rethrows the task's exception. Destroys the call's parameters.
-    T await_resume()
+    inline T await_resume() // Without the keyword, clang does not inline this for a Result.
     {
         if constexpr (std::is_void_v<T>) {
             if (!handle_) {
