@@ -80,7 +80,7 @@ public:
     /// earlier function. Returns false if the store must be polled instead.
     virtual bool try_notify_once(std::function<void()> /* notify */) { return false; }
     /// Returns the highest `logical_time` of the rows that were deleted before the last finished
-    /// request. A store whose server has a second clock need not record it.
+    /// request.
     virtual Timestamp deleted_logical_time() const { return {}; }
 
 protected:
