@@ -36,6 +36,7 @@ public:
         if (has_changed || serving_.size() != living.size()) {
             last_disturbed_ = now();
         }
+        observe_futile_joins();
         observe_locks();
     }
 
@@ -45,8 +46,9 @@ public:
         if (!serving_.contains(node)) {
             return {};
         }
+        Duration const time_in_line = time_of_futile_join * std::ssize(futile_joiners_);
         Duration const rejoined_by =
-            std::min(observed_.at(node).last_outside, last_change_ + time_to_rejoin);
+            std::min(observed_.at(node).last_outside, last_change_ + time_to_rejoin + time_in_line);
         return std::max(now() - std::max(recovered_by_, rejoined_by), Duration());
     }
     // Returns for how long a part of the store has had to serve calls again after its own faults.
@@ -86,6 +88,9 @@ private:
     static constexpr Duration time_with_asynchronous_standby = janus::seconds(71);
     // A node that could not join during a fault backs off for up to 15 s.
     static constexpr Duration time_to_rejoin = janus::seconds(16);
+    // Only one node may be joining, and one that is cut off holds that place until it withdraws.
+    // Each such node excuses only one attempt, so a node that is kept out for longer is reported.
+    static constexpr Duration time_of_futile_join = janus::seconds(11);
 
     struct Observed {
         NodeId id = 0;
@@ -133,6 +138,17 @@ private:
         }
         last_loss_ = has_found ? now() : last_loss_;
         return has_found;
+    }
+
+    void observe_futile_joins()
+    {
+        for (std::size_t const node : living_) {
+            Member const* const member = world_.store().membership().find(observed_.at(node).id);
+            if (member != nullptr && member->status == Member::joining &&
+                !serving_.contains(node)) {
+                futile_joiners_.insert(node);
+            }
+        }
     }
 
     void observe_locks()
@@ -221,6 +237,7 @@ private:
         bool const is_asynchronous =
             world_.store().replication == janus::detail::Replication::asynchronous;
         last_change_ = now();
+        futile_joiners_.clear();
         recovered_by_ = now() + (!is_slow_         ? time_to_vote
                                  : is_asynchronous ? time_with_asynchronous_standby
                                                    : time_without_majority);
@@ -230,6 +247,7 @@ private:
     std::vector<std::size_t> living_ = world_.living();
     std::map<std::size_t, Observed> observed_;
     Nodes serving_;
+    Nodes futile_joiners_; // have been joining since `last_change_`, although they cannot serve
     std::set<NodeId> evacuated_;
     std::set<janus::StoreKey> locked_;
     std::uint64_t changes_ = 0;

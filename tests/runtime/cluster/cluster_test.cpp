@@ -15,6 +15,11 @@ TEST_CASE("under all faults callers see one grain, and their messages in order",
     }
 }
 
+TEST_CASE("a node rejoins after the attempts of nodes that are still cut off", "[cluster]")
+{
+    CHECK(run_workload(85) == "");
+}
+
 // Sanitizer builds skip this test, because it would take a minute and find nothing more.
 #if JANUS_PLANTED_BUGS && !JANUS_SANITIZED
 TEST_CASE("planted bugs of a cluster are found within 200 seeds", "[cluster]")

@@ -94,6 +94,27 @@ TEST_CASE("nodes that keep failing to join let a new node go first", "[cluster]"
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("nodes that keep failing to join take turns", "[cluster]")
+{
+    StoreCluster sim(2, Replication::none);
+    for (int failing = 0; failing < 3; ++failing) {
+        separate(sim.world, 0, sim.world.start_another());
+    }
+    std::vector<std::string> attempts;
+    for (int second = 0; second < 150; ++second) {
+        sim.world.run_for(janus::seconds(1));
+        Member const newest = sim.world.store().membership().members.back();
+        if (newest.status == Member::joining &&
+            (attempts.empty() || attempts.back() != newest.address.view())) {
+            attempts.push_back(newest.address.to_std());
+        }
+    }
+    CAPTURE(attempts);
+    REQUIRE(attempts.size() >= 10);
+    CHECK(std::equal(attempts.begin() + 3, attempts.end(), attempts.begin()));
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("no second cluster is founded beside members that a failover forgot", "[cluster]")
 {
     check_needs_rule(janus::detail::bugs::adopts_timeline_early, [](auto bug) {

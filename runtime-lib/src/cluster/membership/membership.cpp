@@ -1,5 +1,7 @@
 #include "membership/membership.hpp"
 
+#include <set>
+
 #include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
@@ -41,6 +43,22 @@ Duration max_grace_period(MembershipView const& stored, GracePeriod const& own)
         }
     }
     return longest;
+}
+
+// Returns how much longer a node waits for those whose last attempt failed before its own. Nodes
+// that keep failing therefore take turns, and cannot keep out one whose fault has ended.
+Duration head_start_of_earlier_nodes(MembershipView const& view, String const& own_address)
+{
+    std::set<std::string_view> seen;
+    std::int64_t earlier = 0;
+    for (auto member = view.members.rbegin(); member != view.members.rend(); ++member) {
+        bool const is_earlier = seen.contains(own_address.view());
+        bool const is_last_attempt = seen.insert(member->address.view()).second;
+        if (is_earlier && is_last_attempt && member->has_failed_to_join()) {
+            ++earlier;
+        }
+    }
+    return head_start_of_new_nodes * earlier;
 }
 
 std::string names_and_addresses(List<NodeId> const& members, MembershipView const& view)
@@ -348,7 +366,8 @@ Proposal Membership::propose()
     } else if (!is_adopted) {
         // No node joins or votes on a timeline that the table has not adopted.
     } else if (Applying* const applying = std::get_if<Applying>(&phase_)) {
-        applying->yield_to_new_nodes(context_.now(), view_);
+        applying->yield_to_new_nodes(
+            context_.now() + head_start_of_earlier_nodes(view_, self_.description.address), view_);
         if (!applying->is_backing_off(context_.now(), view_) && callbacks_.may_join()) {
             if (auto const why = proposal.apply_to_join(grace_period_.to_record()); !why.empty()) {
                 notify_listeners([&](auto& listener) { listener.on_join_refused(why); });
