@@ -176,7 +176,9 @@ def distributed_by_hand(lab):
         adder = Adder(service, COUNTERS, timeout=100)
         for number in range(20):
             adder.add(number)
-        schema.sql("SELECT create_distributed_table('janus_grains', 'key')")
+        # Citus may choose this statement as the victim of a deadlock with the node's requests.
+        distribute = "SELECT create_distributed_table('janus_grains', 'key'), 'distributed'"
+        await_output("|distributed", *schema.psql(), "-c", distribute)
         stored = schema.sql("SELECT sum(etag) FROM janus_grains")
         statuses = [service.call(f"add?n={number}&amount=100")[0] for number in range(15, 25)]
         expect(200 not in statuses, "a write to the distributed table was acknowledged")
