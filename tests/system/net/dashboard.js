@@ -184,11 +184,11 @@ tests({
     if (await run("command -v sqlite3") === "") return console.log("skipped: needs sqlite3");
     const rename = (from, to) => run(`sqlite3 -cmd '.timeout 60000' market.db 'ALTER TABLE ${from} RENAME TO ${to}'`);
     await activate("nav a", "Overview");
-    assert.equal(await rename("janus_types", "away"), "");
+    assert.equal(await rename("progress", "away"), "");
     await sees(".banner", "cannot write to the store");
     await sees("#nodes", "no store");
     await look("no-store");
-    assert.equal(await rename("away", "janus_types"), "");
+    assert.equal(await rename("away", "progress"), "");
     await sees("#health", "3 nodes up");
   },
   async "the operator watches a node hang and die, on a phone in the dark"() {
