@@ -96,7 +96,7 @@ std::optional<std::uint32_t> postgresql_element_type(std::uint32_t type)
                : std::nullopt;
 }
 
-// Returns nothing for an array with several dimensions, and for a text that is no array.
+// Returns nothing for an array with several dimensions, and for text that is not an array.
 std::optional<SqlValue::Elements> parse_postgresql_array(std::uint32_t type, std::string_view text)
 {
     if (text.starts_with('[')) { // The bounds are shown if the first index is not 1.

@@ -74,8 +74,8 @@ void abort_turn_span(std::uintptr_t request, std::string_view error_name) noexce
 /// Returns the current span, or else that of a grain's sampled turn whose handler has just ended.
 std::optional<SpanContext> latest_span();
 
-/// Begins a child of the current span, for a wait that is no message, such as a query. The result
-/// is empty outside a sampled trace. It has the error `Cancelled` until `end_wait_span` ends it.
+/// Begins a child of the current span, for a wait that is not for a message, such as a query. The
+/// result is empty outside a sampled trace. Its error is `Cancelled` until `end_wait_span` ends it.
 Span begin_wait_span(SpanKind kind);
 /// Ends such a span with an error, or as a success if `error_name` is empty.
 void end_wait_span(Span& span, std::string_view error_name = {});
