@@ -495,9 +495,16 @@ def dump(lab):
 def dump_in_deadlock(lab):
     """A dump tries again if Citus cancels its lock to end a deadlock."""
     worker = lab.citus.workers[-1]
+
+    def set_detection_factor(value):
+        worker.sql(f"ALTER SYSTEM SET citus.distributed_deadlock_detection_factor = {value}")
+        worker.sql("SELECT pg_reload_conf()")
+
+    # Each server of Citus 14.0.1 looks for deadlocks, and cancels only a transaction that began on
+    # it. The dump's begins on the coordinator, so the worker must not look.
+    set_detection_factor(-1)
     with Service(lab, "counters", count=1) as service:
         Adder(service, []).add(1)
-        # Citus cancels the younger transaction, so this one must reach all workers first.
         writer = Process(service.schema.psql(worker), "writer.log", reads_input=True)
         writer.send("BEGIN; SELECT count(*) FROM janus_grains;")
         writer.send("UPDATE janus_grains SET etag = etag WHERE false;", r"\warn locked")
@@ -509,6 +516,7 @@ def dump_in_deadlock(lab):
         writer.await_log("committed")
         dump.expect_exit()
         expect("counters.Counter" in Path("counters.dump").read_text(), "the dump has no counter")
+    set_detection_factor("DEFAULT")
 
 
 def upgrade(lab):
