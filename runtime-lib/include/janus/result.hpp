@@ -23,7 +23,7 @@ template <class E> struct Failure {
     std::source_location where; ///< Where the error was created.
 };
 
-/// Wraps an error so that it converts to a failed `Result`, even if `T` and `E` are the same type.
+/// Wraps an error so that it converts to a failed `Result`, even if `T` could hold the error too.
 template <class E>
 Failure<E> failure(E error, std::source_location where = std::source_location::current())
 {
@@ -31,6 +31,9 @@ Failure<E> failure(E error, std::source_location where = std::source_location::c
 }
 
 namespace detail {
+
+template <class T> inline constexpr bool is_failure = false;
+template <class E> inline constexpr bool is_failure<Failure<E>> = true;
 
 template <class U, class E>
 concept BecomesError = detail::Converts<U, E> || CaseOf<std::remove_cvref_t<U>, E>;
@@ -76,7 +79,8 @@ public:
     template <class U>
         requires(!std::is_same_v<std::remove_cvref_t<U>, value_type> &&
                  !std::is_same_v<std::remove_cvref_t<U>, Result> &&
-                 !std::is_same_v<std::remove_cvref_t<U>, Never> && !detail::BecomesError<U, E> &&
+                 !std::is_same_v<std::remove_cvref_t<U>, Never> &&
+                 !detail::is_failure<std::remove_cvref_t<U>> && !detail::BecomesError<U, E> &&
                  detail::Converts<U &&, value_type>)
     Result(U&& value)
         : content_(std::in_place_index<0>, static_cast<value_type>(std::forward<U>(value)))

@@ -181,7 +181,7 @@ void ControlFlow::leave_with_error(Propagate const& propagate, std::string const
     }
     cpp::Expr error =
         parts_.operators.widened_error(cpp::method(outcome, "error", {}), from, to, propagate.span);
-    parts_.regions.leave(cpp::move(std::move(error)));
+    parts_.regions.leave(as_failure(cpp::move(std::move(error)), result));
 }
 
 cpp::Expr ControlFlow::propagate(Expr& expression, Use)

@@ -200,18 +200,21 @@ cpp::Expr Operators::logical(Expr& expression)
     return cpp::name(name);
 }
 
-/// Returns whether C++ could take the value for an error if its conversions were left implicit.
-static bool may_look_like_error(Expr const& value)
+bool may_look_like_error(TypeRef type)
 {
-    if (value.kind != ExprKind::convert) {
-        return false;
-    }
-    Expr const& inner = *as<Convert>(value).operand;
-    TypeKind const kind = inner.type->kind;
-    return value.type->kind == TypeKind::result || kind == TypeKind::open_error ||
-           kind == TypeKind::parameter ||
-           (kind == TypeKind::variants && inner.type->variants->kind == VariantsKind::error) ||
-           may_look_like_error(inner);
+    return type->kind == TypeKind::result || type->kind == TypeKind::open_error ||
+           type->kind == TypeKind::parameter ||
+           (type->variants && type->variants->kind == VariantsKind::error) ||
+           (type->kind == TypeKind::option && may_look_like_error(type->arguments[0]));
+}
+
+cpp::Expr as_failure(cpp::Expr error, TypeRef result)
+{
+    TypeRef const success = result->arguments[0];
+    TypeRef const failure = result->arguments[1];
+    bool const may_be_same =
+        success == failure || success->kind == TypeKind::parameter || failure->open;
+    return may_be_same ? cpp::call("janus::failure", {std::move(error)}) : error;
 }
 
 cpp::Expr Operators::convert(Expr& expression, Use use)
@@ -231,7 +234,7 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         if (is_void(operand.type)) {
             into(operand, Target{});
         } else {
-            inner = value(operand, {use.typed || may_look_like_error(operand), use.taken});
+            inner = value(operand, {use.typed || may_look_like_error(operand.type), use.taken});
         }
         return use.typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
@@ -239,12 +242,7 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         // The result is constructed here and not inside the library, so that it records this source
         // position.
         bool const typed = use.typed || shape_.coroutine;
-        cpp::Expr inner = value(operand, {true, use.taken});
-        // For `E ! E`, or `T ! E` where T may be E, C++ would mistake the error for a success.
-        TypeRef const success = expression.type->arguments[0];
-        if (success == operand.type || success->kind == TypeKind::parameter) {
-            inner = cpp::call("janus::failure", {std::move(inner)});
-        }
+        cpp::Expr inner = as_failure(value(operand, {true, use.taken}), expression.type);
         return typed ? cpp::call(type, {std::move(inner)}) : inner;
     }
     case Conversion::widen: {
@@ -386,7 +384,8 @@ cpp::Expr Operators::convert_result(Convert& made)
     add(cpp::declare(type, wide));
     Stmts failure = collected([&] {
         cpp::Expr const error = cpp::method(cpp::name(name), "error", {});
-        add(cpp::assign(cpp::name(wide), widened_error(error, from, to, made.span)));
+        add(cpp::assign(cpp::name(wide),
+                        as_failure(widened_error(error, from, to, made.span), made.type)));
     });
     Stmts success;
     if (!is_void(made.type->arguments[0])) {

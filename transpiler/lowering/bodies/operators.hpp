@@ -5,6 +5,12 @@
 
 namespace janus::lowering {
 
+/// Returns whether C++ could take a value of this type for the error of a result, if the
+/// conversions that make the value were left implicit.
+bool may_look_like_error(semantics::TypeRef type);
+/// Returns the error in a form that C++ cannot take for the value of the type `result`.
+cpp::Expr as_failure(cpp::Expr error, semantics::TypeRef result);
+
 class Operators : BodyPart {
 public:
     using BodyPart::BodyPart;

@@ -278,9 +278,10 @@ void Regions::finish_nursery(NurseryBlock& made, std::string const& outcome, Tar
             std::string const type = fmt::format("<{}>", module_.spell(narrow));
             cpp::Expr const error = cpp::method(ended, "error", {});
             add(cpp::if_(cpp::call("janus::is_error_of" + type, {error}), collected([&] {
-                             leave(cpp::move(parts_.operators.widened_error(
+                             cpp::Expr wide = parts_.operators.widened_error(
                                  cpp::call("janus::as_error_of" + type, {error}), narrow,
-                                 made.propagates_as, made.span)));
+                                 made.propagates_as, made.span);
+                             leave(as_failure(cpp::move(std::move(wide)), shape_.result));
                          })));
         }
         std::string const failure = fmt::format("failure<{}>", module_.spell(made.propagates_as));

@@ -192,7 +192,9 @@ bool Targets::into_converted(Convert& made, Target const& target)
         }
         return true;
     }
-    if (made.operand->type->kind == TypeKind::option || target.kind == Target::Kind::discard) {
+    if (made.operand->type->kind == TypeKind::option || target.kind == Target::Kind::discard ||
+        (made.conversion == Conversion::ok && made.operand->type->kind != TypeKind::parameter &&
+         may_look_like_error(made.operand->type))) {
         return false;
     }
     Target const assign = declare_first(target);

@@ -2,6 +2,7 @@
 // The member templates of StateReader, which decode each kind of value.
 
 #include <janus/detail/codec/state_reader.hpp>
+#include <janus/result.hpp>
 
 namespace janus {
 
@@ -417,7 +418,7 @@ template <class T> void StateReader::read_result(std::string_view body, T& value
     } else if (side == 2) {
         typename T::error_type error{};
         read_nested_value(from.rest(), error);
-        value = T(std::move(error));
+        value = T(janus::failure(std::move(error)));
     } else {
         fail("is damaged");
     }

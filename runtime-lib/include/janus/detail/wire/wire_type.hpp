@@ -423,7 +423,7 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
         if (index == 0) {
             value = T(typename T::value_type{});
         } else {
-            value = T(typename T::error_type{});
+            value = T(janus::failure(typename T::error_type{}));
         }
         show_parts<T>(place, visitor);
     } else {
