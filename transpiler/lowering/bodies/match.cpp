@@ -55,6 +55,13 @@ bool takes_tuple_apart(Pattern const* pattern)
     return pattern->kind == PatternKind::tuple || pattern->kind == PatternKind::wildcard;
 }
 
+/// Returns whether the subject is spelled again at each use, instead of being copied.
+bool is_matched_as_path(Expr& subject)
+{
+    return root_of(subject) != nullptr && subject.kind != ExprKind::index &&
+           effect_of(subject) != Effect::any;
+}
+
 bool ends(std::vector<cpp::Stmt> const& body)
 {
     if (body.empty()) {
@@ -74,8 +81,7 @@ cpp::Expr Matches::subject(Expr& expression, bool is_changed)
         return parts_.places.place(expression, Effect::none, Intent::read);
     }
     cpp::Expr made = value(expression, use_read);
-    bool const path = root_of(expression) != nullptr && expression.kind != ExprKind::index &&
-                      effect_of(expression) != Effect::any;
+    bool const path = is_matched_as_path(expression);
     bool const held = made.kind == cpp::ExprKind::name && body_.temporaries.contains(made.text);
     if (is_changed) {
         made = parts_.operands.snapshot(expression, std::move(made));
@@ -160,6 +166,12 @@ void Matches::match(Expr& expression, Target const& target)
     bool const is_changed = std::ranges::any_of(made.arms, [&](MatchArm const& arm) {
         return arm.guard && changes_subject(*arm.guard, *made.value);
     });
+    // The subject is looked up for each test and each name, and a guard may change its indices.
+    if (is_matched_as_path(*made.value) && std::ranges::any_of(made.arms, [](MatchArm const& arm) {
+            return arm.guard && effect_of(*arm.guard) == Effect::any;
+        })) {
+        parts_.places.save_indices(*made.value);
+    }
     bool const is_split = made.value->type->kind == TypeKind::tuple &&
                           std::ranges::all_of(made.arms, takes_tuple_apart, &MatchArm::pattern);
     cpp::Expr const matched =
