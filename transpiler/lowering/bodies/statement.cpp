@@ -7,6 +7,7 @@
 #include "lowering/values/literals.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
 
 namespace janus::lowering {
 
@@ -236,6 +237,28 @@ static bool lookup_order_matters(Assign& assignment)
            effect_of(*assignment.value) == Effect::any;
 }
 
+/// Returns whether deferred code may run after a block inside the expression has yielded its value.
+static bool has_deferred_code(Expr* value)
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            if (slot->kind != ExprKind::closure) {
+                for_each_child(*slot, *this);
+            }
+        }
+        void visit(Stmt*& slot) override
+        {
+            found = found || slot->kind == StmtKind::defer;
+            for_each_child(*slot, *this);
+        }
+        bool found = false;
+    } finder;
+    finder.visit(value);
+    return finder.found;
+}
+
 void Statements::assign(Stmt& statement)
 {
     auto& made = as<Assign>(statement);
@@ -272,9 +295,10 @@ void Statements::assign(Stmt& statement)
             ? disturbance(module_.program, accesses_of(*made.value), *path_of(*made.target))
             : Disturbance{};
     // The right side may hold a copy of the collection, which must end before the write.
-    if (!is_void(made.value->type) &&
-        (is_small(made.value->type) ? disturbed.moves && disturbed.shares
-                                    : disturbed || (!is_call && lookup_order_matters(made)))) {
+    bool const ends_first = is_small(made.value->type)
+                                ? disturbed.moves && disturbed.shares
+                                : disturbed || (!is_call && lookup_order_matters(made));
+    if (!is_void(made.value->type) && (ends_first || has_deferred_code(made.value))) {
         cpp::Expr result = value(*made.value, use_store);
         cpp::Expr early =
             cpp::name(temporary(hint_for(*made.value), made.target->type, std::move(result)));
