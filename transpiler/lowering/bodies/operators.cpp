@@ -2,6 +2,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
+#include "lowering/values/operations.hpp"
 
 #include <array>
 #include <string_view>
@@ -143,7 +144,8 @@ bool has_equal_sides(Binary const& made)
     TypeRef const type = made.left->type;
     bool const plain = is_integer(type) || type->kind == TypeKind::boolean ||
                        type->kind == TypeKind::character ||
-                       (type->kind == TypeKind::variants && type->variants->payload_free);
+                       (type->kind == TypeKind::variants && type->variants->payload_free &&
+                        has_built_in_comparisons(*type->variants));
     if (!plain || made.left->kind != made.right->kind) {
         return false;
     }

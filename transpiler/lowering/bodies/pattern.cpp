@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/values/operations.hpp"
 #include "ownership/storage.hpp"
 
 namespace janus::lowering {
@@ -164,8 +165,11 @@ void Patterns::test_case(CasePattern& pattern, cpp::Expr const& whole, Bindings&
     }
     std::string const name = case_name(*pattern.case_, *owner->variants);
     if (owner->variants->payload_free) {
+        cpp::Expr const wanted = cpp::name(fmt::format("{}::{}", type, name));
         return append(bindings.conditions,
-                      cpp::binary("==", subject, cpp::name(fmt::format("{}::{}", type, name))));
+                      has_built_in_comparisons(*owner->variants)
+                          ? cpp::binary("==", subject, wanted)
+                          : cpp::call("janus::is_same_case", {subject, wanted}));
     }
     append(bindings.conditions, cpp::binary("==", cpp::call("janus::which", {subject}),
                                             cpp::name(fmt::format("{}::Case::{}", type, name))));

@@ -138,4 +138,12 @@ bool has_custom_equality(std::vector<Function*> const& methods)
     });
 }
 
+bool has_built_in_comparisons(Variants const& enumeration)
+{
+    auto const compares = [](Function const* method) {
+        return method->implements && (method->name == "eq" || method->name == "compare");
+    };
+    return enumeration.cpp_name.empty() && std::ranges::none_of(enumeration.methods, compares);
+}
+
 } // namespace janus::lowering

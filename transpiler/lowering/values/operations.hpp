@@ -14,5 +14,8 @@ std::vector<cpp::Function> lower_operations(ModuleContext& module, semantics::Im
 
 /// Returns whether one of the methods defines equality for its type.
 bool has_custom_equality(std::vector<semantics::Function*> const& methods);
+/// Returns whether `==` and `<` compare the numbers of an enum without payloads, because neither an
+/// impl nor a C++ header can have replaced them.
+bool has_built_in_comparisons(semantics::Variants const& enumeration);
 
 } // namespace janus::lowering

@@ -70,7 +70,7 @@ template <class F> constexpr F flags_not(F flags)
 /// Returns whether all flags of `wanted` are set.
 template <class F> constexpr bool flags_has(F flags, F wanted)
 {
-    return flags_and(flags, wanted) == wanted;
+    return janus::is_same_case(flags_and(flags, wanted), wanted);
 }
 
 } // namespace janus

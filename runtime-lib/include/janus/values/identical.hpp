@@ -64,6 +64,8 @@ template <class T> bool identical(T const& a, T const& b)
 {
     if constexpr (std::is_floating_point_v<T>) {
         return std::memcmp(&a, &b, sizeof(T)) == 0;
+    } else if constexpr (std::is_enum_v<T>) {
+        return janus::is_same_case(a, b);
     } else if constexpr (is_instance<Function, T>) {
         return a.is_same(b);
     } else if constexpr (UniqueShape<T>) {

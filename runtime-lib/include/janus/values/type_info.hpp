@@ -88,6 +88,12 @@ template <Sum T> constexpr typename T::Case which(T const& sum)
     return static_cast<typename T::Case>(sum.value.index());
 }
 
+/// Returns whether two values of an enum are the same case. Unlike `==`, it ignores an `impl Eq`.
+template <class E> constexpr bool is_same_case(E a, E b)
+{
+    return static_cast<std::underlying_type_t<E>>(a) == static_cast<std::underlying_type_t<E>>(b);
+}
+
 /// Returns whether `sum` holds this case, or whether a `OneOf` holds a message of this protocol.
 template <class Case, class T> bool holds(T const& sum)
 {

@@ -135,7 +135,7 @@ template <class SumType, class Function> void visit_case(SumType& sum, Function 
 template <class E> constexpr std::string_view enum_name(E value)
 {
     for (auto const& known : type_info<E>::cases) {
-        if (known.value == value) {
+        if (janus::is_same_case(known.value, value)) {
             return known.name;
         }
     }

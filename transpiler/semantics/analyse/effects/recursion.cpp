@@ -1,5 +1,6 @@
 #include "semantics/analyse/effects/recursion.hpp"
 
+#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/components.hpp"
 #include "semantics/program/places.hpp"
@@ -186,7 +187,7 @@ private:
         if (is_operand_) {
             use_type(caller_, node.type);
         }
-        bool const was_operand = std::exchange(is_operand_, operates_on_values(node));
+        bool const was_operand = std::exchange(is_operand_, effects_of_node(node).calls_impls);
         if (Function const* const escaping = function_in(node)) {
             graph_.link(values_like(node.type), target_of(*escaping));
         }
@@ -212,14 +213,12 @@ private:
         is_operand_ = was_operand;
     }
 
-    /// Returns whether the node may compare, hash or print its operands. Widening an error prints
-    /// it.
-    static bool operates_on_values(Expr const& node)
+    void visit(Pattern*& slot) override
     {
-        using enum ExprKind;
-        constexpr ExprKind kinds[]{binary,  index,     intrinsic,     map,
-                                   convert, propagate, interpolation, match};
-        return std::ranges::count(kinds, node.kind) != 0;
+        if (caller_ && effects_of_node(*slot).calls_impls) {
+            use_type(caller_, as<LiteralPattern>(*slot).value->type);
+        }
+        for_each_child(*slot, *this);
     }
 
     void begin_call(Expr const& call)
@@ -365,7 +364,7 @@ private:
     std::unordered_set<Function const*> functions_;
     std::vector<Expr const*> calls_;
     Node caller_ = nullptr;
-    bool is_operand_ = false; // `operates_on_values` holds for the parent of the visited node
+    bool is_operand_ = false; // the parent of the visited node may compare, hash or print it
 };
 
 void link_held_types(AddressGraph& graph, Field const& field, TypeRef type, NodeSet const& errors)

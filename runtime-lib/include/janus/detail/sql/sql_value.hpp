@@ -63,7 +63,7 @@ template <class T> SqlValue sql_value(T const& value)
         return {std::move(elements)};
     } else if constexpr (std::is_enum_v<T>) {
         for (std::size_t i = 0; i < std::size(type_info<T>::cases); ++i) {
-            if (type_info<T>::cases[i].value == value) {
+            if (janus::is_same_case(type_info<T>::cases[i].value, value)) {
                 return {String(detail::case_key<T>(i))};
             }
         }
