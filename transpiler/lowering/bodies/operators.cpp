@@ -257,8 +257,11 @@ cpp::Expr Operators::convert(Expr& expression, Use use)
         std::string const space = module_.wrap ? "janus::wrapping::" : "janus::";
         return cpp::call(fmt::format("{}convert<{}>", space, type), {value(operand, use_read)});
     }
-    case Conversion::enum_number:
-        return cpp::call(fmt::format("static_cast<{}>", type), {value(operand, use_read)});
+    case Conversion::enum_number: {
+        bool const is_proven = operand.type->variants->cpp_name.empty();
+        return cpp::call(fmt::format("{}<{}>", is_proven ? "static_cast" : "janus::convert", type),
+                         {value(operand, use_read)});
+    }
     default:
         return convert_nominal(made, use);
     }

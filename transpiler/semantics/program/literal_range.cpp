@@ -1,5 +1,9 @@
 #include "semantics/program/literal_range.hpp"
 
+#include "semantics/program/program.hpp"
+
+#include <algorithm>
+
 namespace janus::semantics {
 
 bool literal_fits(Integer const& literal, TypeRef type)
@@ -23,6 +27,19 @@ bool literal_fits(Integer const& literal, TypeRef type)
         return literal.high == sign && ((literal.low ^ sign) >> value_bits) == 0;
     }
     return value_bits >= 127 || ((literal.high ^ sign) >> (value_bits - 64)) == 0;
+}
+
+bool becomes_number(TypeRef from, TypeRef to)
+{
+    auto const fits = [to](Case const& one) {
+        std::int64_t const number = one.number.value_or(0);
+        Integer literal;
+        literal.low = static_cast<std::uint64_t>(number);
+        literal.high = number < 0 ? ~std::uint64_t{0} : 0;
+        return literal_fits(literal, to);
+    };
+    return from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to) &&
+           std::ranges::all_of(from->variants->cases, fits);
 }
 
 } // namespace janus::semantics

@@ -223,7 +223,8 @@ template <Integer To, std::floating_point From> constexpr bool fits(From value)
 } // namespace detail
 
 /// Converts a number, Janus's `x as T`. A float is truncated to an integer, and `bool`, `char` and
-/// enums convert by their numeric values. Panics with P002 if the result does not fit.
+/// enums convert by their numeric values. Panics with P002 if the result does not fit. A `char`
+/// holds only Unicode scalar values.
 template <class To, class From>
 constexpr To convert(From value, detail::Place where = detail::Place::current())
 {
@@ -236,11 +237,21 @@ constexpr To convert(From value, detail::Place where = detail::Place::current())
     } else if constexpr (std::is_same_v<From, char32_t>) {
         return convert<To>(static_cast<std::uint32_t>(value), where);
     } else if constexpr (std::is_same_v<To, char32_t>) {
-        return static_cast<char32_t>(convert<std::uint32_t>(value, where));
+        auto const code = convert<std::uint32_t>(value, where);
+        if (code > 0x10FFFF || (code >= 0xD800 && code <= 0xDFFF)) [[unlikely]] {
+            detail::panic_convert(where);
+        }
+        return static_cast<char32_t>(code);
     } else if constexpr (std::is_same_v<To, bool>) {
         return value != From{};
     } else if constexpr (std::floating_point<To>) {
-        return static_cast<To>(value);
+        auto const rounded = static_cast<To>(value);
+        if constexpr (std::floating_point<From> && sizeof(To) < sizeof(From)) {
+            if (__builtin_isinf(rounded) && !__builtin_isinf(value)) [[unlikely]] {
+                detail::panic_convert(where);
+            }
+        }
+        return rounded;
     } else {
         if (!detail::fits<To>(value)) [[unlikely]] {
             detail::panic_convert(where);

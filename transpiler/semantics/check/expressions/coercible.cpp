@@ -2,6 +2,7 @@
 #include "semantics/check/expressions/coercions.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/literal_range.hpp"
 
 #include <algorithm>
 
@@ -96,7 +97,7 @@ bool Coercions::is_coercible(TypeRef from, TypeRef to)
     if (widens(from, to) || (is_error_type(from) && error_fits(from, to))) {
         return true;
     }
-    if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to)) {
+    if (becomes_number(from, to)) {
         return true;
     }
     // Narrows an ActorRef to one protocol

@@ -5,6 +5,7 @@
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/expressions/sql_conversions.hpp"
+#include "semantics/program/literal_range.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
 
@@ -193,7 +194,7 @@ Expr* Coercions::try_coerce(Expr* expression, TypeRef expected)
         if (is_error_type(from) && error_fits(from, to)) {
             return convert(Conversion::error_widen, expression, to);
         }
-        if (from->kind == TypeKind::variants && from->variants->payload_free && is_integer(to)) {
+        if (becomes_number(from, to)) {
             return convert(Conversion::enum_number, expression, to);
         }
         if (from->kind == TypeKind::result && to->kind == TypeKind::result &&
@@ -279,7 +280,8 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
                resolve(from->arguments.back())->kind == TypeKind::result &&
                resolve(to->arguments.back())->kind == TypeKind::option) {
         problem.suggest("call it in a closure, and add `.ok()` to turn an error into `null`");
-    } else if (is_numeric(from) && is_numeric(to)) {
+    } else if ((is_numeric(from) && is_numeric(to)) ||
+               (from->variants && from->variants->payload_free && is_integer(to))) {
         problem.suggest(fmt::format("convert it with `as {}`", to_string(to)));
         offer_cast(problem, *expression, to);
     } else if (to->kind == TypeKind::unique && is_coercible(from, to->arguments[0])) {

@@ -2,6 +2,7 @@
 
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/program/literal_range.hpp"
 
 #include <fmt/format.h>
 #include <utility>
@@ -119,8 +120,10 @@ Expr* Operators::cast(ast::Cast const& expression)
     bool const to_number =
         is_numeric(target) || is_any_number(target) || target->kind == TypeKind::character;
     if (to_number && from->kind == TypeKind::variants && from->variants->payload_free) {
-        operand = convert(Conversion::enum_number, operand, scalar(TypeKind::i32));
-        from = scalar(TypeKind::i32);
+        bool const is_narrow =
+            from->variants->cpp_name.empty() && becomes_number(from, scalar(TypeKind::i32));
+        from = scalar(is_narrow ? TypeKind::i32 : TypeKind::i64);
+        operand = convert(Conversion::enum_number, operand, from);
     }
     if (inference_.is_variable(from, VariableKind::integer) && operand->kind == ExprKind::integer &&
         may_be_integer(target)) {
