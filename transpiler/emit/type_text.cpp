@@ -380,8 +380,13 @@ std::vector<std::string> archived_fields(std::vector<cpp::Field> const& fields)
 std::string stored_text(std::vector<cpp::Field> const& fields)
 {
     std::string text;
-    for (std::string const& pair : archived_fields(fields)) {
-        text += fmt::format("archive & {};\n", pair);
+    for (cpp::Field const& field : fields) {
+        if (field.stored && !field.default_function.empty()) {
+            text += fmt::format("janus::offer_default<{}>(archive);\n", field.default_function);
+        }
+        for (std::string const& pair : archived_fields({field})) {
+            text += fmt::format("archive & {};\n", pair);
+        }
     }
     return text;
 }

@@ -21,7 +21,7 @@ template <class T> Result<T, DecodeError> json_decode(String const& text)
 {
     static_assert(detail::wire_form<T>() != detail::WireForm::none,
                   "this type cannot be read from JSON");
-    T made{};
+    T made = detail::placeholder_to_decode<T>();
     if (Option<DecodeError> error = detail::decode_json_text(text, &made, detail::wire_type<T>)) {
         return janus::failure(*std::move(error));
     }

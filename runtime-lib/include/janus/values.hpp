@@ -23,6 +23,7 @@
 #include <janus/values/numbers.hpp>
 #include <janus/values/panic.hpp>
 #include <janus/values/parse_error.hpp>
+#include <janus/values/placeholder.hpp>
 #include <janus/values/print.hpp>
 #include <janus/values/range.hpp>
 #include <janus/values/recursive.hpp>

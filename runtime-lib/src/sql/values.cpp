@@ -251,7 +251,7 @@ SqlValue SqlValueTable::at(std::size_t row, std::size_t column) const
 
 namespace {
 
-/// Calls `visit(name, value, type)` for each part of a row.
+/// Calls `visit(name, value, type, computed_default)` for each part of a row.
 template <class Visit> void visit_sql_parts(void* row, SqlRowType const& row_type, Visit visit)
 {
     struct Walk final : SqlPartVisitor {
@@ -259,7 +259,7 @@ template <class Visit> void visit_sql_parts(void* row, SqlRowType const& row_typ
 
         void part(std::string_view name, void* value, SqlPartType const& type) override
         {
-            visit(name, value, type);
+            visit(name, value, type, std::exchange(next_default, nullptr));
         }
 
         Visit& visit;
@@ -272,7 +272,7 @@ template <class Visit> void visit_sql_parts(void* row, SqlRowType const& row_typ
 bool has_formatted_part(void* row, SqlRowType const& type)
 {
     bool has_any = false;
-    visit_sql_parts(row, type, [&](std::string_view, void*, SqlPartType const& part) {
+    visit_sql_parts(row, type, [&](std::string_view, void*, SqlPartType const& part, FieldDefault) {
         has_any =
             has_any || part.shape.element == SqlShape::time || part.shape.element == SqlShape::real;
     });
@@ -285,24 +285,29 @@ void SqlRowReader::read_into(void* made, SqlRowType const& type, std::size_t row
         find_columns(made, type);
     }
     std::size_t position = 0;
-    visit_sql_parts(made, type, [&](std::string_view, void* value, SqlPartType const& part) {
-        std::size_t const column = columns_[position++];
-        if (column != absent && !part.read(table_.read(row, column, part.shape), value)) {
-            refuse_value(row, column, part.shape, part.name(value));
-        }
-    });
+    visit_sql_parts(made, type,
+                    [&](std::string_view, void* value, SqlPartType const& part, FieldDefault fill) {
+                        std::size_t const column = columns_[position++];
+                        if (column == absent && fill != nullptr) {
+                            fill(value);
+                        } else if (column != absent &&
+                                   !part.read(table_.read(row, column, part.shape), value)) {
+                            refuse_value(row, column, part.shape, part.name(value));
+                        }
+                    });
 }
 
 void SqlRowReader::find_columns(void* made, SqlRowType const& type)
 {
     columns_.reserve(table_.column_count);
-    visit_sql_parts(made, type, [&](std::string_view name, void*, SqlPartType const&) {
-        if (type.is_struct) {
-            add_field(type.name, name, std::ranges::count(type.defaults, name) != 0);
-        } else {
-            columns_.push_back(columns_.size());
-        }
-    });
+    visit_sql_parts(
+        made, type, [&](std::string_view name, void*, SqlPartType const&, FieldDefault) {
+            if (type.is_struct) {
+                add_field(type.name, name, std::ranges::count(type.defaults, name) != 0);
+            } else {
+                columns_.push_back(columns_.size());
+            }
+        });
     if (!type.is_struct) {
         require_all_columns();
     }

@@ -1,6 +1,7 @@
 #include "lowering/bodies/operators.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/field_defaults.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/operations.hpp"
 
@@ -345,7 +346,7 @@ cpp::Expr Operators::widened_error(cpp::Expr error, TypeRef from, TypeRef to, Sp
     add(cpp::declare(source + " const", held, std::move(error)));
     std::string const name = names_.make("wide");
     body_.temporaries.insert(name);
-    add(cpp::declare(wide, name));
+    add(declare_placeholder(module_, to, wide, name));
     cpp::Stmt choice = cpp::statement(cpp::StmtKind::switch_);
     choice.value = cpp::call("janus::which", {cpp::name(held)});
     for (Case const& one : from->variants->cases) {
@@ -386,7 +387,7 @@ cpp::Expr Operators::convert_result(Convert& made)
     }
     std::string const wide = names_.make("outcome");
     body_.temporaries.insert(wide);
-    add(cpp::declare(type, wide));
+    add(declare_placeholder(module_, made.type, type, wide));
     Stmts failure = collected([&] {
         cpp::Expr const error = cpp::method(cpp::name(name), "error", {});
         add(cpp::assign(cpp::name(wide),

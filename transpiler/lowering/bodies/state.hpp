@@ -46,9 +46,10 @@ inline constexpr Use use_store{false, true}; // kept, and converted to a known t
 struct Target {
     enum class Kind : unsigned char { discard, assign, declare, return_ };
     Kind kind = Kind::discard;
-    cpp::Expr place;  // for `assign`
-    std::string type; // for `declare`
-    std::string name; // for `declare`
+    cpp::Expr place;                         // for `assign`
+    std::string type;                        // for `declare`
+    std::string name;                        // for `declare`
+    semantics::TypeRef value_type = nullptr; // for `declare`
 };
 
 /// An operand of a call or an operator, before it is lowered.

@@ -187,6 +187,7 @@ void Statements::let(Stmt& statement)
         target.kind = Target::Kind::declare;
         target.type = type;
         target.name = name;
+        target.value_type = local.type;
         into(*made.value, target);
     }
     bind(&local, cpp::name(name), true);

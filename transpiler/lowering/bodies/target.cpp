@@ -1,6 +1,7 @@
 #include "lowering/bodies/target.hpp"
 
 #include "lowering/bodies/parts.hpp"
+#include "lowering/declarations/field_defaults.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/effects/waits.hpp"
 #include "semantics/program/walk.hpp"
@@ -20,7 +21,7 @@ Target Targets::declare_first(Target const& target)
     if (type.ends_with(" const")) {
         type.resize(type.size() - 6);
     }
-    add(cpp::declare(type, target.name));
+    add(declare_placeholder(module_, target.value_type, type, target.name));
     Target assign;
     assign.kind = Target::Kind::assign;
     assign.place = cpp::name(target.name);

@@ -224,6 +224,7 @@ cpp::Expr Values::branching_value(Expr& expression, Use use)
     target.kind = Target::Kind::declare;
     target.type = module_.spell(expression.type);
     target.name = names_.make(hint_for(expression));
+    target.value_type = expression.type;
     body_.temporaries.insert(target.name);
     into(expression, target);
     cpp::Expr made = cpp::name(target.name);

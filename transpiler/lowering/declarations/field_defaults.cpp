@@ -2,9 +2,11 @@
 
 #include "lowering/bodies/body.hpp"
 #include "lowering/declarations/functions.hpp"
+#include "semantics/environment/zero_value.hpp"
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <span>
 #include <string_view>
 
@@ -91,6 +93,33 @@ bool needs_function(Field const& field)
     return field.boxed || !(is_empty(*field.initial) || is_self_contained(*field.initial, true));
 }
 
+/// Returns whether the C++ default constructor may reach a computed default. `entered` holds the
+/// declarations that have been searched, whose type parameters are covered by the type's arguments.
+bool may_compute_default(TypeRef type, bool is_in_declaration, std::set<void const*>& entered)
+{
+    if (type->kind == TypeKind::parameter) {
+        return !is_in_declaration && !is_any_number(type);
+    }
+    if (starts_empty(type) || type->kind == TypeKind::function || type->kind == TypeKind::dyn) {
+        return false;
+    }
+    auto const in_field = [&](Field const& field) {
+        return needs_function(field) ||
+               (!field.initial && may_compute_default(field.type, true, entered));
+    };
+    if (type->structure && entered.insert(type->structure).second &&
+        std::ranges::any_of(type->structure->fields, in_field)) {
+        return true;
+    }
+    if (type->variants && !type->variants->cases.empty() && entered.insert(type->variants).second &&
+        std::ranges::any_of(type->variants->cases.front().fields, in_field)) {
+        return true;
+    }
+    return std::ranges::any_of(type->arguments, [&](TypeRef part) {
+        return may_compute_default(part, is_in_declaration, entered);
+    });
+}
+
 std::string function_name(ModuleContext const& module, Field const& field, NameSet const& siblings)
 {
     std::string name = "initial_" + module.field(field);
@@ -144,6 +173,17 @@ std::string field_type(ModuleContext const& module, Field const& field)
     return field.boxed ? fmt::format("janus::Box<{}>", type) : type;
 }
 
+cpp::Stmt declare_placeholder(ModuleContext const& module, TypeRef type, std::string spelled,
+                              std::string name)
+{
+    std::set<void const*> entered;
+    if (!may_compute_default(type, false, entered)) {
+        return cpp::declare(std::move(spelled), std::move(name));
+    }
+    return cpp::declare(std::move(spelled), std::move(name),
+                        cpp::call(fmt::format("janus::placeholder<{}>", module.spell(type)), {}));
+}
+
 NameSet names_of_cases(Variants const& variants)
 {
     NameSet names{"Case", "value"};
@@ -158,7 +198,9 @@ void lower_default(ModuleContext& module, Field const& field, NameSet const& sib
 {
     if (needs_function(field)) {
         made.default_function = function_name(module, field, siblings);
-        made.initial = cpp::call(made.default_function, {});
+        made.initial =
+            cpp::call(made.stored ? "janus::field_default" : "janus::local_field_default",
+                      {cpp::name(made.default_function)});
     } else if (field.boxed && field.initial) {
         made.initial = cpp::call(made.type + "::of_default", {});
     } else if (field.initial && !is_empty(*field.initial)) {

@@ -1,6 +1,7 @@
 //! Lowers the default values of fields. Each default is a member initialiser, so that `T{}` is
 //! right everywhere: in variables, arrays, state, and rows that were stored without the field. A
-//! default that names something declared after the types is computed by a static member function.
+//! default that names something declared after the types is computed by a static member function,
+//! which does not run for a placeholder; see janus/values/placeholder.hpp.
 #pragma once
 
 #include "lowering/cpp_unit.hpp"
@@ -22,6 +23,11 @@ template <class Fields> NameSet field_names(ModuleContext const& module, Fields 
     }
     return names;
 }
+
+/// Returns the declaration of a variable that is assigned before it is read, and so must not run
+/// the defaults of its type. `spelled` is the type as the declaration shows it.
+cpp::Stmt declare_placeholder(ModuleContext const& module, semantics::TypeRef type,
+                              std::string spelled, std::string name);
 
 /// Returns the names that the class of an enum with payloads declares, which its cases can see.
 NameSet names_of_cases(semantics::Variants const& variants);

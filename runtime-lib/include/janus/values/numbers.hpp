@@ -11,6 +11,7 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/hash.hpp>
 #include <janus/values/index.hpp>
+#include <janus/values/placeholder.hpp>
 
 namespace janus {
 
@@ -71,7 +72,7 @@ constexpr T const& element(std::array<T, length> const& array, Index position)
 /// Returns a fixed-size array filled with `value`, Janus's `[v; n]`.
 template <class Array> constexpr Array filled(typename Array::value_type const& value)
 {
-    Array made{};
+    auto made = janus::placeholder<Array>();
     made.fill(value);
     return made;
 }

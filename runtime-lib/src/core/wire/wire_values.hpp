@@ -11,6 +11,7 @@ struct WireField {
     void* value;
     WireType const& type;
     bool is_secret;
+    FieldDefault computed_default = nullptr; ///< Null unless the field has such a default.
 };
 
 /// Calls `visit(field)` for the fields that a program can see, in their order. A caller that
@@ -23,13 +24,13 @@ template <class Visit> void visit_fields(void const* value, WireType const& owne
         void field(std::string_view name, void* part, WireType const& type) override
         {
             if (!is_ask_error || name != "maybe_executed") { // see MaybeExecuted
-                visit(WireField{name, part, type, false});
+                visit(WireField{name, part, type, false, std::exchange(next_default, nullptr)});
             }
         }
         void secret_field(std::string_view name, std::string_view, void* part,
                           WireType const& type) override
         {
-            visit(WireField{name, part, type, true});
+            visit(WireField{name, part, type, true, std::exchange(next_default, nullptr)});
         }
         void unencoded_field(void*, WireType const&) override {}
         bool element(void*, WireType const&) override { return true; }
@@ -72,6 +73,15 @@ template <class Fill>
 void make_and_fill(void* value, WireType const& type, std::size_t index, Fill fill)
 {
     ElementWalk<Fill> walk(std::move(fill));
+    type.make(value, index, walk);
+}
+
+/// Works like `make_and_fill`, but the part is a `placeholder_to_decode`.
+template <class Fill>
+void make_to_decode(void* value, WireType const& type, std::size_t index, Fill fill)
+{
+    ElementWalk<Fill> walk(std::move(fill));
+    walk.skipped = SkippedDefaults::encoded;
     type.make(value, index, walk);
 }
 

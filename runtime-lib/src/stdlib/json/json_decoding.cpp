@@ -26,7 +26,7 @@ bool is_json_integer(WireType const& type)
     return type.form == WireForm::integer && type.variety != WireVariety::character;
 }
 
-/// Reads into a value that has just been constructed with its defaults, and counts its memory.
+/// Reads into a value that has just been constructed, and counts its memory.
 void read_new_value(void* made, WireType const& type, JsonPlace const& from)
 {
     if (from.api != nullptr) {
@@ -98,6 +98,11 @@ void read_json_fields(void* record, WireType const& type, JsonPlace const& from)
             from.is_not("an object");
         } else if (!has_json_default(type, case_index, field.name)) {
             read_missing_json_field(field.value, field.type, {{}, &from, key});
+        } else if (field.computed_default != nullptr) {
+            field.computed_default(field.value);
+            if (from.api != nullptr) {
+                from.api->charge(footprint_of(field.value, field.type));
+            }
         }
     });
 }
@@ -193,7 +198,7 @@ void read_json_enum(void* into, WireType const& type, JsonPlace const& from)
 /// Reads the case at `index`, whose fields are in `from`.
 void read_json_case(void* sum, WireType const& type, std::size_t index, JsonPlace const& from)
 {
-    make_default(sum, type, index);
+    make_to_decode(sum, type, index, [](void*) {});
     if (type.count(sum) != index) { // The case has no default value.
         panic_no_json_form();
     }
@@ -250,7 +255,10 @@ void read_json_choice(void* into, WireType const& type, JsonPlace const& from)
 class ElementReader final : public PartVisitor {
 public:
     /// For a map, `from` has the value and its key.
-    ElementReader(JsonPlace const& from, bool is_entry) : from_(from), is_entry_(is_entry) {}
+    ElementReader(JsonPlace const& from, bool is_entry) : from_(from), is_entry_(is_entry)
+    {
+        skipped = SkippedDefaults::encoded;
+    }
 
 private:
     void field(std::string_view, void*, WireType const&) override {}
@@ -318,9 +326,9 @@ void read_json_content(void* into, WireType const& type, JsonPlace const& from)
         return make_default(into, type, no_part);
     }
     if (&without_unique(type) != &type) {
-        make_default(into, type, no_part);
+        make_to_decode(into, type, no_part, [](void*) {});
     }
-    make_and_fill(into, type, 0, [&](void* made) { read_new_value(made, *type.element, from); });
+    make_to_decode(into, type, 0, [&](void* made) { read_new_value(made, *type.element, from); });
 }
 
 } // namespace

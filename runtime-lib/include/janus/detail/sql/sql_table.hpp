@@ -7,6 +7,7 @@
 
 #include <janus/detail/sql/sql_value.hpp>
 #include <janus/values/light_utilities.hpp>
+#include <janus/values/placeholder.hpp>
 
 namespace janus::detail {
 
@@ -85,6 +86,8 @@ public:
         return *this;
     }
 
+    FieldDefault next_default = nullptr; ///< See `offer_default`. The visitor must reset it.
+
 protected:
     ~SqlPartVisitor() = default;
 };
@@ -127,7 +130,7 @@ template <class T> inline constexpr SqlRowType sql_row_type = describe_sql_row<T
 bool has_formatted_part(void* row, SqlRowType const& type);
 template <class T> bool has_formatted_sql_column()
 {
-    T row{};
+    T row = janus::placeholder<T>();
     return detail::has_formatted_part(&row, sql_row_type<T>);
 }
 
@@ -139,7 +142,7 @@ public:
 
     template <class T> T read(std::size_t row)
     {
-        T made{};
+        T made = detail::placeholder_to_decode<T>();
         read_into(&made, sql_row_type<T>, row);
         return made;
     }

@@ -179,7 +179,9 @@ public:
         return *this;
     }
 
-    bool skips_other_elements = false; // makes `show` leave a collection
+    bool skips_other_elements = false;               // makes `show` leave a collection
+    SkippedDefaults skipped = SkippedDefaults::none; // in the parts that `make` constructs
+    FieldDefault next_default = nullptr; // see `offer_default`; the visitor must reset it
 
 protected:
     ~PartVisitor() = default;
@@ -368,7 +370,7 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
     } else if (index == no_part) {
         collection = T{};
     } else {
-        Element element{};
+        Element element = detail::without_defaults<Element>(visitor.skipped);
         if (!visitor.element(&element, wire_type<Element>)) {
             return;
         }
@@ -384,7 +386,7 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
 template <class Payload, class T> void make_case(T& sum, PartVisitor& visitor)
 {
     if constexpr (HasDefault<Payload>) {
-        sum.value = Payload{};
+        sum.value = detail::without_defaults<Payload>(visitor.skipped);
         show_case(janus::as<Payload>(sum), visitor);
     } else {
         visitor.field("a value without defaults", &sum, no_wire_type);
@@ -407,15 +409,15 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
         if (index == no_part) {
             value.reset();
         } else {
-            value = T(typename T::value_type{});
+            value = T(detail::without_defaults<typename T::value_type>(visitor.skipped));
             visitor.element(&*value, wire_type<typename T::value_type>);
         }
     } else if constexpr (BoxShape<T>) {
-        value = T::of_default();
+        value = T(detail::without_defaults<typename T::value_type>(visitor.skipped));
         visitor.element(&*value, wire_type<typename T::value_type>);
     } else if constexpr (UniqueShape<T>) {
         if (index == no_part) {
-            value = T();
+            value = detail::without_defaults<T>(visitor.skipped);
         } else {
             visitor.element(&value.value(), wire_type<typename T::value_type>);
         }
