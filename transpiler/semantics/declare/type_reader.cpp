@@ -226,6 +226,12 @@ bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScop
     return true;
 }
 
+bool report_hidden_by_sibling(Environment& environment, ModuleScope const& here, ast::Name name)
+{
+    ModuleScope const* const there = here.sibling_that_hides(name.text);
+    return there && report_hidden(environment, here, *there, there->find_own(name.text), name);
+}
+
 TypeRef TypeReader::find_named(std::string_view name, std::vector<TypeRef> const& arguments,
                                Span span)
 {
@@ -436,7 +442,8 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
         return beyond_profile("dynamic typing", Profile::script, span,
                               "make it a type parameter, a `&dyn Trait` or an `enum`");
     }
-    if (context_.scope->is_poisoned(name)) {
+    if (context_.scope->is_poisoned(name) ||
+        report_hidden_by_sibling(environment_, *context_.scope, {.text = name, .span = span})) {
         return environment_.error_type();
     }
     Diagnostic problem{Code::S0003, span, fmt::format("undefined type `{}`", name)};

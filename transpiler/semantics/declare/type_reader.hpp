@@ -16,6 +16,8 @@ struct TypeContext {
 /// Reports S4004 and returns true if `symbol` belongs to `there` and is not visible from `here`.
 bool report_hidden(Environment& environment, ModuleScope const& here, ModuleScope const& there,
                    Symbol const& symbol, ast::Name name);
+/// Works like `report_hidden`, for an unknown name that a sibling of `here` may have declared.
+bool report_hidden_by_sibling(Environment& environment, ModuleScope const& here, ast::Name name);
 
 class TypeReader {
 public:

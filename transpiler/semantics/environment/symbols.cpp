@@ -63,6 +63,27 @@ static std::span<ModuleScope* const> siblings_to_ask(Siblings const* siblings,
     return found == siblings->by_name.end() ? std::span<ModuleScope* const>{} : found->second;
 }
 
+/// Returns whether the symbol is a declaration that other files cannot see. An import is not one.
+static bool is_private(Symbol const& symbol, ModuleScope const& owner)
+{
+    bool const is_import = symbol.kind == SymbolKind::module && !symbol.module->parent;
+    return owner.uses_visibility && !symbol.visible && !is_import;
+}
+
+ModuleScope const* ModuleScope::sibling_that_hides(std::string_view name) const
+{
+    if (parent) {
+        return parent->sibling_that_hides(name);
+    }
+    for (ModuleScope const* sibling : siblings_to_ask(siblings, name)) {
+        if (Symbol const symbol = sibling->find_own(name);
+            symbol && sibling != this && is_private(symbol, *sibling)) {
+            return sibling;
+        }
+    }
+    return nullptr;
+}
+
 Symbol ModuleScope::find(std::string_view name) const
 {
     if (Symbol own = find_own(name)) {
@@ -94,7 +115,7 @@ Symbol ModuleScope::find(std::string_view name) const
         }
     }
     for (ModuleScope const* sibling : siblings_to_ask(siblings, name)) {
-        if (Symbol symbol = sibling->find_own(name)) {
+        if (Symbol symbol = sibling->find_own(name); symbol && !is_private(symbol, *sibling)) {
             return symbol;
         }
     }

@@ -103,6 +103,8 @@ struct ModuleScope {
     /// Looks the name up in all visible scopes. If an imported module has a member with the
     /// module's own name, the member wins.
     Symbol find(std::string_view name) const;
+    /// Returns the sibling that declares this name without exporting it, or null.
+    ModuleScope const* sibling_that_hides(std::string_view name) const;
     /// Looks up the `name` of `name.member`. A module of that name wins if it has such a member.
     Symbol find_before(std::string_view name, std::string_view member) const;
     /// Returns whether an earlier error may explain why the name is unknown. Callers then do not

@@ -5,6 +5,7 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/advice/foreign_words.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/declare/type_reader.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -73,7 +74,8 @@ std::vector<std::string_view> Lookup::names_here(bool call)
 Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
 {
     bool const call = role == Role::callee;
-    if (body_.context.scope->is_poisoned(name.text)) {
+    if (body_.context.scope->is_poisoned(name.text) ||
+        report_hidden_by_sibling(environment_, *body_.context.scope, name)) {
         return error_node(name.span);
     }
     if (name.text == "_") {
