@@ -42,7 +42,8 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
     await offers(editor, "(1, p).", ["0", "1"], ["2"]);
     await offers(editor, 'println($"{p.', ["x"]);
     await offers(editor, "[p].map(|each| each.", ["y"]);
-    await offers(editor, "sleep(total.", ["seconds", "abs"]);
+    await offers(editor, "sleep(total.", ["seconds", "abs", "clamp", "checked_add"]);
+    await offers(editor, "crypto.hmac_sha256([p].first()?.", ["x"]);
     await offers(
         editor,
         "self.",

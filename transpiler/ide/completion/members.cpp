@@ -390,10 +390,15 @@ private:
         if (!visible_.region.names) {
             return;
         }
+        auto const is_satisfied = [&](TypeRef bound) {
+            return satisfies(environment_, type, bound->trait);
+        };
         auto const add = [&](Function const* function) {
             TypeRef const first =
                 function->parameters.empty() ? nullptr : function->parameters.front()->type;
-            if (first && first->kind == type->kind && types_overlap(first, type)) {
+            if (first && (first->kind == TypeKind::parameter && !first->bounds.empty()
+                              ? std::ranges::all_of(first->bounds, is_satisfied)
+                              : first->kind == type->kind && types_overlap(first, type))) {
                 found_.emplace_back(candidate_for(function)).takes_receiver = true;
             }
         };

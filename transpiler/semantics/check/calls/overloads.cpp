@@ -274,6 +274,9 @@ Function* Overloads::choose(std::vector<Function*> const& overloads, CallArgumen
         }
     }
     report(std::move(problem));
+    if (best < 0) { // The number of arguments alone may have ruled out every candidate.
+        parts_.methods.check_for_errors_only(arguments);
+    }
     return nullptr;
 }
 
