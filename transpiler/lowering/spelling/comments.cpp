@@ -38,7 +38,12 @@ void Comments::add_lines(ast::Comment const& comment, std::string_view mark,
 {
     std::string_view text = comment.text;
     for (;;) {
-        std::size_t const end = text.find('\n');
+        // C++ also ends a line at a carriage return that no line feed follows.
+        std::size_t end = text.find_first_of("\r\n");
+        if (end != std::string_view::npos && text[end] == '\r') {
+            end = end + 1 == text.size() ? std::string_view::npos
+                                         : end + (text[end + 1] == '\n' ? 1 : 0);
+        }
         std::string_view line = text.substr(0, end);
         while (!line.empty() &&
                (line.back() == ' ' || line.back() == '\r' || line.back() == '\t')) {

@@ -158,8 +158,8 @@ Expr* Operators::range(ast::Range const& expression, TypeRef)
         return bad_operands(BinaryOp::less, low, high, expression.span);
     }
     TypeRef const bound = resolve(low->type);
-    if (!may_be_integer(bound) && bound->kind != TypeKind::character &&
-        bound->kind != TypeKind::error && !inference_.is_variable(bound, VariableKind::integer)) {
+    if (!may_be_integer(bound) && bound->kind != TypeKind::error &&
+        !inference_.is_variable(bound, VariableKind::integer)) {
         return fail(Diagnostic{
             Code::S0005, expression.span,
             fmt::format("the bounds of a range must be integers, found {}", show(bound))});
