@@ -84,6 +84,10 @@ TEST_CASE("conversions are checked where they narrow", "[checked]")
     CHECK(convert<std::int64_t>(true) == 1);
     CHECK(convert<std::int64_t>(U'A') == 65);
     CHECK(convert<char32_t>(65) == U'A');
+    CHECK(convert<char32_t>(0x10FFFF) == U'\U0010FFFF');
+    CHECK(panic_code([] { convert<char32_t>(0x110000); }) == "P002");
+    CHECK(panic_code([] { convert<char32_t>(0xD800); }) == "P002");
+    CHECK(panic_code([] { convert<float>(1e300); }) == "P002");
     CHECK(janus::wrapping::convert<std::uint8_t>(300) == 44);
 }
 
