@@ -322,8 +322,14 @@ Behaviour GrainActivation::begin_turn()
 
 bool GrainActivation::repeats_turn() const
 {
-    return incarnation_ && incarnation_->scheduler().is_crash_uncounted &&
-           which(error_for_callers()) == AskError::Case::ActorCrashed;
+    if (!incarnation_) {
+        return false;
+    }
+    AskError const error = error_for_callers();
+    TurnScheduler const& scheduler = incarnation_->scheduler();
+    return is_unstorable(error)
+               ? scheduler.has_unstored_part_turn
+               : scheduler.is_crash_uncounted && holds<AskError::ActorCrashed>(error);
 }
 
 bool GrainActivation::ends_unnoticed(ExitReason const& reason) const

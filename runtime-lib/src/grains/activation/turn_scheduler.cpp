@@ -81,6 +81,9 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
     committer_.expiry().end_upkeep();
     committer_.collect();
     bool const is_committing = committer_.queue() != nullptr;
+    if (has_unstored_part_turn && !is_committing && !committer_.awaits_interval()) {
+        has_unstored_part_turn = !is_between_handlers();
+    }
     if (GrainRoute* const route = grain_.route()) {
         // The hooks of a migration could otherwise leave work that keeps the state alive.
         bool const discards_first = committer_.expiry().is_due() && grain_.is_in_use() &&

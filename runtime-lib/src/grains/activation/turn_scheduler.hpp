@@ -43,6 +43,9 @@ public:
     bool needs_hooks() const;
 
     bool is_crash_uncounted = false; ///< In the present turn; see OnTurnPanic.
+    /// True from the start of a part's turn until the state is next known to be stored. The runtime
+    /// or a client repeats such a turn if its result cannot be stored.
+    bool has_unstored_part_turn = false;
 
 private:
     void poll_parts(Moment moment);

@@ -44,6 +44,13 @@ struct ReplicaWrite {
     bool appends = false; ///< The bytes extend the earlier ones instead of replacing them.
 };
 
+/// Returns true if the error means that the state cannot be encoded, or that the store rejects it.
+inline bool is_unstorable(AskError const& error)
+{
+    auto const* const storage = get_if<AskError::StorageFailed>(&error.value);
+    return storage != nullptr && storage->is_permanent.value;
+}
+
 struct Commit {
     /// The queue fills in `expect_etag`. A commit that concerns only replicas has no row.
     std::optional<StoreWrite> row;

@@ -269,7 +269,7 @@ void CommitQueue::poll()
     bool const maybe_committed = result.status == StoreStatus::unknown || in_flight_.continues_turn;
     AskError const error{AskError::StorageFailed{.maybe_committed = maybe_committed,
                                                  .is_permanent = {result.failure.is_row_specific}}};
-    fail({error, std::move(result.failure)});
+    fail({error, std::move(result.failure), in_flight_.row->write_id});
 }
 
 void CommitQueue::stop_retrying(AskError const& error)

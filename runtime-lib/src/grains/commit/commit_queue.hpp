@@ -25,8 +25,9 @@ class CommitQueue : public std::enable_shared_from_this<CommitQueue> {
 public:
     enum class State : std::uint8_t { stored, open, failed };
     struct Failure {
-        AskError error;     ///< what the callers get
-        StoreFailure cause; ///< for the log; its text may be empty
+        AskError error;             ///< what the callers get
+        StoreFailure cause;         ///< for the log; its text may be empty
+        std::uint64_t write_id = 0; ///< of the write that the store has rejected, if any
     };
 
     /// `grain` must live for as long as the state is `open`. `store` may be null if no commit has

@@ -80,6 +80,8 @@ public:
     /// Returns the queue, which is null unless a commit was in flight at the last `collect`.
     std::shared_ptr<CommitQueue> const& queue() const { return queue_; }
     bool has_unstored_turns() const noexcept;
+    /// Returns true if changes may be waiting for the end of `@persist(.interval(…))`.
+    bool awaits_interval() const { return interval_ != nullptr; }
     /// Returns whether the running handler has already started a commit.
     bool has_committed_mid_turn() const { return has_committed_mid_turn_; }
     /// Returns true once the grain has begun to follow `GrainStorage::commits_every_turn`.

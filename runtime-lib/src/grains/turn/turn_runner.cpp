@@ -23,6 +23,7 @@ void enter_turn(GrainActivation& grain, GrainTurn const& turn)
     if (rules.commit != TurnCommit::read_only) {
         incarnation.state().withdraw_promise();
         incarnation.committer().begin_turn(turn.cause);
+        incarnation.scheduler().has_unstored_part_turn = true;
     }
     if (rules.commit == TurnCommit::atomic) {
         // Undoing the turn must not drop what another handler has done.

@@ -9,26 +9,24 @@ namespace janus::detail {
 
 class CrashedPosts {
 public:
-    void add(GrainId const& sender, DeliveredPost const& post)
-    {
-        attempts_.set(sender, {post.number, post.crashes});
-    }
-    bool is_empty() const { return attempts_.is_empty(); }
-    void remove(GrainId const& sender) { attempts_.remove(sender); }
+    /// Identifies one run of the handler of a sender's post.
+    struct Run {
+        PostNumber number = {};
+        std::uint32_t crashes = 0; ///< Before this run.
+    };
+
+    void add(GrainId const& sender, Run run) { runs_.set(sender, run); }
+    bool is_empty() const { return runs_.is_empty(); }
+    void remove(GrainId const& sender) { runs_.remove(sender); }
     /// Returns true if the post's count of crashes lacks the latest one.
     bool is_uncounted(GrainId const& sender, DeliveredPost const& post) const
     {
-        Option<Attempt> const failed = attempts_.get(sender);
+        Option<Run> const failed = runs_.get(sender);
         return failed.is_some() && failed->number == post.number && failed->crashes >= post.crashes;
     }
 
 private:
-    struct Attempt {
-        PostNumber number = {};
-        std::uint32_t crashes = 0; // before this attempt
-    };
-
-    HashMap<GrainId, Attempt> attempts_;
+    HashMap<GrainId, Run> runs_;
 };
 
 } // namespace janus::detail

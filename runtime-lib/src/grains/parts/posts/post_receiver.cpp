@@ -9,7 +9,6 @@
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/runtime.hpp"
-#include "parts/posts/crashed_posts.hpp"
 #include "parts/posts/early_effects.hpp"
 #include "parts/posts/grain_ids.hpp"
 #include "quarantine/quarantine_part.hpp"
@@ -233,6 +232,7 @@ GrainTurn PostReceiver::take_turn()
     JANUS_ASSERT(has_turn() && !is_in_turn_);
     Accepted& delivery = deliveries_.front();
     is_in_turn_ = true;
+    unencoded_ = BegunPost{delivery.sender, {chosen_->number, chosen_->crashes}};
     return {.cause = TurnCause::post,
             .code = TurnMessage{.envelope = std::move(message_),
                                 .wants_reply = chosen_->kind == PostKind::call,
@@ -290,10 +290,42 @@ PostReceipt PostReceiver::crash_receipt() const
     return receipt;
 }
 
-void PostReceiver::report_crash()
+// The sender learns of the crash from the receipt of its next delivery, at the latest.
+void PostReceiver::count_crash(BegunPost const& post)
 {
     grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
-    crashed_.add(deliveries_.front().sender, *chosen_);
+    crashed_.add(post.sender, post.run);
+}
+
+void PostReceiver::note_encoded(std::uint64_t write_id)
+{
+    if (is_in_turn_) {
+        return;
+    }
+    if (std::optional<BegunPost> post = std::exchange(unencoded_, {}); post && write_id != 0) {
+        post->write_id = write_id;
+        written_ = std::move(post);
+    }
+}
+
+void PostReceiver::blame_encoding()
+{
+    if (unencoded_) {
+        count_crash(*unencoded_);
+    }
+}
+
+void PostReceiver::blame_write(std::uint64_t write_id)
+{
+    if (written_ && written_->write_id == write_id) {
+        count_crash(*written_);
+    }
+}
+
+void PostReceiver::report_crash()
+{
+    JANUS_ASSERT(unencoded_.has_value());
+    count_crash(*unencoded_);
     deliveries_.front().attempt = {}; // no commit follows
     send_receipt(crash_receipt());
 }

@@ -10,12 +10,11 @@
 #include "delivery/durable_call.hpp"
 #include "delivery/post_state.hpp"
 #include "message/owned_envelope.hpp"
+#include "parts/posts/crashed_posts.hpp"
 #include "parts/posts/post_messages.hpp"
 #include "turn/turn_runner.hpp"
 
 namespace janus::detail {
-
-class CrashedPosts;
 
 class PostReceiver {
 public:
@@ -45,11 +44,23 @@ public:
     String id_of_turn() const;
     /// Notifies the sender that the handler of the post has crashed.
     void report_crash();
+    /// Reports that the state has been encoded. `write_id` is that of a write which the store gets
+    /// at once, so that it holds no other turn, or else 0.
+    void note_encoded(std::uint64_t write_id);
+    /// Counts a crash for the post, if any, whose turn has left a state that cannot be encoded.
+    void blame_encoding();
+    /// Counts a crash for the post, if any, that was alone in a write which the store has rejected.
+    void blame_write(std::uint64_t write_id);
 
 private:
     struct Accepted : PostDelivery {
         Attempt attempt = {};
         bool has_added_mark = false;
+    };
+    struct BegunPost {
+        GrainId sender;
+        CrashedPosts::Run run;
+        std::uint64_t write_id = 0;
     };
     // A sender that has been told to raise its clock, and has yet to come back.
     struct StaleSender {
@@ -68,6 +79,7 @@ private:
     bool expects_stale_sender() const;
     Reply<PostNumber> request_report() const;
     void forget_first_delivery();
+    void count_crash(BegunPost const& post);
     PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
 
@@ -85,6 +97,8 @@ private:
     // stale.
     std::optional<PostNumber> horizon_;
     std::unique_ptr<StaleSender> stale_sender_;
+    std::optional<BegunPost> unencoded_; // from the start of its turn until its commit begins
+    std::optional<BegunPost> written_;   // the last post that has had a write of its own
     bool is_in_turn_ = false;
 };
 

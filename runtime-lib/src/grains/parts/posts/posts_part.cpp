@@ -28,6 +28,8 @@ namespace {
 
 // This keeps a grain that crashes right after its activation from using a whole core.
 constexpr Duration recovery_delay_after_crash = milliseconds(50);
+// Every sender repeats a failed delivery within a minute, and so within this time.
+constexpr Duration post_isolation_time = minutes(2);
 
 // The state of the protocol, which ends with the incarnation.
 struct PostProtocol : Pooled {
@@ -80,6 +82,14 @@ public:
     std::optional<Duration> on_end(IncarnationEnd const& end) override;
 
     void before_commit() override;
+    Step next_step(bool is_committing) override;
+    void add_to_commit(Commit& commit) override
+    {
+        if (active_) {
+            bool const is_alone = commit.row && !committer().has_unstored_turns();
+            active_->receiver.note_encoded(is_alone ? commit.row->write_id : 0);
+        }
+    }
     bool needs(PartNeed what) const override;
     Behaviour begin_turn() override;
     void on_message_end() override
@@ -103,12 +113,14 @@ private:
     }
     bool may_send() const;
     bool counts_as_crash(IncarnationEnd const& end) const;
+    void blame_unstorable_state();
     bool try_end_call(PostNumber number);
     void repair_dead_letter(DeadLetterCommand& command);
 
     GrainActivation& grain_;
     CrashedPosts crashed_;
-    std::unique_ptr<PostProtocol> active_; // null until the incarnation first needs it
+    std::optional<Duration> isolates_posts_until_; // a time of `GrainContext::now`
+    std::unique_ptr<PostProtocol> active_;         // null until the incarnation first needs it
 };
 
 PostProtocol& PostsPart::protocol()
@@ -243,6 +255,15 @@ void PostsPart::repair_dead_letter(DeadLetterCommand& command)
     command.reply.send(post.is_some());
 }
 
+// After the store has rejected a write, each post gets a write of its own for a while, so that the
+// next rejection can be blamed on the right one.
+GrainPart::Step PostsPart::next_step(bool is_committing)
+{
+    bool const waits = isolates_posts_until_ && is_committing && active_ &&
+                       active_->receiver.has_turn() && grain_.now() < *isolates_posts_until_;
+    return waits ? Step::wait : Step::proceed;
+}
+
 Behaviour PostsPart::begin_turn()
 {
     Grain& object = *grain_.incarnation().state().object;
@@ -276,7 +297,7 @@ bool PostsPart::needs(PartNeed what) const
 }
 
 // A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again. The
-// post is not to blame if the store fails, or if the node ends or gives the grain away.
+// post is not to blame if the store is away, or if the node ends or gives the grain away.
 bool PostsPart::counts_as_crash(IncarnationEnd const& end) const
 {
     auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
@@ -287,9 +308,22 @@ bool PostsPart::counts_as_crash(IncarnationEnd const& end) const
            get_if<ExitReason::migrated>(&end.reason.value) == nullptr;
 }
 
+void PostsPart::blame_unstorable_state()
+{
+    auto const& commits = committer().queue();
+    if (commits && commits->state() == CommitQueue::State::failed) {
+        isolates_posts_until_ = grain_.now() + post_isolation_time;
+        active_->receiver.blame_write(commits->failure().write_id);
+    } else {
+        active_->receiver.blame_encoding();
+    }
+}
+
 std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
 {
-    if (is_in_post() && counts_as_crash(end)) {
+    if (active_ && is_unstorable(end.error)) {
+        blame_unstorable_state();
+    } else if (is_in_post() && counts_as_crash(end)) {
         active_->receiver.report_crash();
     }
     // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
