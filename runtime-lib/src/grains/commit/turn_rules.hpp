@@ -32,7 +32,7 @@ enum class OnTurnError : std::uint8_t { keep, undo_refusal, undo };
 /// The uncommitted changes of a turn that panics are lost in every case.
 enum class OnTurnPanic : std::uint8_t {
     crash,
-    crash_uncounted, ///< The runtime limits the attempts, so a supervisor does not count them.
+    crash_uncounted, ///< The runtime repeats the turn, so a supervisor does not count the crash.
     contain          ///< The grain stays active.
 };
 
@@ -55,7 +55,7 @@ inline constexpr auto turn_rules = [] {
         {atomic,    undo_refusal,         crash,           true,  true},  // call
         {atomic,    undo,                 crash_uncounted, true,  true},  // post
         {atomic,    keep,                 crash_uncounted, true,  true},  // returned
-        {staged,    keep,                 crash,           true,  true},  // reminder
+        {staged,    keep,                 crash_uncounted, true,  true},  // reminder
         {atomic,    keep,                 contain,         true,  true},  // segment
         {read_only, keep,                 contain,         true,  false}, // probe
         {read_only, keep,                 contain,         true,  true},  // view
