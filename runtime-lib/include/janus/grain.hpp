@@ -161,12 +161,12 @@ template <class T> T& grain_use(T& field) noexcept
 void state_unchanged();
 
 /// Implements `self.remind(…)`. `on_reminder` is called at least once after `after`, and then every
-/// `every` unless that is zero. Both count as at least one second. A hook that fails is called
+/// `every` if that is given. Both count as at least one second. A hook that fails is called
 /// again after a backoff. Call it from the grain's own turn.
-void grain_remind(String const& name, Duration after, Duration every = {});
+void grain_remind(String const& name, Duration after, Option<Duration> every = none);
 /// Implements `self.remind(…, at: …)`. Like the overload with a delay, but the first call is due at
 /// `at`, or at once if that time has passed. `at` is limited to the years 1970 to 9999.
-void grain_remind(String const& name, Timestamp at, Duration every = {});
+void grain_remind(String const& name, Timestamp at, Option<Duration> every = none);
 /// Implements `self.remind(…, cron: …)`. `on_reminder` is called at each time that `calendar_next`
 /// returns, and once for all times that were missed. Does nothing if the reminder already has this
 /// schedule. Panics if the expression or the zone is invalid. Call it from the grain's own turn.

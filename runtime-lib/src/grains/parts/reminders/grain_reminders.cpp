@@ -37,9 +37,9 @@ constexpr Duration quarantined_reminder_pause = seconds(10);
 // then restarts it.
 constexpr Duration max_clock_difference = hours(1);
 
-std::int64_t period_of(Duration every)
+std::int64_t period_of(Option<Duration> every)
 {
-    return every > Duration() ? std::max(every, min_reminder_time).millis() : 0;
+    return every.is_some() ? std::max(*every, min_reminder_time).millis() : 0;
 }
 
 // Takes the place of the hook, so that the reminder stays stored and backs off.
@@ -97,6 +97,20 @@ public:
             reminders().set_after({name, time + delay, period}, time);
             state().require_write();
         }
+    }
+    // The occurrence that is firing does not count as set, because its hook consumes it.
+    void set_at(Reminder const& first)
+    {
+        bool const is_firing_time = timer_.is_firing() && timer_.firing().name == first.name &&
+                                    timer_.firing().has_time_of(first);
+        bool const recurs = first.period > 0;
+        if ((recurs || !is_firing_time) && reminders().has_series(first, start_of_schedule())) {
+            return;
+        }
+        if (is_firing_time) {
+            forget(first.name);
+        }
+        set(first);
     }
     void forget(String const& name)
     {
@@ -423,22 +437,19 @@ PartKind const& reminders_kind()
 
 namespace janus {
 
-void grain_remind(String const& name, Duration after, Duration every)
+void grain_remind(String const& name, Duration after, Option<Duration> every)
 {
     std::int64_t const delay =
         detail::millis_rounded_up(Timestamp() + std::max(after, detail::min_reminder_time));
     detail::own_reminders().set_after(name, delay, detail::period_of(every));
 }
 
-void grain_remind(String const& name, Timestamp at, Duration every)
+void grain_remind(String const& name, Timestamp at, Option<Duration> every)
 {
     Timestamp const time = std::clamp(at, detail::min_due_time, detail::max_due_time);
     detail::Reminder first{name, detail::millis_rounded_up(time), detail::period_of(every)};
     first.rounding_micros = (Timestamp::from_milliseconds(first.due) - time).micros();
-    auto& part = detail::own_reminders();
-    if (!part.reminders().has_series(first, part.start_of_schedule())) {
-        part.set(first);
-    }
+    detail::own_reminders().set_at(first);
 }
 
 void grain_remind_cron(String const& name, String const& cron, String const& zone,
