@@ -259,7 +259,7 @@ void Committer::end_message(Moment moment)
         }
     }
     if (grain_.type().persist != Persist::never || session_ != nullptr) {
-        commit(moment, take_due_save());
+        commit(moment, take_due_save(moment));
     }
     is_waiting_with_tasks_ = tasks_ && has_unstored_turns() && moment == Moment::mid_turn;
     effects_.ended_turn.reset();
@@ -358,7 +358,7 @@ bool Committer::has_unstored_turns() const noexcept
 }
 
 // Returns whether the changes so far must be stored at the end of this message.
-bool Committer::take_due_save()
+bool Committer::take_due_save(Moment moment)
 {
     Persist const persist = grain_.type().persist;
     if (persist == Persist::turn || state_.must_write()) {
@@ -373,8 +373,11 @@ bool Committer::take_due_save()
         interval_.reset();
         return true;
     }
+    // Any code of the grain may have changed the state. After a message that is likely, and the
+    // comparison is left to the end of the interval.
     if (persist == Persist::interval && !interval_ &&
-        (is_handling_message() || (tasks_ && !effects_.empty()))) {
+        (is_handling_message() || state_.unstored_values == UnstoredValues::seen ||
+         state_.has_changed(moment))) {
         interval_ = std::make_unique<PooledTimer>();
         arm(*interval_, grain_.cell(), (grain_.now() + grain_.type().persist_interval).millis());
     }

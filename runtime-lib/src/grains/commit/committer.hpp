@@ -98,7 +98,7 @@ private:
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
     bool take_task_effects_at_wait();
-    bool take_due_save();
+    bool take_due_save(Moment moment);
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;
     void complete_row_write(StoreWrite& write);
@@ -114,7 +114,7 @@ private:
     std::unique_ptr<AtomicEffects> atomic_effects_; // null until the first atomic turn
     std::unique_ptr<UndoCheck> undo_check_;
     std::shared_ptr<CommitQueue> queue_;
-    // With `@persist(.interval(…))`, this exists from the first message after a commit.
+    // With `@persist(.interval(…))`, this exists from the first message or change after a save.
     std::unique_ptr<PooledTimer> interval_;
     OpenTurn turn_;
     bool commits_every_turn_ = false;
