@@ -52,7 +52,7 @@ public:
                 auto downloading = download(source);
                 co_await downloading;
             } else {
-                auto waiting = next->ended.wait(no_deadline);
+                auto waiting = next->ended.wait(no_deadline, WaitsFor::server);
                 co_await waiting;
             }
         }

@@ -59,7 +59,7 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
         if (hash.salt.view().starts_with(simulated_salt)) {
             hash.cost = {Argon2Hash::min_memory_kib * hash.lanes, 1};
         }
-        auto working = until([] { return false; }, deadline_in(simulated_hash_ms), WaitsFor::work);
+        auto working = until([] { return false; }, deadline_in(simulated_hash_ms), WaitsFor::io);
         co_await working;
         co_return hash.tag_of(password);
     }
@@ -78,7 +78,7 @@ Task<Option<Bytes>> compute_tag(Argon2Hash hash, String password)
                               [done] { done(none); })) {
         done(none);
     }
-    auto waiting = computed.wait(no_deadline, WaitsFor::work);
+    auto waiting = computed.wait(no_deadline, WaitsFor::io);
     co_await waiting;
     end_wait_span(span, computed.result() ? "" : "Overloaded");
     if (!computed.result()) {

@@ -30,7 +30,7 @@ auto until_earlier_turns_are_stored()
         return cold_state == nullptr || cold_state->grain == nullptr ||
                !cold_state->grain->has_unstored_turns();
     };
-    return detail::until(are_stored, detail::no_deadline, detail::WaitsFor::work);
+    return detail::until(are_stored, detail::no_deadline, detail::WaitsFor::io);
 }
 
 // The store creates its views in the background, so the first queries may come too early.
@@ -253,7 +253,7 @@ SqlTask<Unit> SqlDatabase::read_rows(Task<SqlRows> running, RowSink sink,
             sink.add(sink.rows, reader, row);
             if ((row + 1) % rows_per_step == 0) {
                 auto yielding =
-                    detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::work);
+                    detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::io);
                 co_await yielding;
             }
         }

@@ -103,7 +103,7 @@ public:
         Completion<ViewResult> const reading;
         host_.store().features().views->use_view({{}, CopyColumns{tables_->views}},
                                                  reading.callback());
-        Task<bool> waiting = reading.wait(deadline_in(options.timeout.millis()), WaitsFor::work);
+        Task<bool> waiting = reading.wait(deadline_in(options.timeout.millis()), WaitsFor::io);
         bool const has_ended = co_await waiting;
         if (!has_ended || reading.result().status != StoreStatus::done) {
             throw lost_sql_reply(false, "the store is not available");

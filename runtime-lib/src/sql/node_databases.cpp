@@ -186,13 +186,13 @@ Task<> NodeDatabases::await_views(Duration timeout)
         Completion<ViewResult> const updating;
         host.store().features().views->use_view(
             {types.back()->exposed->view, UpdateSchema{.only_adds = true}}, updating.callback());
-        Task<bool> waiting = updating.wait(deadline, WaitsFor::work);
+        Task<bool> waiting = updating.wait(deadline, WaitsFor::io);
         bool const has_ended = co_await waiting;
         if (has_ended && updating.result().refusal != ViewResult::Refusal::not_ready) {
             types.pop_back();
         } else {
             auto pausing =
-                until([] { return false; }, deadline_in(retry_pause.millis()), WaitsFor::work);
+                until([] { return false; }, deadline_in(retry_pause.millis()), WaitsFor::io);
             co_await pausing;
         }
     }

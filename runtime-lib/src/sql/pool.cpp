@@ -105,7 +105,7 @@ public:
                 done(error);
             }
         });
-        Task<bool> waiting = opening.wait(reply_deadline(), WaitsFor::work);
+        Task<bool> waiting = opening.wait(reply_deadline(), WaitsFor::io);
         bool const has_ended = co_await waiting;
         if (!has_ended) {
             throw sql_error<SqlError::Unavailable>(
@@ -129,7 +129,7 @@ public:
         if (Slot* const own = slot; own->connection().start(statement, running.callback())) {
             own->post([own] { own->connection().finish(); });
         }
-        Task<bool> waiting = running.wait(reply_deadline(), WaitsFor::work);
+        Task<bool> waiting = running.wait(reply_deadline(), WaitsFor::io);
         bool const has_ended = co_await waiting;
         if (!has_ended) {
             throw lost_sql_reply(may_commit(statement, options_),
@@ -176,7 +176,7 @@ Task<std::unique_ptr<SqlSession>> SqlPool::acquire(SqlOptions options)
     request_slot(*loan);
     // This wait also keeps a cancelled task from starting a statement.
     auto waiting = until([&] { return loan->slot.load() != nullptr; },
-                         deadline_in(options.timeout.millis()), WaitsFor::work);
+                         deadline_in(options.timeout.millis()), WaitsFor::io);
     bool const has_slot = co_await waiting;
     if (!has_slot) {
         throw sql_error<SqlError::Overloaded>(

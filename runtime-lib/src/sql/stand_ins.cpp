@@ -16,7 +16,7 @@ public:
     Task<SqlRows> run(SqlStatement statement) override
     {
         // A real statement always waits, so that other actors run and a grain may commit.
-        auto travelling = until([] { return false; }, deadline_in(1), WaitsFor::work);
+        auto travelling = until([] { return false; }, deadline_in(1), WaitsFor::io);
         co_await travelling;
         Deadline const deadline = deadline_in(options_.timeout.millis());
         auto running = stand_in_(statement);

@@ -36,6 +36,7 @@ public:
     enum class Wait : std::uint8_t {
         message,     // the grain waits for its next message
         interleaved, // an interleaved message is done, and the interrupted one resumes
+        independent, // nothing that the grain has sent can end the wait; see WaitsFor
         other
     };
 

@@ -79,7 +79,8 @@ bool poll_stop_grace(Cell& cell, ColdState& cold_state) noexcept
     Waiter const& waiter = *cell.waiter;
     bool const is_stopping = cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
     bool const cleans_up = cold_state.shields > 0 || (is_stopping && cold_state.grain == nullptr);
-    if (waiter.waits_for == WaitsFor::work || cleans_up || waiter.ready(waiter)) {
+    bool const is_working = waiter.waits_for == WaitsFor::work || waiter.waits_for == WaitsFor::io;
+    if (is_working || cleans_up || waiter.ready(waiter)) {
         stop_grace.since = StopGrace::none;
         return false;
     }

@@ -148,6 +148,16 @@ Turn begin_turn_of_grain(Cell& cell, Activation& grain)
     return resume(cell);
 }
 
+Activation::Wait kind_of_wait(Waiter const& waiter) noexcept
+{
+    if (waiter.receives) {
+        return Activation::Wait::message;
+    }
+    return waiter.waits_for == WaitsFor::work || waiter.waits_for == WaitsFor::others
+               ? Activation::Wait::other
+               : Activation::Wait::independent;
+}
+
 // Consults a grain's activation before each wait. Returns false if the step ends with `outcome`.
 bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
 {
@@ -156,9 +166,7 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
     if (interleaved && !cold_state.interrupted.back().begun) {
         return true;
     }
-    Wait const wait = interleaved             ? Wait::interleaved
-                      : cell.waiter->receives ? Wait::message
-                                              : Wait::other;
+    Wait const wait = interleaved ? Wait::interleaved : kind_of_wait(*cell.waiter);
     switch (cold_state.grain->before_wait(wait)) {
     case Activation::Step::proceed:
         return true;

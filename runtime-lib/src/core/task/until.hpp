@@ -95,7 +95,8 @@ private:
 
 /// Suspends the calling actor until `holds()` returns true or the deadline has passed, and yields
 /// whether the condition holds. Throws Cancelled if the caller is cancelled, or if it is stopped
-/// while it waits for anything but `WaitsFor::work`. Keep the result in a variable and await that.
+/// during a wait that a stop cuts short; see WaitsFor. Keep the result in a variable and await
+/// that.
 template <class F> ActorUntil<F> until(F holds, Deadline deadline, WaitsFor what = WaitsFor::others)
 {
     return ActorUntil<F>(std::move(holds), deadline, what);

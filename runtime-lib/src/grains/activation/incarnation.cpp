@@ -267,6 +267,7 @@ try {
         committer_.end_message(Moment::mid_turn);
         committer_.collect();
         return committer_.queue() ? Step::wait : Step::proceed;
+    case Activation::Wait::independent:
     case Activation::Wait::other:
         break;
     }
@@ -279,7 +280,7 @@ try {
             return Step::proceed;
         }
     }
-    committer_.settle_wait();
+    committer_.settle_wait(wait == Activation::Wait::independent);
     if (grain_.phase() == Phase::starting && !committer_.queue() && grain_.route() != nullptr &&
         grain_.route()->try_abandon_activation()) {
         throw PropagatedExit{ExitReason{ExitReason::error{"ActivationTimeout"}}};

@@ -25,9 +25,9 @@ namespace {
 
 [[noreturn]] void panic_at_partial_turn()
 {
-    panic("P004", "the handler of a post or of a call with a key cannot `ask`, `receive`, "
-                  "`save()` or wait after a `send` once it has changed the state or posted, "
-                  "because a retry would repeat that change; do the waiting first");
+    panic("P004", "the handler of a post or of a call with a key cannot `ask`, `save()`, or "
+                  "wait for an actor or a task after a `send`, once it has changed the state or "
+                  "posted, because a retry would repeat that change; do the waiting first");
 }
 
 // A state that cannot be encoded differs from every write.
@@ -274,7 +274,17 @@ void Committer::end_message(Moment moment)
     }
 }
 
-void Committer::settle_wait()
+// Returns whether a commit for the held messages would also store a part of the turn.
+bool Committer::has_uncommitted_changes()
+{
+    return differs_from_last_write([this] {
+        return (grain_.type().persist == Persist::turn &&
+                (state_.is_erased() || state_.has_changed(Moment::mid_turn))) ||
+               (session_ != nullptr && session_->has_unwritten_changes());
+    });
+}
+
+void Committer::settle_wait(bool is_independent)
 {
     if (is_atomic()) {
         atomic_effects_->at_wait.release();
@@ -290,6 +300,10 @@ void Committer::settle_wait()
             (persist == Persist::turn && (has_task_effects || effects_.holds_message()));
         if (persist == Persist::turn && !must_save) {
             return; // replies stay held until the message ends
+        }
+        if (is_independent && !is_save_requested_ && !has_task_effects && !effects_.empty() &&
+            has_uncommitted_changes()) {
+            return;
         }
         // The last wait of an incarnation must at least write an `erase`.
         bool const is_due = must_save || grain_.phase() == Phase::stopping;

@@ -69,7 +69,8 @@ public:
     void end_message(Moment moment);
     /// Handles a wait in the middle of a message. The state is stored only if a save was requested,
     /// or if a held message must leave before the handler can continue, or for a task's effects.
-    void settle_wait();
+    /// No message must leave for a wait that `is_independent`, so one that follows a change stays.
+    void settle_wait(bool is_independent);
 
     /// Ends the hooks of an activation. Their effects leave at once if there is nothing to commit,
     /// and otherwise wait for the commit that precedes the first message.
@@ -97,6 +98,7 @@ private:
 
     void note_values_seen();
     bool is_commit_forbidden(Moment moment);
+    bool has_uncommitted_changes();
     bool take_task_effects_at_wait();
     bool take_due_save(Moment moment);
     bool commit(Moment moment, bool includes_changes);

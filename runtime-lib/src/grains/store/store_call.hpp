@@ -18,12 +18,12 @@ template <class T> Task<T> call_store(std::function<void(std::function<void(T)>)
     ColdState const* const cold_state = current_cell().cold_state;
     if (cold_state != nullptr && cold_state->grain != nullptr) {
         auto storing = until([cold_state] { return !cold_state->grain->has_unstored_turns(); },
-                             no_deadline, WaitsFor::work);
+                             no_deadline, WaitsFor::io);
         co_await storing;
     }
     Completion<T> const completion;
     call(completion.callback());
-    auto waiting = completion.wait(no_deadline, WaitsFor::work);
+    auto waiting = completion.wait(no_deadline, WaitsFor::io);
     co_await waiting;
     co_return std::move(completion.result());
 }

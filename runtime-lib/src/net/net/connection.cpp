@@ -115,7 +115,7 @@ void Connection::consume(std::size_t bytes)
 Task<bool> Connection::receive(Deadline deadline)
 {
     set_reader(&current_cell());
-    auto coming = until([this] { return has_input(); }, deadline);
+    auto coming = until([this] { return has_input(); }, deadline, WaitsFor::server);
     bool const has_come = co_await coming;
     if (!has_come || current_cell().runtime->coarse_milliseconds() > deadline) {
         fail_with(NetError::Timeout{});
@@ -131,8 +131,8 @@ Task<> Connection::sent(std::int64_t timeout_ms)
     auto const has_failed = [this] { return !stream_->failure().empty(); };
     for (bool is_sent = false; !is_sent;) {
         std::size_t const before = stream_->unsent() == 0 ? 0 : backlog();
-        auto leaving =
-            until([&] { return stream_->unsent() == 0 || has_failed(); }, deadline_in(timeout_ms));
+        auto leaving = until([&] { return stream_->unsent() == 0 || has_failed(); },
+                             deadline_in(timeout_ms), WaitsFor::server);
         is_sent = co_await leaving;
         if (!is_sent && backlog() + chunk_size > before) {
             stream_->abort();

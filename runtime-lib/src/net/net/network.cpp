@@ -104,7 +104,7 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
                  [done = dialled.callback()](std::unique_ptr<Stream> stream, bool) {
                      done(std::move(stream));
                  });
-    auto dialling = dialled.wait(deadline);
+    auto dialling = dialled.wait(deadline, WaitsFor::server);
     if (bool const is_over = co_await dialling; !is_over || dialled.result() == nullptr) {
         is_over ? fail_with(NetError::Unreachable{}) : fail_with(NetError::Timeout{});
     }
@@ -120,8 +120,8 @@ Task<std::shared_ptr<Connection>> Network::dial(Destination to, Deadline deadlin
         Connection::open(net, secure(std::move(dialled.result()), session, certificates), runtime,
                          Connection::Side::client);
     made->set_reader(&current_cell());
-    auto handshake =
-        until([&] { return made->stream().unsent() == 0 || made->has_ended(); }, deadline);
+    auto handshake = until([&] { return made->stream().unsent() == 0 || made->has_ended(); },
+                           deadline, WaitsFor::server);
     if (bool const is_over = co_await handshake; !is_over) {
         fail_with(NetError::Timeout{});
     }
@@ -234,8 +234,8 @@ Task<> wait_for_earlier_commits()
 {
     ColdState const* const cold_state = current_cell().cold_state;
     if (cold_state != nullptr && cold_state->grain != nullptr) {
-        auto storing =
-            until([cold_state] { return !cold_state->grain->has_unstored_turns(); }, no_deadline);
+        auto storing = until([cold_state] { return !cold_state->grain->has_unstored_turns(); },
+                             no_deadline, WaitsFor::server);
         co_await storing;
     }
 }

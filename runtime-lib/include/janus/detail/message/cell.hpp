@@ -37,9 +37,15 @@ enum InboxTag : std::uintptr_t {
     inbox_tags = 15
 };
 
-// An actor that was told to stop cuts short its waits for other actors and for time; see
-// `StopGrace`.
-enum class WaitsFor : std::uint8_t { work, others, time };
+// An actor that was told to stop cuts short all waits but those for `work` and `io`; see
+// `StopGrace`. Only the waits for `work` and `others` can depend on a message of the waiting actor.
+enum class WaitsFor : std::uint8_t {
+    work,   // its tasks, its commit, or anything that is not listed here
+    others, // other actors
+    time,
+    io,    // a file, a database or a blocking call
+    server // the other end of a connection that the actor itself reads and writes
+};
 
 // The condition that a suspended coroutine waits for. It lives in the coroutine's frame. Only the
 // actor's turn evaluates it, so a spurious wake-up is harmless.

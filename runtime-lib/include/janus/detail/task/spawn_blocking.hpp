@@ -113,7 +113,7 @@ private:
 template <class F> Task<std::invoke_result_t<F&>> spawn_blocking(F function)
 {
     auto job = std::make_shared<detail::BlockingCall<F>>(std::move(function));
-    detail::BlockingWait waiting(job);
+    detail::BlockingWait waiting(job, detail::WaitsFor::io);
     co_await waiting;
     if constexpr (std::is_void_v<std::invoke_result_t<F&>>) {
         job->take();

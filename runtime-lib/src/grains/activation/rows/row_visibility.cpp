@@ -40,7 +40,7 @@ Task<RowVisibility> check_visibility(Store& store, GrainType const& type,
         }
     }
     for (auto const& read : reads) {
-        auto waiting = read.second.wait(no_deadline, WaitsFor::work);
+        auto waiting = read.second.wait(no_deadline, WaitsFor::io);
         co_await waiting;
         LoadResult found = std::move(read.second.result());
         if (found.status != StoreStatus::done) {
