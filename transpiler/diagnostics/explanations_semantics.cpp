@@ -136,8 +136,9 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "message Msg { Look { at: []i64 } }\n"},
     {Code::S3003,
      "The handler of a post or of a call with a key, and the hook `on_returned`, are repeated\n"
-     "after a crash, so their changes must be committed all at once. An `ask`, a `receive` or\n"
-     "a `save()` would commit the changes before it. Wait first, and then make the changes.",
+     "after a crash, so their changes must be committed all at once. An `ask` or a `save()`\n"
+     "would commit the changes before it. Wait first, and then make the changes. Such a turn\n"
+     "cannot `receive` at all, because undoing it would lose the other message.",
      "message Msg { Add, Get(Reply[i64]) }\n"
      "grain Counter(id: i64) implements Msg do\n"
      "    var count := 0\n"

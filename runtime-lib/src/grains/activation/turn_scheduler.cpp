@@ -1,5 +1,7 @@
 #include "activation/turn_scheduler.hpp"
 
+#include <janus/values/panic.hpp>
+
 #include "activation/admission.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/hibernation.hpp"
@@ -64,7 +66,9 @@ void TurnScheduler::poll_parts(Moment moment)
     if (unfinished_turn_ && is_between_handlers()) {
         run_to_end(std::move(unfinished_turn_));
     } else if (committer_.is_atomic()) {
-        return; // no part acts during the atomic turn of another
+        panic("P004", "the handler of a post or of a call with a key cannot `receive`, because "
+                      "undoing its turn would also undo the other message; handle that message in "
+                      "an arm of its own");
     } else if (!committer_.is_handling_message() && may_leave() && committer_.expiry().is_due()) {
         return; // the waiting requests belong to the next incarnation
     }
@@ -97,18 +101,16 @@ TurnScheduler::Step TurnScheduler::commit_and_consult(Moment moment)
             route->receivers().note_released();
         }
     }
-    if (!committer_.is_atomic()) {
-        if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
-            return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
-        }
-        if (idle_.is_interrupted() && may_leave() && !grain_.parts.need(PartNeed::to_finish)) {
-            return is_committing ? Step::wait : Step::sleep;
-        }
-        for (auto const& part : grain_.parts) {
-            if (Step const step = part->next_step(is_committing); step != Step::proceed) {
-                turn_owner_ = part.object.get();
-                return step;
-            }
+    if (committer_.expiry().is_due() && grain_.is_in_use() && may_leave()) {
+        return is_committing ? Step::wait : grain_.incarnation().begin_expiry();
+    }
+    if (idle_.is_interrupted() && may_leave() && !grain_.parts.need(PartNeed::to_finish)) {
+        return is_committing ? Step::wait : Step::sleep;
+    }
+    for (auto const& part : grain_.parts) {
+        if (Step const step = part->next_step(is_committing); step != Step::proceed) {
+            turn_owner_ = part.object.get();
+            return step;
         }
     }
     return Step::proceed;

@@ -44,6 +44,7 @@ struct TurnEffects {
     bool waits = false;                   // the code may commit the changes of its caller
     std::optional<Span> late_wait;        // the first wait that certainly follows a change
     std::optional<Span> change_before_it; // that change
+    std::optional<Span> receive;          // the first `receive`
 };
 using FunctionEffects = std::map<Function const*, TurnEffects>;
 
@@ -182,8 +183,10 @@ private:
     {
         using enum Intrinsic;
         Intrinsic const which = call.intrinsic;
-        if (which == ask || which == receive_message) {
+        if (which == ask) {
             note_wait(call.span);
+        } else if (which == receive_message) {
+            found_.receive = found_.receive.value_or(call.span);
         } else if (which == post || which == remind) {
             note_change(call.span);
         }
@@ -221,6 +224,9 @@ private:
         if (!found_.late_wait && state_.is_reachable) {
             found_.late_wait = callee.late_wait;
             found_.change_before_it = callee.change_before_it;
+        }
+        if (!found_.receive) {
+            found_.receive = callee.receive;
         }
         if (callee.at_end.change) {
             note_change(*callee.at_end.change);
@@ -345,7 +351,14 @@ private:
 
     void report(TurnEffects const& effects, Span cause, std::string explanation)
     {
-        if (effects.late_wait) {
+        if (effects.receive) {
+            diagnostics_.add(
+                Diagnostic{Code::S3003, *effects.receive,
+                           "this would take another message in the middle of an atomic turn"}
+                    .at(cause, std::move(explanation))
+                    .suggest("keep the progress in a field, and handle that message in an arm of "
+                             "its own"));
+        } else if (effects.late_wait) {
             diagnostics_.add(
                 Diagnostic{Code::S3003, *effects.late_wait,
                            "this would commit a change in the middle of an atomic turn"}

@@ -1,9 +1,10 @@
-//! Rejects an `ask`, a `receive` or a `save()` that follows a change in an atomic turn. Such a turn
-//! handles a post, an exposed call or a call with a key, or runs `on_returned`. The wait would
-//! commit the change, and a retry of the turn would then repeat it.
+//! Rejects an `ask` or a `save()` that follows a change in an atomic turn. Such a turn handles a
+//! post, an exposed call or a call with a key, or runs `on_returned`. The wait would commit the
+//! change, and a retry of the turn would then repeat it. The pass also rejects any `receive` in
+//! such a turn, because undoing the turn would lose the message that it has taken.
 //!
 //! The pass sees the messages whose case is written in the call, and follows calls of named
-//! functions. It reports a wait only if every path to it makes a change. The runtime checks the
+//! functions. It reports a commit only if every path to it makes a change. The runtime checks the
 //! rest.
 #pragma once
 
