@@ -50,6 +50,7 @@ void IdleTracker::end_message()
 void IdleTracker::request_deactivation(DeactivationReason reason)
 {
     is_deactivation_requested_ = true;
+    is_shutting_down_ |= reason == DeactivationReason::shutdown;
     // `on_deactivate` may already have acted on the expiry, so the erasure must follow.
     if (reason_ != DeactivationReason::expired) {
         reason_ = reason;

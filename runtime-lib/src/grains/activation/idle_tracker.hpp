@@ -32,6 +32,9 @@ public:
     /// Makes the grain deactivate once its mailbox is empty.
     void request_deactivation(DeactivationReason reason);
     bool is_deactivation_requested() const { return is_deactivation_requested_; }
+    /// Returns true if the program or a supervisor is ending the grain, and cannot wait for a
+    /// message.
+    bool is_shutting_down() const { return is_shutting_down_; }
     /// Makes the grain deactivate before its next message, which then waits in the mailbox.
     void interrupt() { is_interrupted_ = true; }
     bool is_interrupted() const { return is_interrupted_; }
@@ -56,6 +59,7 @@ private:
     Duration hibernates_at_; // applies only under memory pressure
     bool has_taken_message_ = false;
     bool is_deactivation_requested_ = false;
+    bool is_shutting_down_ = false;
     bool is_interrupted_ = false;
     DeactivationReason reason_ = DeactivationReason::requested;
 };

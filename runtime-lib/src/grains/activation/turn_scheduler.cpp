@@ -295,6 +295,9 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (grain_.parts.need(PartNeed::to_reply) && is_between_handlers()) {
         return Step::proceed; // `has_message` has just accepted a request, and has woken the cell
     }
+    if (!is_between_handlers() && !idle_.is_shutting_down()) {
+        return Step::proceed; // a handler that waits in a `receive` of its own is not idle
+    }
     if (Step const step = step_for_deactivation(); step != Step::proceed) {
         return step;
     }
