@@ -437,7 +437,6 @@ Turn end_incarnation(Cell& cell, ExitReason const& reason)
         notify_watchers(cell, reason);
     }
     if (cold_state->grain != nullptr) {
-        cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
         cold_state->grain->ended(phase, reason);
         return Turn::continues;
     }

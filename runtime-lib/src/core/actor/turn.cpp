@@ -190,7 +190,9 @@ bool settle_grain(Cell& cell, ColdState& cold_state, Turn& outcome)
         outcome = cold_state.grain->hibernate() ? Turn::over : Turn::continues;
         return false;
     case Activation::Step::sleep:
-        cold_state.exit_reason = cold_state.grain->exit_reason();
+        if (!cold_state.stop_requested) { // a stop has a reason of its own
+            cold_state.exit_reason = cold_state.grain->exit_reason();
+        }
         outcome = begin_stop(cell);
         return false;
     }

@@ -17,7 +17,7 @@ bool is_alive(Address address) noexcept
                                       address.cell->runtime->remote_actors->check_alive(address));
     }
     // A grain also closes its inbox when it releases the cell, and only the directory can tell that
-    // from a stop.
+    // from the end of the node.
     return (address.cell->inbox.load(std::memory_order_acquire) & closed) == 0 ||
            (address.is_grain() && present_address(address, true).cell != nullptr);
 }

@@ -80,7 +80,7 @@ struct GrainName {
 class GrainDirectory {
 public:
     // Returns the address of the grain with this generation, and allocates a cell if it has none.
-    // With `for_message`, the result is empty while the grain is being stopped.
+    // With `for_message`, the result is empty once the node has closed the grain's mailbox.
     virtual Address find(std::uint32_t generation, bool for_message) = 0;
     // Returns an empty address if the program has no such type or key, or if the type does not
     // accept all of `protocols`.

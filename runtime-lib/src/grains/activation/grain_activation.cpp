@@ -128,8 +128,6 @@ GrainActivation::Step GrainActivation::try_activate()
     } else {
         refuse_new_writes(*this);
     }
-    // A stop request that arrived while the grain was inactive has no effect.
-    cell().inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
     if (place == GrainRoute::Place::here) {
         return begin_incarnation();
     }

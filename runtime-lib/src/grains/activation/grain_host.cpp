@@ -211,7 +211,7 @@ Address GrainHost::find(std::uint32_t generation, bool for_message)
     NameTable& shard = shards_[NameTable::shard_of(generation)];
     LockGuard const guard(shard.lock);
     Address const found = address_of_name(shard, shard.find(generation));
-    // Releasing a cell needs this lock, so a closed inbox here means that the grain was stopped.
+    // Releasing a cell needs this lock, so a closed inbox here means that the node is ending.
     bool const stops = (found.cell->inbox.load(std::memory_order_acquire) & closed) != 0;
     return for_message && stops ? Address{} : found;
 }

@@ -254,6 +254,19 @@ TurnScheduler::Step TurnScheduler::step_to_request()
     return Step::yield;
 }
 
+// A stopped grain handles the messages that were waiting when it noticed the stop. Later messages
+// wait for the next incarnation, so that they cannot delay the stop.
+bool TurnScheduler::has_drained()
+{
+    if (!taken_at_stop_) {
+        taken_at_stop_ = taken_messages_;
+        for (Envelope const* next = grain_.cell().queue; next != nullptr; next = next->next) {
+            ++*taken_at_stop_;
+        }
+    }
+    return static_cast<std::int32_t>(taken_messages_ - *taken_at_stop_) >= 0;
+}
+
 TurnScheduler::Step TurnScheduler::step_for_deactivation()
 {
     if (grain_.parts.need(PartNeed::to_finish)) {
@@ -278,6 +291,9 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     cell.messages_left.store(must_yield ? 0 : 1, std::memory_order_relaxed);
     idle_.end_message();
     if (has_message(cell)) {
+        if (grain_.phase() == Phase::draining && has_drained()) [[unlikely]] {
+            return Step::sleep;
+        }
         if (cell.queue->operations->is_for_runtime) [[unlikely]] {
             return step_to_request(); // it may be denied, so only its turn ends the idle time
         }

@@ -3,6 +3,8 @@
 // commits, the route, the parts, the mailbox and the idle timeout, in that order. Only the grain's
 // turns use it.
 
+#include <optional>
+
 #include "activation/grain_activation.hpp"
 #include "activation/idle_tracker.hpp"
 #include "commit/committer.hpp"
@@ -53,6 +55,7 @@ private:
     Step step_for_parts(Moment moment, bool is_committing);
     Step step_during_commit(Moment moment);
     Step step_to_request();
+    bool has_drained();
     Step step_for_deactivation();
     Step step_to_next_message(bool may_hibernate);
     bool awaits_only_messages() const;
@@ -65,6 +68,7 @@ private:
     Behaviour unfinished_turn_;
     std::uint32_t messages_ = 0;
     std::uint32_t taken_messages_ = 0;
+    std::optional<std::uint32_t> taken_at_stop_; // `taken_messages_` at which a stopped grain ends
     bool has_had_turn_ = false;
 };
 

@@ -51,7 +51,7 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept;
 
 bool is_alive(Address address) noexcept;
 // Returns the grain's current address, and allocates a cell if the grain has none. The result is
-// empty for other actors and, with `for_message`, while the grain is being stopped.
+// empty for other actors and, with `for_message`, once the node has closed the grain's mailbox.
 Address present_address(Address grain, bool for_message = false) noexcept;
 Pid pid_of(Address address) noexcept;
 void request_stop(Address address, ExitReason reason) noexcept;

@@ -110,9 +110,12 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
         if (envelope->operations == &stop_marker) [[unlikely]] {
             free_envelope(envelope);
             cell.runtime->life().stop_was_requested(cell);
-            close_after(cell, std::exchange(first, nullptr));
-            taken = 0;
-            near_its_end = nullptr;
+            // A grain outlives its activation, so its mailbox stays open.
+            if (cell.owner.load(std::memory_order_relaxed) != Owner::grain) {
+                close_after(cell, std::exchange(first, nullptr));
+                taken = 0;
+                near_its_end = nullptr;
+            }
         } else {
             envelope->next = first;
             envelope->ahead =
