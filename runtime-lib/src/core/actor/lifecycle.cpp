@@ -389,6 +389,10 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     FailureText const described = describe_failure(failure);
     report_crash(cell, described);
     abort_turn_span(cell.request, described.error.name());
+    Activation* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
+    if (grain != nullptr) {
+        grain->begin_crash();
+    }
     if (cell.body != nullptr && !described.refused) {
         try {
             MemoryScope const memory(MemoryUser::Role::handler);
@@ -397,7 +401,6 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
             report_failed_hook(cell, "on_crash", std::current_exception());
         }
     }
-    Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
     bool const is_repeated = grain != nullptr && grain->repeats_turn();
     return end_incarnation(cell, is_repeated
                                      ? ExitReason{ExitReason::error{String(repeated_turn_failed)}}

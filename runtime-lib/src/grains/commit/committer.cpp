@@ -172,6 +172,10 @@ void Committer::request_save()
 
 void Committer::save_now()
 {
+    if (has_crashed_) {
+        panic("P004", "`on_crash` cannot `save()`, because that would store half of the turn that "
+                      "has crashed");
+    }
     note_values_seen();
     request_save();
     if (is_save_requested_ && !is_atomic()) { // an undo must not drop what older tasks have sent
