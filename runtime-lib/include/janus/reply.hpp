@@ -30,6 +30,11 @@ template <class E>
     requires(!std::is_same_v<std::remove_cvref_t<E>, AskError>)
 AskError to_ask_error(E const& error)
 {
+    if constexpr (std::is_same_v<E, Error>) {
+        if (AskError const* const passed_on = error.template as<AskError>()) {
+            return *passed_on;
+        }
+    }
     ErrorValue const value = Error(error).declared_value();
     return AskError{AskError::Failed{error_name(error), value.can_travel() ? value : ErrorValue()}};
 }
@@ -113,8 +118,8 @@ public:
     {
         complete(static_cast<Value>(std::forward<U>(value)));
     }
-    /// Fails the request. The caller gets an `AskError` as the same case, and any other error as
-    /// `AskError::Failed` that holds the error. Either way, `maybe_executed()` is true.
+    /// Fails the request. The caller gets an `AskError` as the same case, even if an `Error` holds
+    /// it, and any other error in an `AskError::Failed`. Either way, `maybe_executed()` is true.
     template <class E> void fail(E&& error)
     {
         complete(detail::to_ask_error(std::forward<E>(error)));
