@@ -37,6 +37,10 @@ public:
     /// Creates an error that has no declared type.
     explicit Error(String name, String text = {}) : name_(std::move(name)), text_(std::move(text))
     {}
+    /// Creates an error whose name is not that of its case. Used by the runtime.
+    Error(String name, String text, detail::ErrorValue value)
+        : name_(std::move(name)), text_(std::move(text)), value_(std::move(value))
+    {}
     /// Converts an error of a declared type.
     Error(AskError const& error) : name_(error.name()), value_(error, {}, false) {}
     template <ErrorType E>

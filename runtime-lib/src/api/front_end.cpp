@@ -24,18 +24,12 @@ bool refuses_credentials(Error const& error)
         return holds<AskError::Unhandled>(*ask_error);
     }
     std::string_view const name = error.name().view();
-    // The last three are errors of a query, which have no type.
-    if (name == "Unavailable" || name == "unavailable" || name == "NotReady" ||
-        name == "InvalidQuery" || name == "NotOnClient") {
-        return false;
-    }
     ErrorValue const& value = error.declared_value();
-    if (!value.can_travel()) {
-        return true;
+    if (!value.is_of_library()) {
+        return name != "unavailable"; // with which the program reports an outage of its own
     }
     std::string const type = value.type_name();
-    bool const is_own = type.find('.') != type.npos; // only the program's types name a module
-    return is_own || type == "ParseError" || type == "ConvertError" || type == "DecodeError" ||
+    return type == "ParseError" || type == "ConvertError" || type == "DecodeError" ||
            type == "JsonError" || (type == "JwtError" && name != "BadSetup") ||
            (type == "PasswordError" && name == "TooLong");
 }

@@ -4,6 +4,7 @@
 #include <janus/sql.hpp>
 
 #include "site.hpp"
+#include "store/query_error.hpp"
 
 namespace api_test {
 
@@ -134,7 +135,11 @@ TEST_CASE("only a verdict of identify becomes status 401", "[api]")
     CHECK(status_for(AskError{AskError::ActorCrashed{}}) == 503);
     CHECK(status_for(JwtError{JwtError::BadSetup{}}) == 503);
     CHECK(status_for(Error("unavailable")) == 503);
-    CHECK(status_for(Error("NotReady")) == 503);
+    Error const not_ready = janus::detail::query_error("NotReady");
+    CHECK(status_for(not_ready) == 503);
+    CHECK(status_for(janus::detail::to_ask_error(not_ready)) == 503);
+    CHECK(status_for(Error("NotReady")) == 401);
+    CHECK(status_for(Error("Unavailable")) == 401);
     CHECK(status_for(JwtError{JwtError::Expired{}}) == 401);
     CHECK(status_for(AskError{AskError::Failed{"no_session"}}) == 401);
     CHECK(status_for(Error("Timeout")) == 401);

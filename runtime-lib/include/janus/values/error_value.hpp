@@ -96,6 +96,8 @@ public:
     bool shows_text() const { return !is_empty() && held_->shows_text; }
     // Returns the name under which the type is encoded. `can_travel()` must be true.
     std::string type_name() const;
+    // Returns whether the value has one of the library's types, and not one of the program's.
+    bool is_of_library() const;
 
     // Returns null if the value is not an `E`. The result lives as long as any copy of this object.
     template <class E> E const* as() const

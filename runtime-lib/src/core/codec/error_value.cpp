@@ -62,6 +62,12 @@ std::string ErrorValue::type_name() const
     return std::string(held_->type->codec->name).append(held_->type->codec->arguments);
 }
 
+// Only the program's types name a module.
+bool ErrorValue::is_of_library() const
+{
+    return can_travel() && type_name().find('.') == std::string::npos;
+}
+
 void const* ErrorValue::find(ErrorIdentity const& type) const
 {
     if (is_empty()) {

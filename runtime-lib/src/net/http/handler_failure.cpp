@@ -10,8 +10,17 @@ namespace janus::detail {
 
 namespace {
 
-// Returns whether the error means that a part of the service is away for the moment. The errors of
-// other components are known only by name.
+// The errors of other components are known only by name. Returns an empty string for an error of
+// the program, whose name says nothing about the service.
+std::string_view name_in_library(Error const& error)
+{
+    auto const* const ask_error = error.as<AskError>();
+    bool const is_of_library = (ask_error != nullptr && !holds<AskError::Failed>(*ask_error)) ||
+                               error.declared_value().is_of_library();
+    return is_of_library ? error.name().view() : std::string_view();
+}
+
+// Returns whether the error means that a part of the service is away for the moment.
 bool is_outage(Error const& error)
 {
     auto const* const ask_error = error.as<AskError>();
@@ -19,7 +28,7 @@ bool is_outage(Error const& error)
             ask_error != nullptr ? get_if<AskError::StorageFailed>(&ask_error->value) : nullptr) {
         return !storage->is_permanent.value;
     }
-    std::string_view const name = error.name().view();
+    std::string_view const name = name_in_library(error);
     return name == "NodeLost" || name == "Restarting" || name == "Unavailable" ||
            name == "NotReady";
 }
@@ -34,7 +43,7 @@ HttpResponse service_unavailable(std::string_view cause)
 
 HttpResponse respond_to_error(String const& method, String const& path, EscapedError const& failure)
 {
-    std::string_view const name = failure.error().name().view();
+    std::string_view const name = name_in_library(failure.error());
     auto const* const ask_error = failure.error().as<AskError>();
     bool const is_refusal = ask_error == nullptr || !ask_error->maybe_executed();
     // Under overload every request can fail in the same way, so these log lines are rate-limited.

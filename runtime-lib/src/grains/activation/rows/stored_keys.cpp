@@ -12,6 +12,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
+#include "store/query_error.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -121,7 +122,7 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                          fmt::format("a client cannot list the grains of the type {}, because it "
                                      "has no access to the store; ask a grain to do it",
                                      shown_name(type.view())));
-        co_return AskError{AskError::Failed{String("NotOnClient")}};
+        co_return to_ask_error(query_error("NotOnClient"));
     }
     KeyQuery query{host.store(),
                    find_grain_type(host, type.view()),

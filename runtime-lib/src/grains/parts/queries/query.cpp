@@ -15,6 +15,7 @@
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
 #include "seams/backoff.hpp"
+#include "store/query_error.hpp"
 #include "store/view/columns.hpp"
 #include "values/assertion.hpp"
 
@@ -216,8 +217,9 @@ Error error_of_query(GrainHost& host, GrainType const& type, std::size_t column,
     std::string_view const field = type.exposed->view.columns[column].name;
     switch (result.refusal) {
     case ViewResult::Refusal::not_ready:
-        return Error("NotReady", String(fmt::format("the index of {} by `{}` is still being built",
-                                                    type.name, field)));
+        return query_error(
+            "NotReady",
+            String(fmt::format("the index of {} by `{}` is still being built", type.name, field)));
     case ViewResult::Refusal::overloaded:
         return AskError{AskError::Overloaded{}};
     case ViewResult::Refusal::timed_out:
@@ -250,11 +252,12 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
     JANUS_ASSERT(type.exposed != nullptr && column < type.exposed->view.columns.size());
     JANUS_ASSERT(type.exposed->view.columns[column].role == ColumnRole::indexed);
     if (std::string const problem = problem_of(query); !problem.empty()) {
-        co_return Error("InvalidQuery", String(problem));
+        co_return query_error("InvalidQuery", String(problem));
     }
     if (is_client(current_runtime())) {
-        co_return Error("NotOnClient", "a client cannot run a query, because it has no access to "
-                                       "the store; ask a grain to run it");
+        co_return query_error("NotOnClient",
+                              "a client cannot run a query, because it has no access to "
+                              "the store; ask a grain to run it");
     }
     if (query.limit == 0) {
         co_return std::vector<ViewRow>();
