@@ -9,7 +9,7 @@ namespace janus::semantics {
 std::string unwrap_help(TypeRef type)
 {
     if (type->kind == TypeKind::option) {
-        return "it may be null: unwrap it with `?? default`, `match` or `if let`";
+        return "it may be null: unwrap it with `?? default` or `if let Some(x) = …`";
     }
     if (type->kind == TypeKind::result) {
         return "it may be an error: handle it with `catch`, or pass it on with `?`";
@@ -21,7 +21,7 @@ std::string operand_help(Environment const& environment, BinaryOp op, TypeRef le
 {
     for (TypeRef type : {left, right}) {
         if (type->kind == TypeKind::option) {
-            return "an operand may be null: unwrap it with `?? default`, `match` or `if let`";
+            return "an operand may be null: unwrap it with `?? default` or `if let Some(x) = …`";
         }
         if (type->kind == TypeKind::result) {
             return "an operand may be an error: handle it with `catch`, or pass it on with `?`";
