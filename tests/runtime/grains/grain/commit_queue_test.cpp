@@ -10,6 +10,49 @@
 
 namespace commit_queue_test {
 
+// The grain 0 keeps the notes that the others post to it. Each note becomes its number of bytes.
+class Notes {
+public:
+    static inline std::vector<std::int64_t> returned_to;
+
+    explicit Notes(std::int64_t key) : key_(key) {}
+    janus::Behaviour run(janus::Mailbox<std::int64_t>& inbox);
+    void on_returned() { returned_to.push_back(key_); }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("text", text_);
+    }
+
+private:
+    std::int64_t const key_;
+    janus::String text_;
+};
+
+} // namespace commit_queue_test
+
+template <> struct janus::actor_traits<commit_queue_test::Notes> {
+    using message = std::int64_t;
+    using returned = std::int64_t;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name = "commit_queue_test.Notes";
+    static constexpr bool posts = true;
+    static constexpr std::uint32_t max_post_attempts = 1;
+};
+
+namespace commit_queue_test {
+
+janus::Behaviour Notes::run(janus::Mailbox<std::int64_t>& inbox)
+{
+    for (;;) {
+        std::int64_t const size = co_await inbox.next();
+        if (key_ == 0) {
+            text_ = text_ + janus::String("x").repeat(size);
+        } else {
+            janus::GrainRef<std::int64_t>(janus::grain<Notes>(0)).post(size);
+        }
+    }
+}
+
 using sample::AccountMsg;
 using Answers = std::vector<std::string>;
 
@@ -18,14 +61,16 @@ janus::CommitResult const permanent_failure{
 
 // A store in which each commit takes ten virtual milliseconds.
 struct SlowDisk final : janus::Stores {
+    static constexpr std::size_t max_bytes = 10'000;
+
     struct Store final : janus::detail::ForwardingStore {
         SlowDisk& disk;
         explicit Store(SlowDisk& of) : ForwardingStore(janus::open_memory_store()), disk(of) {}
         void commit(janus::StoreWrite write, Committed done) override
         {
             disk.executor.timeline().at(disk.clock.boot_nanoseconds() + 10'000'000, 0, [=, this] {
-                ++disk.commits == disk.refused ? done(permanent_failure)
-                                               : store_->commit(write, done);
+                bool const fails = ++disk.commits == disk.refused || write.bytes.size() > max_bytes;
+                fails ? done(permanent_failure) : store_->commit(write, done);
             });
         }
     };
@@ -101,6 +146,21 @@ TEST_CASE("a crash rolls back its own turn, but not turns that are being committ
 {
     SlowDisk disk;
     CHECK(disk.ask({1, 1, -1, 1}) == Answers{"1", "2", "3"});
+}
+
+TEST_CASE("a write that the store rejects returns the post that caused it, and no other", "[grain]")
+{
+    SlowDisk disk;
+    Notes::returned_to.clear();
+    std::int64_t const culprit = GENERATE(1, 3, 5);
+    disk.system.run([culprit]() -> janus::Task<> {
+        for (std::int64_t sender = 1; sender <= 5; ++sender) {
+            janus::grain<Notes>(sender).tell(std::int64_t{sender == culprit ? 20'000 : 1});
+        }
+        auto pause = janus::sleep(janus::seconds(30));
+        co_await pause;
+    });
+    CHECK(Notes::returned_to == std::vector{culprit});
 }
 
 // A store that holds all commits back until the test releases them.
