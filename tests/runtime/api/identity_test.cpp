@@ -3,8 +3,8 @@
 #include <janus/jwt.hpp>
 #include <janus/sql.hpp>
 
+#include "activation/rows/query_error.hpp"
 #include "site.hpp"
-#include "store/query_error.hpp"
 
 namespace api_test {
 

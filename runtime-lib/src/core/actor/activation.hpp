@@ -65,8 +65,6 @@ public:
     virtual Behaviour begin_turn() = 0;
     /// Called just before the grain resumes from a wait for a message.
     virtual void begin_message() noexcept = 0;
-    /// Called before `on_crash`. The changes since the last commit must not be stored any more.
-    virtual void begin_crash() noexcept = 0;
     /// Returns true if the runtime would repeat the present turn after a crash.
     virtual bool repeats_turn() const = 0;
     // These bracket a message that is handled in the middle of another message. In between, change

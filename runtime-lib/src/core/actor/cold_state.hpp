@@ -76,6 +76,7 @@ struct ColdState : Pooled {
 
     ExitReason exit_reason; // the reason of the stop in progress
     bool stop_requested = false;
+    bool has_crashed = false; // from before `on_crash` until the incarnation has ended
 
     // The maps below are keyed by monitor number, so they iterate in order of creation.
     struct Watched {

@@ -159,6 +159,7 @@ void reset_incarnation_state(Cell& cell, ExitReason const& reason)
     }
     ++cold_state.incarnation;
     cold_state.traps_exits = false;
+    cold_state.has_crashed = false;
 }
 
 // Lets `is_alive` on other nodes know that the actor has closed its mailbox for good.
@@ -389,9 +390,8 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     FailureText const described = describe_failure(failure);
     report_crash(cell, described);
     abort_turn_span(cell.request, described.error.name());
-    Activation* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
-    if (grain != nullptr) {
-        grain->begin_crash();
+    if (cell.cold_state != nullptr) {
+        cell.cold_state->has_crashed = true;
     }
     if (cell.body != nullptr && !described.refused) {
         try {
@@ -401,6 +401,7 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
             report_failed_hook(cell, "on_crash", std::current_exception());
         }
     }
+    Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
     bool const is_repeated = grain != nullptr && grain->repeats_turn();
     return end_incarnation(cell, is_repeated
                                      ? ExitReason{ExitReason::error{String(repeated_turn_failed)}}

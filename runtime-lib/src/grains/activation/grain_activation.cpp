@@ -318,13 +318,6 @@ Behaviour GrainActivation::begin_turn()
     return incarnation_->scheduler().begin_turn();
 }
 
-void GrainActivation::begin_crash() noexcept
-{
-    if (incarnation_) {
-        incarnation_->committer().begin_crash();
-    }
-}
-
 bool GrainActivation::repeats_turn() const
 {
     if (!incarnation_) {

@@ -49,7 +49,6 @@ public:
     AskError error_for_callers() const override;
     ExitReason exit_reason() const override;
     Behaviour begin_turn() override;
-    void begin_crash() noexcept override;
     bool repeats_turn() const override;
     void ended(Phase phase, ExitReason const& reason) override;
     EffectBuffer* effects() override;

@@ -172,7 +172,7 @@ void Committer::request_save()
 
 void Committer::save_now()
 {
-    if (has_crashed_) {
+    if (grain_.cell().cold_state->has_crashed) {
         panic("P004", "`on_crash` cannot `save()`, because that would store half of the turn that "
                       "has crashed");
     }

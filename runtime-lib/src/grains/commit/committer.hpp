@@ -43,9 +43,8 @@ public:
 
     /// Makes the next wait store the state, whatever `@persist` says.
     void request_save();
-    /// Starts to store the state in the middle of a turn. Panics after `begin_crash`.
+    /// Starts to store the state in the middle of a turn. Panics in `on_crash`.
     void save_now();
-    void begin_crash() { has_crashed_ = true; }
     /// Stores `folded`, which is the grain's row as it was read, but without its change log. If the
     /// grain has written since, its next write is a snapshot instead. A recent log is left alone.
     /// The state in memory is not stored, so this may be called at any wait of a running grain.
@@ -124,7 +123,6 @@ private:
     bool is_save_requested_ = false;
     bool is_waiting_with_tasks_ = false; // for the commit at the end of a message
     bool has_committed_mid_turn_ = false;
-    bool has_crashed_ = false;
 };
 
 } // namespace janus::detail

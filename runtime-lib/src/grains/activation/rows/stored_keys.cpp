@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
+#include "activation/rows/query_error.hpp"
 #include "activation/rows/row_visibility.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
-#include "store/query_error.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/rows/query_error.hpp"
 #include "activation/rows/row_visibility.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/node_directory.hpp"
@@ -15,7 +16,6 @@
 #include "message/runtime.hpp"
 #include "parts/queries/row_columns.hpp"
 #include "seams/backoff.hpp"
-#include "store/query_error.hpp"
 #include "store/view/columns.hpp"
 #include "values/assertion.hpp"
 

@@ -1,4 +1,4 @@
-#include "store/query_error.hpp"
+#include "activation/rows/query_error.hpp"
 
 #include <janus/detail/wire/error_codec.hpp>
 
