@@ -279,7 +279,7 @@ void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name na
     bool const near = !is_method && deserves_suggestion(environment_, problem) &&
                       suggest_nearest(problem, name.text, member_names(environment_, type));
     if (!near && type->kind == TypeKind::option) {
-        problem.suggest("it may be null: use `?.`, `match` or `if let`");
+        problem.suggest("it may be null: use `?.`, `match` or `if let Some(x) = …`");
     } else if (!near && type->kind == TypeKind::result) {
         problem.suggest(unwrap_help(type));
         parts_.jumps.offer_propagation(problem, base);
