@@ -65,9 +65,10 @@ template <> struct type_info<CancellationError> {
 
 /// Signals that work should be abandoned.
 ///
-/// Cancelling a token cancels its children, and cannot be undone. A token with a deadline counts as
-/// cancelled once the deadline has passed, but that runs no callbacks. Copies share the same flag.
-/// Any thread may use a token.
+/// Cancelling a token cancels its descendants and runs their callbacks, even if the tokens in
+/// between have been dropped. It cannot be undone. A token with a deadline counts as cancelled once
+/// the deadline has passed, but that runs no callbacks. Copies share the same flag. Any thread may
+/// use a token.
 class CancelToken {
 public:
     /// Creates a token that is not cancelled and has no deadline.
@@ -99,7 +100,6 @@ public:
 private:
     struct State;
     explicit CancelToken(std::shared_ptr<State> state);
-    static void cancel(State& state, bool by_parent);
     CancelToken made_child(Option<Timestamp> deadline) const;
 
     std::shared_ptr<State> state_;

@@ -1,8 +1,8 @@
 #include <janus/cancel_token.hpp>
 
 #include <atomic>
+#include <list>
 #include <utility>
-#include <vector>
 
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
@@ -30,10 +30,19 @@ public:
             owner_ = detail::address_of(*cell);
             incarnation_ = detail::cold_state_of(*cell).incarnation;
             cell->cold_state->awaits_token = true;
+            std::shared_ptr<void const>& token = cell->cold_state->incarnation_token;
+            if (!token) {
+                token = std::make_shared<char>();
+            }
+            owner_token_ = token;
         }
     }
 
     detail::Address owner() const noexcept { return owner_; }
+    bool has_lost_owner() const noexcept
+    {
+        return owner_.cell != nullptr && owner_token_.expired();
+    }
     void call(detail::Cell const& cell) const
     {
         if (cell.cold_state->incarnation == incarnation_) {
@@ -60,6 +69,7 @@ private:
     Function<void()> function_;
     detail::Address owner_; // empty if it was registered outside any actor
     std::uint64_t incarnation_ = 0;
+    std::weak_ptr<void const> owner_token_; // expires after that incarnation has ended
 };
 
 void tell(std::shared_ptr<Callback> const& callback)
@@ -77,13 +87,54 @@ void tell(std::shared_ptr<Callback> const& callback)
 
 } // namespace
 
+// The tokens that can still be cancelled form trees. No token owns another, because a long chain of
+// dropped tokens would then stay in memory. Instead, a token that is dropped leaves its children
+// and its callbacks to its parent.
 struct CancelToken::State {
+    using Callbacks = std::list<std::shared_ptr<Callback>>;
+
     std::atomic<bool> cancelled{false};
     std::atomic<bool> by_parent{false};
-    detail::Lock lock;
-    std::vector<std::weak_ptr<State>> children;
-    std::vector<std::shared_ptr<Callback>> callbacks;
+    std::shared_ptr<detail::Lock> lock; // belongs to the whole tree, and protects the members below
+    State* parent = nullptr;
+    std::list<State*>::iterator place; // in the children of `parent`
+    std::list<State*> children;
+    Callbacks callbacks;
+    std::size_t next_pruning = 0; // the number of callbacks at which `prune` looks at them again
     Option<Timestamp> deadline;
+
+    // The callbacks that remain here are destroyed without the lock, because they may hold tokens.
+    ~State()
+    {
+        if (!lock) {
+            return;
+        }
+        detail::LockGuard guard(*lock);
+        for (State* const child : children) {
+            child->parent = parent;
+        }
+        if (parent != nullptr) {
+            parent->children.splice(place, children);
+            parent->children.erase(place);
+            parent->callbacks.splice(parent->callbacks.end(), callbacks);
+            parent->prune(callbacks);
+        }
+    }
+
+    // Moves the callbacks whose actor or task has ended to `ended`, in amortised constant time.
+    void prune(Callbacks& ended)
+    {
+        if (callbacks.size() < next_pruning) {
+            return;
+        }
+        for (auto next = callbacks.begin(); next != callbacks.end();) {
+            auto const one = next++;
+            if ((*one)->has_lost_owner()) {
+                ended.splice(ended.end(), callbacks, one);
+            }
+        }
+        next_pruning = 2 * callbacks.size();
+    }
 
     bool is_late() const noexcept
     {
@@ -93,7 +144,10 @@ struct CancelToken::State {
     }
 };
 
-CancelToken::CancelToken() : state_(std::make_shared<State>()) {}
+CancelToken::CancelToken() : state_(std::make_shared<State>())
+{
+    state_->lock = std::make_shared<detail::Lock>();
+}
 
 CancelToken::CancelToken(std::shared_ptr<State> state) : state_(std::move(state)) {}
 
@@ -115,57 +169,46 @@ Option<Timestamp> CancelToken::deadline() const
 
 CancelToken CancelToken::made_child(Option<Timestamp> deadline) const
 {
-    CancelToken made;
-    made.state_->deadline = deadline;
-    bool late = false;
-    {
-        detail::LockGuard guard(state_->lock);
-        late = state_->cancelled.load(std::memory_order_relaxed);
-        if (!late) {
-            std::erase_if(state_->children, [](auto const& child) { return child.expired(); });
-            state_->children.push_back(made.state_);
-        }
+    auto const made = std::make_shared<State>();
+    made->deadline = deadline;
+    made->lock = state_->lock;
+    detail::LockGuard guard(*state_->lock);
+    if (state_->cancelled.load(std::memory_order_relaxed)) {
+        made->by_parent.store(true, std::memory_order_relaxed);
+        made->cancelled.store(true, std::memory_order_release);
+    } else {
+        made->place = state_->children.insert(state_->children.end(), made.get());
+        made->parent = state_.get();
     }
-    if (late) {
-        cancel(*made.state_, true);
-    }
-    return made;
-}
-
-void CancelToken::cancel(State& state, bool by_parent)
-{
-    // Tokens can nest to any depth, so the descendants are visited without recursion.
-    std::vector<std::weak_ptr<State>> pending;
-    auto const cancel_one = [&pending](State& one, bool is_descendant) {
-        std::vector<std::shared_ptr<Callback>> callbacks;
-        {
-            detail::LockGuard guard(one.lock);
-            if (one.cancelled.load(std::memory_order_relaxed)) {
-                return;
-            }
-            one.by_parent.store(is_descendant, std::memory_order_relaxed);
-            one.cancelled.store(true, std::memory_order_release);
-            pending.insert(pending.end(), one.children.rbegin(), one.children.rend());
-            one.children.clear();
-            callbacks.swap(one.callbacks);
-        }
-        for (std::shared_ptr<Callback> const& callback : callbacks) {
-            tell(callback);
-        }
-    };
-    cancel_one(state, by_parent);
-    while (!pending.empty()) {
-        std::shared_ptr<State> const descendant = pending.back().lock();
-        pending.pop_back();
-        if (descendant) {
-            cancel_one(*descendant, true);
-        }
-    }
+    return CancelToken(made);
 }
 
 void CancelToken::cancel() const
 {
-    cancel(*state_, false);
+    State::Callbacks callbacks;
+    {
+        detail::LockGuard guard(*state_->lock);
+        if (state_->cancelled.load(std::memory_order_relaxed)) {
+            return;
+        }
+        // Tokens can nest to any depth, so the descendants are visited without recursion.
+        std::list<State*> pending{state_.get()};
+        if (state_->parent != nullptr) {
+            state_->parent->children.erase(state_->place);
+        }
+        while (!pending.empty()) {
+            State& one = *pending.front();
+            pending.pop_front();
+            one.parent = nullptr;
+            one.by_parent.store(&one != state_.get(), std::memory_order_relaxed);
+            one.cancelled.store(true, std::memory_order_release);
+            pending.splice(pending.begin(), one.children);
+            callbacks.splice(callbacks.end(), one.callbacks);
+        }
+    }
+    for (std::shared_ptr<Callback> const& callback : callbacks) {
+        tell(callback);
+    }
 }
 
 bool CancelToken::is_cancelled() const noexcept
@@ -192,7 +235,7 @@ void CancelToken::on_cancel(Function<void()> function) const
 {
     auto const callback = std::make_shared<Callback>(std::move(function));
     {
-        detail::LockGuard guard(state_->lock);
+        detail::LockGuard guard(*state_->lock);
         if (!is_cancelled()) {
             state_->callbacks.push_back(callback);
             return;
