@@ -129,6 +129,16 @@ TEST_CASE("a delta is the same whether fields are found by their offsets or name
     CHECK(delta_for(Doubled{1}, Doubled{2}) == R"({"whole":4})");
 }
 
+template <int depth> auto shared_lists()
+{
+    if constexpr (depth == 0) {
+        return janus::Box(String("leaf"));
+    } else {
+        auto const part = shared_lists<depth - 1>();
+        return janus::List<std::remove_const_t<decltype(part)>>::filled(part, 32);
+    }
+}
+
 TEST_CASE("the runtime finds the same footprint as the template", "[api]")
 {
     auto const check = []<class T>(T const& value) {
@@ -140,6 +150,7 @@ TEST_CASE("the runtime finds the same footprint as the template", "[api]")
     check(std::tuple(janus::Box(text(100)), janus::some(janus::Bytes("abc")), 1));
     check(Card<true>{Card<true>::Rank{1, text(200)}});
     check(std::array{text(50), text(60)});
+    check(shared_lists<9>()); // No walk of its 2^45 paths would end.
     janus::HashMap<std::int64_t, String> texts;
     for (std::size_t length = 40; length < 80; ++length) { // beyond the sample of 32
         texts.set(texts.len(), text(length));

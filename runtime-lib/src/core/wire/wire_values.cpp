@@ -2,6 +2,8 @@
 
 #include <cstring>
 
+#include <janus/values/footprint.hpp>
+
 namespace janus::detail {
 
 namespace {
@@ -20,20 +22,57 @@ template <class Unsigned> void store_bits_as(void* value, u128 bits)
     std::memcpy(value, &narrow, sizeof narrow);
 }
 
-std::size_t footprint_of_sequence(void const* value, WireType const& type)
+// `budget` counts the boxes and collections that may still be opened, as in `FootprintWalk`.
+std::size_t footprint_within(void const* value, WireType const& type, std::size_t& budget);
+
+std::size_t footprint_of_sequence(void const* value, WireType const& type, std::size_t& budget)
 {
     constexpr std::size_t sample = 32;
     WireType const& element = *type.element;
     std::size_t const length = type.count(value);
     std::size_t seen = 0;
     std::size_t beyond = 0;
-    if (!element.is_trivial) {
+    if (!element.is_trivial && budget > 0) {
+        --budget;
         visit_elements(value, type, [&](void const* part) {
-            beyond += footprint_of(part, element);
+            beyond += footprint_within(part, element, budget);
             return ++seen < sample;
         });
     }
     return length * element.size + (length > sample ? beyond / sample * length : beyond);
+}
+
+std::size_t footprint_within(void const* value, WireType const& type, std::size_t& budget)
+{
+    bool const is_box = type.variety == WireVariety::box;
+    if (type.is_trivial || is_stack_low() || (is_box && budget == 0)) {
+        return 0;
+    }
+    std::size_t bytes = 0;
+    switch (type.form) {
+    case WireForm::string:
+        return footprint(*static_cast<String const*>(value));
+    case WireForm::bytes:
+        return footprint(*static_cast<Bytes const*>(value));
+    case WireForm::sequence:
+        return footprint_of_sequence(value, type, budget);
+    case WireForm::array:
+    case WireForm::option:
+    case WireForm::wrapper:
+        visit_elements(value, type, [&](void const* part) {
+            if (is_box) {
+                --budget;
+                bytes += type.element->size;
+            }
+            bytes += footprint_within(part, *type.element, budget);
+        });
+        return bytes;
+    default:
+        visit_fields(value, type, [&](WireField const& part) {
+            bytes += footprint_within(part.value, part.type, budget);
+        });
+        return bytes;
+    }
 }
 
 } // namespace
@@ -103,30 +142,8 @@ void store_bits(void* value, std::size_t size, u128 bits)
 
 std::size_t footprint_of(void const* value, WireType const& type)
 {
-    if (type.is_trivial || is_stack_low()) {
-        return 0;
-    }
-    std::size_t bytes = 0;
-    switch (type.form) {
-    case WireForm::string:
-        return footprint(*static_cast<String const*>(value));
-    case WireForm::bytes:
-        return footprint(*static_cast<Bytes const*>(value));
-    case WireForm::sequence:
-        return footprint_of_sequence(value, type);
-    case WireForm::array:
-    case WireForm::option:
-    case WireForm::wrapper:
-        visit_elements(value, type, [&](void const* part) {
-            bytes += type.variety == WireVariety::box ? type.element->size : 0;
-            bytes += footprint_of(part, *type.element);
-        });
-        return bytes;
-    default:
-        visit_fields(value, type,
-                     [&](WireField const& part) { bytes += footprint_of(part.value, part.type); });
-        return bytes;
-    }
+    std::size_t budget = footprint_budget;
+    return footprint_within(value, type, budget);
 }
 
 } // namespace janus::detail
