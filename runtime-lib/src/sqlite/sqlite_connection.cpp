@@ -7,13 +7,14 @@
 #include <unistd.h>
 
 #include "memory/prefault.hpp"
+#include "seams/c_names.hpp"
 #include "seams/threads.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// `handle` is null if opening the connection ran out of memory.
+// `handle` is null if opening the connection ran out of memory, or was not attempted.
 SqliteError error_of(sqlite3* handle, int extended_code)
 {
     int const code = extended_code & 0xFF;
@@ -41,7 +42,8 @@ void skip_sqlite_statistics()
 SqliteConnection::SqliteConnection(std::string const& path, char const* vfs)
 {
     int const flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
-    int const code = sqlite3_open_v2(path.c_str(), &handle_, flags, vfs);
+    int const code =
+        has_nul(path) ? SQLITE_CANTOPEN : sqlite3_open_v2(path.c_str(), &handle_, flags, vfs);
     if (code != SQLITE_OK) {
         SqliteError const error = error_of(handle_, code);
         sqlite3_close(handle_);

@@ -12,6 +12,7 @@
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "observe/process_output.hpp"
+#include "seams/c_names.hpp"
 #include "task/task_failures.hpp"
 
 namespace janus {
@@ -52,7 +53,7 @@ List<String> args()
 Option<String> env(String const& name)
 {
     detail::require(Pledge::sys_env);
-    char const* const value = std::getenv(name.to_std().c_str());
+    char const* const value = std::getenv(detail::c_name(name.to_std()));
     return value ? Option<String>(value) : Option<String>();
 }
 

@@ -14,6 +14,7 @@
 #include <janus/values/value_memory.hpp>
 
 #include "platform/platform.hpp"
+#include "seams/c_names.hpp"
 
 namespace janus::detail {
 
@@ -57,7 +58,7 @@ public:
     FileKind kind(std::string const& path) override
     {
         struct stat status{};
-        if (::stat(path.c_str(), &status) != 0) {
+        if (::stat(c_name(path), &status) != 0) {
             return FileKind::none;
         }
         return S_ISDIR(status.st_mode) ? FileKind::directory : FileKind::file;
@@ -66,7 +67,7 @@ public:
     Result<std::int64_t, IoError> size(std::string const& path) override
     {
         struct stat status{};
-        if (::stat(path.c_str(), &status) != 0) {
+        if (::stat(c_name(path), &status) != 0) {
             return last_error();
         }
         return static_cast<std::int64_t>(status.st_size);
@@ -74,7 +75,7 @@ public:
 
     Result<std::string, IoError> read(std::string const& path) override
     {
-        Descriptor const file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        Descriptor const file(::open(c_name(path), O_RDONLY | O_CLOEXEC));
         if (file.fd() < 0) {
             return last_error();
         }
@@ -105,7 +106,7 @@ public:
     Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
                                            std::size_t size) override
     {
-        Descriptor const file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        Descriptor const file(::open(c_name(path), O_RDONLY | O_CLOEXEC));
         std::string part(size, '\0');
         ssize_t const count = file.fd() < 0 ? -1 : ::pread(file.fd(), part.data(), size, offset);
         if (count < 0) {
@@ -118,7 +119,7 @@ public:
     std::uint64_t version(std::string const& path) override
     {
         struct stat status{};
-        if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
+        if (::stat(c_name(path), &status) != 0 || !S_ISREG(status.st_mode)) {
             return 0;
         }
         timespec const modified = platform::modification_time(status);
@@ -130,7 +131,7 @@ public:
                                 bool append) override
     {
         int const mode = O_WRONLY | O_CREAT | O_CLOEXEC | (append ? O_APPEND : O_TRUNC);
-        Descriptor const file(::open(path.c_str(), mode, 0666));
+        Descriptor const file(::open(c_name(path), mode, 0666));
         if (file.fd() < 0) {
             return last_error();
         }
@@ -148,7 +149,7 @@ public:
     {
         std::error_code error;
         std::vector<std::string> names;
-        for (fs::directory_iterator entry(path, error), end; !error && entry != end;
+        for (fs::directory_iterator entry(c_name(path), error), end; !error && entry != end;
              entry.increment(error)) {
             names.push_back(entry->path().filename().string());
         }
@@ -165,6 +166,9 @@ public:
 
     Result<void, IoError> create_directory(std::string const& path) override
     {
+        if (has_nul(path)) {
+            return IoError{IoError::NotFound{}};
+        }
         std::error_code error;
         fs::create_directories(path, error);
         return done_unless(error);
@@ -172,7 +176,7 @@ public:
 
     Result<void, IoError> remove(std::string const& path) override
     {
-        if (std::remove(path.c_str()) != 0) {
+        if (std::remove(c_name(path)) != 0) {
             return last_error();
         }
         return ok;
@@ -180,7 +184,7 @@ public:
 
     Result<void, IoError> rename(std::string const& from, std::string const& to) override
     {
-        if (std::rename(from.c_str(), to.c_str()) != 0) {
+        if (std::rename(c_name(from), c_name(to)) != 0) {
             return last_error();
         }
         return ok;

@@ -2,6 +2,8 @@
 
 #include <janus/detail/seams/file_system.hpp>
 
+#include "seams/c_names.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -42,7 +44,7 @@ FileKind MemoryFileSystem::kind(std::string const& path)
 
 Result<void, IoError> MemoryFileSystem::check_parent(std::string const& path)
 {
-    switch (kind(parent(path))) {
+    switch (has_nul(path) ? FileKind::none : kind(parent(path))) {
     case FileKind::none:
         return IoError{IoError::NotFound{}};
     case FileKind::file:
@@ -127,6 +129,9 @@ Result<List<String>, IoError> MemoryFileSystem::list(std::string const& path)
 
 Result<void, IoError> MemoryFileSystem::create_directory(std::string const& path)
 {
+    if (has_nul(path)) {
+        return IoError{IoError::NotFound{}};
+    }
     std::string const name = normal(path);
     if (is_root(name) || kind(name) == FileKind::directory) {
         return ok;

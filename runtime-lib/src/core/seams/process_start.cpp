@@ -1,5 +1,6 @@
 #include "seams/process_start.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <system_error>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include "platform/platform.hpp"
+#include "seams/c_names.hpp"
 
 extern char** environ;
 
@@ -44,6 +46,9 @@ int ProcessPipe::release(std::size_t end) noexcept
 int start_process(std::string const& program, std::vector<std::string> const& arguments,
                   ProcessSetup const& setup)
 {
+    if (has_nul(program) || std::ranges::any_of(arguments, has_nul)) {
+        throw std::system_error(EINVAL, std::generic_category(), c_name(program));
+    }
     std::vector<char*> argv{const_cast<char*>(program.c_str())};
     for (std::string const& argument : arguments) {
         argv.push_back(const_cast<char*>(argument.c_str()));

@@ -19,6 +19,7 @@
 
 #include "platform/platform.hpp"
 #include "platform/socket_option.hpp"
+#include "seams/c_names.hpp"
 #include "seams/lock.hpp"
 #include "seams/poller.hpp"
 #include "seams/work_thread.hpp"
@@ -472,7 +473,7 @@ std::pair<std::string, std::string> split_address(std::string const& address)
     std::size_t const colon = address.rfind(':');
     std::string const port = colon == address.npos ? "" : address.substr(colon + 1);
     if (port.empty() || port.size() > 5 || port.find_first_not_of("0123456789") != port.npos ||
-        std::stoi(port) > 65'535) {
+        std::stoi(port) > 65'535 || has_nul(address)) {
         return {};
     }
     bool const has_brackets = address.starts_with('[') && address[colon - 1] == ']';

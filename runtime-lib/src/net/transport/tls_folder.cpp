@@ -13,6 +13,7 @@
 #include <janus/seams.hpp>
 
 #include "platform/platform.hpp"
+#include "seams/c_names.hpp"
 
 namespace janus::detail {
 
@@ -42,7 +43,7 @@ constexpr char const* client_authority_file = "clients.pem";
 bool is_present(std::string const& path)
 {
     struct stat status;
-    return ::lstat(path.c_str(), &status) == 0;
+    return ::lstat(c_name(path), &status) == 0;
 }
 
 bool load_trusted(SSL_CTX* context, std::string const& path)
@@ -50,7 +51,7 @@ bool load_trusted(SSL_CTX* context, std::string const& path)
     if (!is_present(path)) {
         return false;
     }
-    if (SSL_CTX_load_verify_file(context, path.c_str()) != 1) {
+    if (SSL_CTX_load_verify_file(context, c_name(path)) != 1) {
         refuse_path(path, tls_error());
     }
     return true;
@@ -73,10 +74,10 @@ bool TlsFolder::load_identity(SSL_CTX* context, Use use) const
         if (!is_present(chain)) {
             continue;
         }
-        if (SSL_CTX_use_certificate_chain_file(context, chain.c_str()) != 1) {
+        if (SSL_CTX_use_certificate_chain_file(context, c_name(chain)) != 1) {
             refuse_path(chain, tls_error());
         }
-        if (SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1 ||
+        if (SSL_CTX_use_PrivateKey_file(context, c_name(key), SSL_FILETYPE_PEM) != 1 ||
             SSL_CTX_check_private_key(context) != 1) {
             refuse_path(key, tls_error());
         }
@@ -127,8 +128,8 @@ TlsFolder::Version TlsFolder::version() const
     auto const add = [&](char const* name) {
         std::string const path = path_ + '/' + name;
         struct stat status = {};
-        if (::lstat(path.c_str(), &status) == 0 && S_ISLNK(status.st_mode)) {
-            ::stat(path.c_str(), &status); // a broken link keeps the status of the link itself
+        if (::lstat(c_name(path), &status) == 0 && S_ISLNK(status.st_mode)) {
+            ::stat(c_name(path), &status); // a broken link keeps the status of the link itself
         }
         timespec const changed = platform::change_time(status);
         version.push_back({static_cast<std::int64_t>(status.st_dev),

@@ -6,6 +6,7 @@
 #include <janus/system.hpp>
 
 #include "../../core/actor/virtual_world.hpp"
+#include "seams/process_start.hpp"
 
 using janus::IoError;
 using janus::detail::FileKind;
@@ -104,4 +105,28 @@ TEST_CASE("errors of the operating system have names", "[files]")
     CHECK(IoError::from_errno(ENOENT) == IoError{IoError::NotFound{}});
     CHECK(IoError::from_errno(EACCES) == IoError{IoError::Denied{}});
     CHECK(janus::to_text(IoError::from_errno(EMFILE)) == "Other");
+}
+
+TEST_CASE("a name with a NUL is not taken for its beginning", "[files]")
+{
+    std::string const nul(1, '\0');
+    MemoryFileSystem memory;
+    for (janus::detail::FileSystem* const files :
+         {&janus::detail::machine_files(), static_cast<janus::detail::FileSystem*>(&memory)}) {
+        IoError const missing{IoError::NotFound{}};
+        std::string const device = "/dev/null" + nul + ".png";
+        CHECK(files->kind(device) == FileKind::none);
+        CHECK(files->read(device).is_error());
+        CHECK(files->size(device).is_error());
+        CHECK(files->write(device, "x", false).is_error());
+        CHECK(files->list("/" + nul).is_error());
+        auto const created = files->create_directory("." + nul + "x");
+        CHECK((created.is_error() && created.error() == missing));
+    }
+    CHECK(memory.write("a" + nul, "x", false).is_error());
+    janus::detail::ProcessPipe output;
+    CHECK_THROWS_AS(
+        janus::detail::start_process("true", {"a" + nul + "b"},
+                                     {.input = nullptr, .output = output, .errors = output}),
+        std::system_error);
 }
