@@ -166,16 +166,50 @@ Option<Timestamp> parse_http_date(DateScanner text)
     return timestamp_of(date);
 }
 
+// Returns the length of the conversion, such as `%-3d`, with which `text` begins, or 0 if there is
+// none. A width has at most three digits.
+std::size_t length_of_conversion(std::string_view text)
+{
+    if (!text.starts_with('%')) {
+        return 0;
+    }
+    std::size_t const width = text.find_first_not_of("_-0^#", 1);
+    std::size_t letter = text.find_first_not_of("0123456789", width);
+    if (letter == text.npos || letter - width > 3) {
+        return 0;
+    }
+    letter += text[letter] == 'E' || text[letter] == 'O' ? 1U : 0U;
+    return letter < text.size() && text[letter] != '\0' ? letter + 1 : 0;
+}
+
+std::string convert_time(std::string const& conversion, std::time_t seconds)
+{
+    if (conversion.ends_with('s')) { // `strftime` would take the fields for a local time.
+        std::size_t const digits = conversion.find_first_of("123456789");
+        int const width = digits == conversion.npos ? 1 : std::stoi(conversion.substr(digits));
+        return conversion.find('0') < digits ? fmt::format("{:0{}}", seconds, width)
+                                             : fmt::format("{:{}}", seconds, width);
+    }
+    std::tm parts{};
+    ::gmtime_r(&seconds, &parts);
+    char text[1'024]; // enough for the largest width
+    return {text, ::strftime_l(text, sizeof text, conversion.c_str(), &parts, plain_locale())};
+}
+
 } // namespace
 
 String date_format(Timestamp time, String const& pattern)
 {
-    std::time_t const seconds = time.seconds();
-    std::tm parts{};
-    ::gmtime_r(&seconds, &parts);
-    std::string text(pattern.view().size() * 16 + 1, '\0');
-    text.resize(
-        ::strftime_l(text.data(), text.size(), pattern.to_std().c_str(), &parts, plain_locale()));
+    std::string text;
+    for (std::string_view rest = pattern.view(); !rest.empty();) {
+        std::size_t const length = length_of_conversion(rest);
+        if (length == 0) {
+            text += rest.front();
+        } else {
+            text += convert_time(std::string(rest.substr(0, length)), time.seconds());
+        }
+        rest.remove_prefix(std::max<std::size_t>(length, 1));
+    }
     return text;
 }
 

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include <cstdlib>
+
 #include <janus/encoding.hpp>
 
 namespace date_test {
@@ -60,6 +62,24 @@ TEST_CASE("time.parse refuses a malformed HTTP date", "[date]")
                    "Sun,06 Nov 1994 08:49:37 GMT", "Sun, 06 Nov 1994 8:49:37 GMT",
                    "Sun, 06 Nov 1994 08:49:61 GMT", "Thu, 31 Nov 1994 08:49:37 GMT",
                    "Sun, 06 Nov 1994 08:49:37 UTC", "Sun, 06 Nov 1994 08:49:37 GMT+1"});
+}
+
+TEST_CASE("a pattern is formatted in UTC, at any width", "[date]")
+{
+    auto const format = [](std::string const& pattern) {
+        return janus::date_format(janus::Timestamp::from_microseconds(1'000'000'000'000), pattern)
+            .to_std();
+    };
+    char const* const zone = std::getenv("TZ");
+    std::string const before = zone != nullptr ? zone : "";
+    ::setenv("TZ", "EST5", 1);
+    std::string const seconds = format("%s %09s %%s");
+    zone != nullptr ? ::setenv("TZ", before.c_str(), 1) : ::unsetenv("TZ");
+    CHECK(seconds == "1000000 001000000 %s");
+    CHECK(format("%200Y") == std::string(196, '0') + "1970");
+    CHECK(format({"%-d\0%m %", 8}) == std::string("12\0"
+                                                  "01 %",
+                                                  7));
 }
 
 } // namespace date_test
