@@ -213,9 +213,9 @@ Option<std::int64_t> JsonValue::as_int() const
     if (auto const* const whole = content_if<std::int64_t>(value_)) {
         return *whole;
     }
-    // -2^63 is excluded, because it is also the nearest double to integers that do not fit.
+    // From 2^53 on, the double may be the rounding of another integer.
     auto const* const number = content_if<double>(value_);
-    if (number && std::abs(*number) < 0x1p63 && std::trunc(*number) == *number) {
+    if (number && std::abs(*number) < 0x1p53 && std::trunc(*number) == *number) {
         return static_cast<std::int64_t>(*number);
     }
     return none;

@@ -116,6 +116,7 @@ TEST_CASE("JSON integers are exact as long as they fit", "[json]")
     }
     CHECK(JsonValue::parse("9223372036854775808")->as_int().is_none());
     CHECK(JsonValue::parse("-9223372036854775809")->as_int().is_none());
+    CHECK(JsonValue::parse("9007199254740993.0")->as_int().is_none());
     CHECK(JsonValue::parse("1e3")->as_int().unwrap() == 1'000);
     CHECK(JsonValue::parse("-0")->as_int().unwrap() == 0);
 }
