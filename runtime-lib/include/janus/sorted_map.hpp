@@ -77,7 +77,7 @@ public:
     /// Returns the entries whose keys are in a `Range`, in order.
     template <class Keys> List<Entry> range(Keys const& wanted) const
     {
-        return entries_from(wanted.first(), [&wanted](K key) { return wanted.contains(key); });
+        return entries_from(*wanted.begin(), [&wanted](K key) { return wanted.contains(key); });
     }
 
 private:

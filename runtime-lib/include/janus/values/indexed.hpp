@@ -47,8 +47,8 @@ template <class T> auto indexed(List<T> const& list)
 template <class T> auto indexed(Range<T> range)
 {
     using detail::Length;
-    auto const first = static_cast<Length>(range.first());
-    auto const last = static_cast<Length>(range.last());
+    auto const first = static_cast<Length>(*range.begin());
+    auto const last = static_cast<Length>(range.last().unwrap_or(0));
     Length const length = last - first + 1;
     auto const nth = [first](Length at) { return static_cast<T>(first + at); };
     return Indexed{range.is_empty() ? 0 : length == 0 ? ~Length{0} : length, nth};

@@ -87,10 +87,8 @@ public:
     }
     /// Returns whether `value` is in the range.
     constexpr bool contains(T value) const { return !empty_ && first_ <= value && value <= last_; }
-    /// Returns the first number of a range that is not empty.
-    constexpr T first() const { return first_; }
-    /// Returns the last number of a range that is not empty.
-    constexpr T last() const { return last_; }
+    /// Returns the last number, or null if the range is empty.
+    Option<T> last() const { return empty_ ? Option<T>() : Option<T>(last_); }
     /// Returns the count of numbers. Panics with P002 if it does not fit.
     constexpr std::int64_t len() const
     {

@@ -1,5 +1,6 @@
 #include <catch2.hpp>
 
+#include <concepts>
 #include <string>
 #include <vector>
 
@@ -241,4 +242,27 @@ TEST_CASE("a function value shares its captured cells between copies", "[values]
     CHECK(copy(3) == 5);
     janus::Function<void()> const discard = [cell] { return *cell; };
     discard();
+}
+
+// A member of a collection that has the name of a shared method hides that method.
+template <class Collection, class T>
+constexpr bool has_results_of_prelude = requires(Collection const& items) {
+    { items.last() } -> std::same_as<janus::Option<T>>;
+    { items.min() } -> std::same_as<janus::Option<T>>;
+    { items.max() } -> std::same_as<janus::Option<T>>;
+    { items.count() } -> std::same_as<std::int64_t>;
+    { items.reversed() } -> std::same_as<List<T>>;
+    { items.sorted() } -> std::same_as<List<T>>;
+};
+
+TEST_CASE("every collection returns its last element as an option", "[values][range]")
+{
+    CHECK(has_results_of_prelude<janus::Range<int>, int>);
+    CHECK(has_results_of_prelude<List<int>, int>);
+    CHECK(has_results_of_prelude<Deque<int>, int>);
+    CHECK(has_results_of_prelude<janus::Set<int>, int>);
+    CHECK(has_results_of_prelude<janus::PriorityQueue<int>, int>);
+    CHECK(janus::range(1, 3).last() == janus::some(3));
+    CHECK_FALSE(janus::range(5, 3).last().is_some());
+    CHECK_FALSE(janus::range_until(0, 0).last().is_some());
 }
