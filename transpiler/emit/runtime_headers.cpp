@@ -30,6 +30,7 @@ constexpr std::array headers{
     Header{"detail/foreign/cpp_arguments.hpp",
            " are_distinct_cases passes_intact passes_reference "},
     Header{"detail/foreign/cpp_result.hpp", " extern_result returns_intact "},
+    Header{"detail/foreign/crossing_values.hpp", " ObjectLocks require_known_cases "},
     Header{"detail/foreign/stand_in.hpp", " Replaceable begin_stand_ins "},
     Header{"detail/foreign/zig_call.hpp", " ZigFrame call_zig "},
     Header{"detail/grain/make_grain_ref.hpp", " grain_ref "},

@@ -24,6 +24,7 @@ enum class Mode { on, off, unnamed, active = on };
 enum Level { low, high = 300 };
 struct Box {
     int size = 3;
+    int users = 0;
 };
 
 inline char const* state(bool known)
@@ -128,6 +129,29 @@ template <class T> int bytes()
 inline long apply(std::function<long(int)> const& function)
 {
     return function(2);
+}
+inline void set_modes(janus::List<Mode>& modes, int number)
+{
+    modes.push(mode(number));
+}
+inline std::tuple<int, janus::List<Mode>> modes(int number)
+{
+    return {1, {Mode::on, mode(number)}};
+}
+// Returns whether the call had the box to itself.
+inline bool use_alone(Box& box)
+{
+    std::atomic_ref<int> const users(box.users);
+    bool is_alone = ++users == 1;
+    for (int check = 0; check < 200'000; ++check) {
+        is_alone = is_alone && users == 1;
+    }
+    --users;
+    return is_alone;
+}
+inline long with_box(Box&, std::function<long(int)> const& function)
+{
+    return function(0);
 }
 inline auto reader()
 {

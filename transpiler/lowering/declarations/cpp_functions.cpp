@@ -3,6 +3,8 @@
 #include "lowering/bodies/value.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/literals.hpp"
+#include "semantics/program/containment.hpp"
+#include "semantics/program/sendable.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -22,6 +24,12 @@ bool can_be_narrowed(TypeRef type)
            type->kind == TypeKind::function || type->kind == TypeKind::parameter;
 }
 
+bool holds_cpp_object(TypeRef type)
+{
+    return any_part(type,
+                    [](TypeRef part) { return part->extern_type && is_single_threaded(part); });
+}
+
 class CppWrapper {
 public:
     CppWrapper(ModuleContext& module, Function const& function)
@@ -39,6 +47,7 @@ public:
         std::ranges::transform(arguments_, std::back_inserter(arguments), cpp::name);
         cpp::Expr const call = cpp::call(callee_, std::move(arguments));
         check_result(waits_ ? cpp::method(call, "await_resume", {}) : call);
+        lock_objects();
         // The result is converted in the same statement, because it may refer to a temporary.
         return_result(waits_ ? cpp::prefix("co_await ", call) : call);
         return std::move(made_);
@@ -125,18 +134,43 @@ private:
                           callee_, to_string(function_.result)));
     }
 
-    void return_result(cpp::Expr const& result)
+    /// The users of an object share a strand, but a `@blocking` call runs outside that strand. A
+    /// lock cannot be held while a `@waits` function waits.
+    void lock_objects()
     {
-        if (!is_void(function_.result)) {
-            std::string const convert =
-                fmt::format("janus::extern_result<{}>", module_.spell(function_.result));
-            return add(cpp::jump(waits_ ? "co_return" : "return",
-                                 cpp::call(convert, {text(function_.name), result})));
+        std::vector<cpp::Expr> holders;
+        for (std::size_t at = 0; at < arguments_.size() && !waits_; ++at) {
+            if (holds_cpp_object(function_.parameters[at]->type)) {
+                holders.push_back(cpp::name(arguments_[at]));
+            }
         }
-        add(cpp::expression(cpp::call("static_cast<void>", {result})));
-        if (function_.result->kind == TypeKind::never) {
-            add(panic_after_return(function_));
+        if (!holders.empty()) {
+            add(cpp::declare("auto const", names_.make("locks"),
+                             cpp::call("janus::ObjectLocks", std::move(holders))));
         }
+    }
+
+    void return_result(cpp::Expr const& call)
+    {
+        std::string const name = names_.make("result");
+        std::optional<cpp::Stmt> const check = check_of_cases(function_, made_.parameters, name);
+        if (is_void(function_.result)) {
+            add(cpp::expression(cpp::call("static_cast<void>", {call})));
+            if (function_.result->kind == TypeKind::never) {
+                add(panic_after_return(function_));
+            } else if (check) {
+                add(*check);
+            }
+            return;
+        }
+        cpp::Expr result =
+            cpp::call(fmt::format("janus::extern_result<{}>", module_.spell(function_.result)),
+                      {text(function_.name), call});
+        if (check) {
+            add(cpp::declare("auto", name, std::exchange(result, cpp::name(name))));
+            add(*check);
+        }
+        add(cpp::jump(waits_ ? "co_return" : "return", result));
     }
 
     ModuleContext& module_;
@@ -156,6 +190,31 @@ cpp::Stmt panic_after_return(Function const& function)
     std::string const problem = fmt::format("`{}` returned; remove its `-> never`", function.name);
     return cpp::expression(
         cpp::call("janus::panic", {cpp::name("\"P005\""), cpp::name(lowering::quoted(problem))}));
+}
+
+std::optional<cpp::Stmt> check_of_cases(Function const& function,
+                                        std::vector<cpp::Parameter> const& parameters,
+                                        std::string const& result)
+{
+    auto const has_cases = [](TypeRef type) {
+        return any_part(type, [](TypeRef part) {
+            return part->kind == TypeKind::character ||
+                   (part->variants && part->variants->payload_free);
+        });
+    };
+    std::vector<cpp::Expr> arguments{cpp::name(lowering::quoted(function.name))};
+    for (std::size_t at = 0; at < function.parameters.size(); ++at) {
+        if (borrows(function, at) && has_cases(function.parameters[at]->type)) {
+            arguments.push_back(cpp::name(parameters[at].name));
+        }
+    }
+    if (has_cases(function.result)) {
+        arguments.push_back(cpp::name(result));
+    }
+    if (arguments.size() == 1) {
+        return std::nullopt;
+    }
+    return cpp::expression(cpp::call("janus::require_known_cases", std::move(arguments)));
 }
 
 void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Unit& unit)

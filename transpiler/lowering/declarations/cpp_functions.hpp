@@ -4,6 +4,8 @@
 #include "lowering/cpp_unit.hpp"
 #include "lowering/module_context.hpp"
 
+#include <optional>
+
 namespace janus::lowering {
 
 /// Adds the function with Janus's types through which all calls of a C++ function go.
@@ -14,5 +16,11 @@ cpp::Stmt panic_after_return(semantics::Function const& function);
 
 /// Adds the checks of the module's C++ classes and enums.
 void check_cpp_types(ModuleContext const& module, cpp::Unit& unit);
+
+/// Returns the statement that checks the enums and characters in all that a foreign function can
+/// have written: its `&mut` parameters, and the variable `result`. Returns null if there are none.
+std::optional<cpp::Stmt> check_of_cases(semantics::Function const& function,
+                                        std::vector<cpp::Parameter> const& parameters,
+                                        std::string const& result);
 
 } // namespace janus::lowering

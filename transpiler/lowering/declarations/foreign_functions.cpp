@@ -60,8 +60,11 @@ public:
             cpp::call(c_function(made_.name + "_in_c", function_.cpp_name, type, c_parameters_),
                       c_arguments_);
         result_ = names_.make("result");
-        add(is_void(function_.result) ? cpp::expression(called)
-                                      : cpp::declare(type + " const", result_, called));
+        // A check may replace the value.
+        bool const is_checked = check_of_cases(function_, made_.parameters, result_).has_value();
+        add(is_void(function_.result)
+                ? cpp::expression(called)
+                : cpp::declare(is_checked ? type : type + " const", result_, called));
         if (function_.result->kind == TypeKind::never) {
             add(panic_after_return(function_));
         } else {
@@ -232,6 +235,9 @@ private:
                 cpp::Expr value = converted(c_arguments_[at], local(at).type, marks_of(at));
                 add(cpp::expression(on_call("set", {variable(at), std::move(value)})));
             }
+        }
+        if (auto check = check_of_cases(function_, made_.parameters, result_)) {
+            add(std::move(*check));
         }
         cpp::Expr value = cpp::name(result_);
         if (is_pointer(function_.result)) {

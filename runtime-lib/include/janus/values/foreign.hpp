@@ -10,12 +10,20 @@
 
 namespace janus {
 
+namespace detail {
+
+struct ObjectLock;
+// Creates the lock that the copies of a `Foreign` share; see `ObjectLocks`.
+std::shared_ptr<ObjectLock> make_object_lock();
+
+} // namespace detail
+
 /// A handle of a C++ object that Janus code can only hold and pass on. Copies refer to the same
 /// object, which is destroyed with the last copy. It converts to `T&`, and from a `T` or a smart
-/// pointer to one. It is as thread-safe as `T` is.
+/// pointer to one. Generated code passes the object to one call at a time.
 template <class T> class Foreign {
 public:
-    Foreign() = default;
+    Foreign() : lock_(nullptr) {}
     /// Moves `object` to the heap.
     template <class U>
         requires(std::is_same_v<U, T>)
@@ -42,7 +50,10 @@ public:
     friend bool operator==(Foreign const& a, Foreign const& b) { return a.object_ == b.object_; }
 
 private:
+    friend class ObjectLocks;
+
     std::shared_ptr<T> object_;
+    std::shared_ptr<detail::ObjectLock> lock_ = detail::make_object_lock();
 };
 
 } // namespace janus

@@ -1,0 +1,157 @@
+#pragma once
+// Protects the values that cross the border to C and C++, at any depth: C++ objects are locked, and
+// enums are checked. Any thread may use this header.
+
+#include <algorithm>
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <tuple>
+#include <type_traits>
+#include <vector>
+
+#include <janus/detail/foreign/cpp_result.hpp>
+#include <janus/detail/seams/lock.hpp>
+#include <janus/values/foreign.hpp>
+#include <janus/values/value_shape.hpp>
+
+namespace janus {
+
+template <class T> class LocalField;
+
+namespace detail {
+
+// A recursive lock.
+struct ObjectLock {
+    Lock lock;
+    std::atomic<void const*> holder{nullptr}; // identifies the thread that holds `lock`
+    std::size_t depth = 0;
+};
+
+// An archive that calls `function` for each field, even for one that has no encoding.
+template <class Function> struct AllFields {
+    template <class T> AllFields& operator&(boost::serialization::nvp<T> const& field)
+    {
+        function(field.value());
+        return *this;
+    }
+    template <class T> AllFields& operator&(LocalField<T> const& field)
+    {
+        function(field.value());
+        return *this;
+    }
+
+    Function const& function;
+};
+
+// Calls `function` for each part of `value` that has no parts itself.
+template <class T, class Function> void for_each_leaf(T const& value, Function const& function)
+{
+    auto const enter = [&function](auto const& part) -> void {
+        detail::for_each_leaf(part, function);
+    };
+    if constexpr (UniqueShape<T>) {
+        enter(value.value());
+    } else if constexpr (OptionShape<T> || BoxShape<T>) {
+        if (value) {
+            enter(*value);
+        }
+    } else if constexpr (ResultShape<T>) {
+        if (value.is_error()) {
+            enter(value.error());
+        } else {
+            enter(*value);
+        }
+    } else if constexpr (ListLike<T> || SetShape<T> || MapShape<T> || ArrayShape<T> ||
+                         SliceShape<T>) {
+        for (auto const& element : value) {
+            enter(element);
+        }
+    } else if constexpr (TupleShape<T>) {
+        std::apply([&enter](auto const&... parts) { (enter(parts), ...); }, value);
+    } else if constexpr (Sum<T>) {
+        detail::visit_case(value, enter);
+    } else if constexpr (Record<T>) {
+        AllFields<decltype(enter)> fields{enter};
+        detail::pass_fields(value, fields);
+    } else {
+        function(value);
+    }
+}
+
+} // namespace detail
+
+/// Used by generated code. Holds the locks of the C++ objects in the arguments of one call. It
+/// takes them in the order of their addresses, so that two calls cannot wait for each other.
+class ObjectLocks {
+public:
+    /// Waits until no other thread is in a call with one of the objects.
+    template <class... Arguments> explicit ObjectLocks(Arguments const&... arguments)
+    {
+        auto const collect = [this]<class T>(T const& leaf) {
+            if constexpr (detail::is_instance<Foreign, T>) {
+                if (leaf.lock_) {
+                    held_.push_back(leaf.lock_);
+                }
+            }
+        };
+        (detail::for_each_leaf(arguments, collect), ...);
+        std::sort(held_.begin(), held_.end());
+        for (std::shared_ptr<detail::ObjectLock> const& one : held_) {
+            // A callback may pass the object to C++ again.
+            if (one->holder.load(std::memory_order_relaxed) != this_thread()) {
+                one->lock.lock();
+                one->holder.store(this_thread(), std::memory_order_relaxed);
+            }
+            ++one->depth;
+        }
+    }
+    ObjectLocks(ObjectLocks const&) = delete;
+    ObjectLocks& operator=(ObjectLocks const&) = delete;
+    ~ObjectLocks()
+    {
+        for (std::shared_ptr<detail::ObjectLock> const& one : held_) {
+            if (--one->depth == 0) {
+                one->holder.store(nullptr, std::memory_order_relaxed);
+                one->lock.unlock();
+            }
+        }
+    }
+
+private:
+    static void const* this_thread()
+    {
+        static thread_local char const marker = 0;
+        return &marker;
+    }
+
+    std::vector<std::shared_ptr<detail::ObjectLock>> held_;
+};
+
+/// Used by generated code. Panics with P005 if one of the values, which a foreign function has
+/// written, holds an enum without a declared case or a `char` that is not a code point. Each of
+/// those is first replaced by a valid value, because a variable may outlive the panic.
+template <class... Values> void require_known_cases(detail::ExternName function, Values&... values)
+{
+    char const* problem = nullptr;
+    auto const check = [&problem]<class T>(T const& leaf) {
+        if constexpr (std::is_enum_v<T> && HasTypeInfo<T>) {
+            if (!detail::is_known_value(leaf)) {
+                problem = "a value that its enum does not declare; add the missing case";
+                const_cast<T&>(leaf) =
+                    detail::is_known_value(T{}) ? T{} : type_info<T>::cases[0].value;
+            }
+        } else if constexpr (std::is_same_v<T, char32_t>) {
+            if (leaf > 0x10FFFF || (leaf >= 0xD800 && leaf <= 0xDFFF)) {
+                problem = "a `char` that is not a code point; declare an integer instead";
+                const_cast<T&>(leaf) = U'\uFFFD';
+            }
+        }
+    };
+    (detail::for_each_leaf(values, check), ...);
+    if (problem != nullptr) {
+        function.refuse(problem);
+    }
+}
+
+} // namespace janus
