@@ -139,8 +139,10 @@ void RequirementCollector::add(Variants& variants)
 {
     for (Case& one : variants.cases) {
         for (Field& field : one.fields) {
-            if (variants.kind == VariantsKind::message) {
-                require(need::Sendable{}, {field.type}, field.span);
+            // Every error converts to `Error`, which can be sent, and which hides its fields.
+            if (bool const is_error = variants.kind == VariantsKind::error;
+                is_error || variants.kind == VariantsKind::message) {
+                require(need::Sendable{is_error}, {field.type}, field.span);
             }
             add_field(field);
         }

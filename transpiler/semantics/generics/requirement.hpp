@@ -17,7 +17,9 @@ namespace need {
 struct ZeroValue {
     std::string_view variable; // the variable that has no initial value; empty for list elements
 };
-struct Sendable {};
+struct Sendable {
+    bool is_in_error = false; // the type is that of a field of an error
+};
 /// An argument of the type can reach the node on which its actor starts.
 struct RemoteArgument {
     Actor const* actor = nullptr;

@@ -48,9 +48,13 @@ public:
                                   : fmt::format("give `{}` an initial value", need.variable));
     }
 
-    Problem operator()(need::Sendable) const
+    Problem operator()(need::Sendable const& need) const
     {
-        return because(why_not_sendable(type_), Code::S3002, "is not sendable");
+        Problem found = because(why_not_sendable(type_), Code::S3002, "is not sendable");
+        if (found && need.is_in_error) {
+            found->note("an error may be passed to another actor, such as a supervisor");
+        }
+        return found;
     }
 
     Problem operator()(need::RemoteArgument const& need) const

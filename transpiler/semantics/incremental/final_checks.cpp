@@ -9,6 +9,7 @@
 #include "semantics/analyse/aliasing/stored_views.hpp"
 #include "semantics/analyse/aliasing/task_sharing.hpp"
 #include "semantics/analyse/dropped_values.hpp"
+#include "semantics/analyse/effects/decoded_types.hpp"
 #include "semantics/analyse/effects/function_accesses.hpp"
 #include "semantics/analyse/effects/global_order.hpp"
 #include "semantics/analyse/grains/backfilled_fields.hpp"
@@ -309,6 +310,7 @@ void FinalChecks::check_program()
     check_replied_secrets(program, diagnostics);
     check_step_helpers(environment_);
     check_workflows(environment_);
+    check_decoded_types(program, diagnostics);
     warn_of_varying_constants(program, diagnostics);
     check_metric_names(metrics, diagnostics);
     check_shared_names(program, diagnostics);

@@ -162,9 +162,53 @@ Reason Check::of_variants(TypeRef type)
 
 } // namespace
 
-bool contains_view(TypeRef type)
+bool is_single_threaded(TypeRef type)
 {
-    return any_part(type, [](TypeRef part) { return part->kind == TypeKind::slice; });
+    // The switch has no `default`, so that the compiler reports a new kind of type.
+    switch (type->kind) {
+    case TypeKind::slice:
+    case TypeKind::reference:
+        return true;
+    case TypeKind::structure:
+        return is_iterator(type);
+    case TypeKind::extern_type: // The objects of C have a lock, and a `Serialized` is a value.
+        return !type->extern_type->serializable && !type->extern_type->is_handle();
+    case TypeKind::i8:
+    case TypeKind::i16:
+    case TypeKind::i32:
+    case TypeKind::i64:
+    case TypeKind::i128:
+    case TypeKind::u8:
+    case TypeKind::u16:
+    case TypeKind::u32:
+    case TypeKind::u64:
+    case TypeKind::u128:
+    case TypeKind::isize:
+    case TypeKind::usize:
+    case TypeKind::f32:
+    case TypeKind::f64:
+    case TypeKind::boolean:
+    case TypeKind::character:
+    case TypeKind::void_:
+    case TypeKind::never:
+    case TypeKind::variants:
+    case TypeKind::unique:
+    case TypeKind::supervisor_ref:
+    case TypeKind::option:
+    case TypeKind::result:
+    case TypeKind::tuple:
+    case TypeKind::array:
+    case TypeKind::one_of:
+    case TypeKind::range:
+    case TypeKind::variable:
+    case TypeKind::error:
+    case TypeKind::open_error: // The fields of every error type are sendable.
+    case TypeKind::function:   // A closure that captures such a value is confined to its strand.
+    case TypeKind::dyn:        // The caller must ask about the types that these two stand for.
+    case TypeKind::parameter:
+        break;
+    }
+    return false;
 }
 
 bool is_local_object(TypeRef type)
@@ -210,8 +254,7 @@ std::optional<std::string> why_error_stays_local(Variants const& error)
 {
     for (Case const& one : error.cases) {
         for (Field const& field : one.fields) {
-            if (field.type &&
-                (why_not_sendable(field.type) || any_part(field.type, is_local_object))) {
+            if (any_part(field.type, is_local_object)) {
                 return fmt::format("field `{}` of `{}.{}` cannot be encoded", field.name,
                                    error.name, one.name);
             }

@@ -13,8 +13,9 @@ namespace janus::semantics {
 /// type has no encoding, and is left out of the text and the JSON of its struct.
 bool is_local_object(TypeRef type);
 
-/// Returns whether the type is a view or has one among its parts.
-bool contains_view(TypeRef type);
+/// Returns whether the copies of a value of `type` lead to something that only one thread may use
+/// at a time. The parts of the value are not examined. No such type is sendable.
+bool is_single_threaded(TypeRef type);
 
 /// Returns why a value of the type cannot be part of a message, as the text of a note, or null if
 /// it can. A type parameter counts as sendable, because its arguments are checked for each

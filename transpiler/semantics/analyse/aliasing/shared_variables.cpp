@@ -41,21 +41,41 @@ bool may_alias_variables(Program& program, TypeRef type)
 }
 
 /// Finds out whether the initialiser of a module-level `let` may create views, or closures with
-/// captures.
+/// captures, or takes them from another variable.
 class MadeByCode final : public Visitor {
 public:
+    explicit MadeByCode(Program& program) : program_(program) {}
+
+    void add(Global const& global)
+    {
+        if (!global.type || !may_alias_variables(program_, global.type) ||
+            !seen_.insert(&global).second) {
+            return;
+        }
+        found = found || global.mutable_ || global.deferred;
+        if (Expr* initial = global.initial) {
+            visit(initial);
+        }
+    }
+
     using Visitor::visit;
     void visit(Expr*& slot) override
     {
         found = found || slot->kind == ExprKind::call || slot->kind == ExprKind::call_value ||
                 slot->type->kind == TypeKind::slice ||
                 (slot->kind == ExprKind::closure && !as<Closure>(*slot).captures.empty());
-        if (slot->kind != ExprKind::closure) {
+        if (slot->kind == ExprKind::global) {
+            add(*as<GlobalRef>(*slot).global);
+        } else if (slot->kind != ExprKind::closure) {
             for_each_child(*slot, *this);
         }
     }
 
     bool found = false;
+
+private:
+    Program& program_;
+    std::set<Global const*> seen_;
 };
 
 /// Builds the call graph and finds the users of shared variables. A node of the graph, a `Piece`,
@@ -114,13 +134,7 @@ private:
 void SharedVariables::find_globals()
 {
     for (Global& global : program_.globals) {
-        MadeByCode made;
-        if (!global.mutable_ && global.initial && global.type &&
-            may_alias_variables(program_, global.type)) {
-            made.visit(global.initial);
-        }
-        if (global.mutable_ || made.found ||
-            (global.type && shares_storage(program_, global.type))) {
+        if (is_shared_variable(program_, global)) {
             globals_.insert(&global);
         }
     }
@@ -397,7 +411,8 @@ void SharedVariables::decide()
         }
     }
     for (SpawnTask* task : tasks_) {
-        task->shares = sharing.contains(task->closure);
+        // The result may also be held by a task that this task has started.
+        task->shares = sharing.contains(task->closure) || shares_storage(program_, task->type);
     }
     for (Call* server : servers_) {
         server->in_parallel = may_run_anywhere(*server->arguments[1]);
@@ -433,6 +448,13 @@ void SharedVariables::check_identify_functions(diagnostics::Diagnostics& diagnos
 }
 
 } // namespace
+
+bool is_shared_variable(Program& program, Global const& global)
+{
+    MadeByCode made{program};
+    made.add(global);
+    return global.mutable_ || made.found || (global.type && shares_storage(program, global.type));
+}
 
 void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics)
 {

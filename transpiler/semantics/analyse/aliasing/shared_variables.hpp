@@ -14,6 +14,10 @@
 
 namespace janus::semantics {
 
+/// Returns whether the users of a module-level variable must run on one strand: it is a `var`, or a
+/// `let` that may lead to something changeable.
+bool is_shared_variable(Program& program, Global const& global);
+
 /// Sets these flags. Call it once captures are known. Reports S3002 if the `identify` of an
 /// `http.api` is confined.
 void find_shared_variables(Program& program, diagnostics::Diagnostics& diagnostics);

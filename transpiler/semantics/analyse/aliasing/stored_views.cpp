@@ -382,29 +382,10 @@ private:
     Expr* body_ = nullptr;
 };
 
-/// Every error converts to `Error`, which can be sent, and which hides the types of its fields.
-void reject_views_in_error(Variants const& error, diagnostics::Diagnostics& diagnostics)
-{
-    for (Case const& one : error.cases) {
-        for (Field const& field : one.fields) {
-            if (contains_view(field.type)) {
-                diagnostics.add(
-                    Diagnostic{Code::S3002, field.span, "an error cannot hold a view"}
-                        .note("an error may be passed to another actor, such as a supervisor")
-                        .suggest("use a list, `[T]`"));
-            }
-        }
-    }
-}
-
 } // namespace
 
 bool check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics)
 {
-    if (auto const* const type = owner_as<Variants>(owner);
-        type && type->kind == VariantsKind::error) {
-        reject_views_in_error(*type, diagnostics);
-    }
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
     BodiesWithViews bodies;

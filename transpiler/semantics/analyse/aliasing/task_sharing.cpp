@@ -276,7 +276,8 @@ private:
                     Diagnostic{
                         Code::S3002, span,
                         fmt::format("this function uses `{}`, which is not sendable", local->name)}
-                        .note("a view, an iterator or a `&dyn` would be shared with the sender")
+                        .note("a view, an iterator, a `&dyn` or a C++ object would be shared with "
+                              "the sender")
                         .suggest("capture a list or a plain value instead")
                         .at(local->span, fmt::format("`{}` declared here", local->name)));
             }
@@ -351,24 +352,37 @@ private:
 
 bool shares_storage(Program& program, TypeRef type)
 {
+    // A `&dyn` adds the types of its impls to the search, and a type parameter its arguments.
+    std::vector<TypeRef> open{type};
+    std::set<TypeRef> seen;
     auto const rule = [&](ValuePart part) -> PartVerdict {
-        TypeKind const kind = part.type->kind;
-        auto const [first, end] = program.type_arguments.equal_range(part.type);
-        auto const has_view = [&](Impl const& impl) {
-            return impl.trait == part.type->trait && contains_view(impl.type);
-        };
-        if (kind == TypeKind::slice || is_library_type(part.type, {"Iter"}) ||
-            (kind == TypeKind::dyn &&
-             (part.type->trait->changes_objects || std::ranges::any_of(program.impls, has_view))) ||
-            std::any_of(first, end,
-                        [&](auto const& use) { return shares_storage(program, use.second); })) {
+        TypeRef const held = part.type;
+        if (is_single_threaded(held) ||
+            (held->kind == TypeKind::dyn && held->trait->changes_objects)) {
             return RejectPart{};
         }
-        bool const is_opaque = kind == TypeKind::function || kind == TypeKind::dyn ||
-                               is_library_type(part.type, {"ActorRef", "GrainRef"});
-        return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
+        if (held->kind == TypeKind::function || is_library_type(held, {"ActorRef", "GrainRef"}) ||
+            !seen.insert(held).second) {
+            return AcceptPart{};
+        }
+        auto const [first, end] = program.type_arguments.equal_range(held);
+        std::for_each(first, end, [&](auto const& use) { open.push_back(use.second); });
+        if (held->kind != TypeKind::dyn) {
+            return InspectPart{};
+        }
+        for (Impl const& impl : program.impls) {
+            if (impl.trait == held->trait && impl.type) {
+                open.push_back(impl.type);
+            }
+        }
+        return AcceptPart{};
     };
-    return find_rejected_part(program.types, type, rule).has_value();
+    for (std::size_t at = 0; at < open.size(); ++at) {
+        if (find_rejected_part(program.types, open[at], rule)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool uses_actor(Closure const& closure)

@@ -10,7 +10,7 @@
 namespace janus::semantics {
 
 /// Returns whether copies of a value of this type lead to the same changeable storage: it is, or it
-/// holds, a view, an iterator or a `&dyn` whose methods change it.
+/// may hold, a value that `is_single_threaded`, or a `&dyn` whose methods change it.
 bool shares_storage(Program& program, TypeRef type);
 
 /// Returns whether a closure uses the state, the parameters or the functions of its actor.

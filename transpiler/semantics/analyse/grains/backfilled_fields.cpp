@@ -1,6 +1,6 @@
 #include "semantics/analyse/grains/backfilled_fields.hpp"
 
-#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/decoded_types.hpp"
 #include "semantics/analyse/grains/repeatable_values.hpp"
 
 #include <fmt/format.h>
@@ -11,8 +11,9 @@ namespace janus::semantics {
 
 namespace {
 
-/// Returns what the operation does, or an empty string if it needs no activation.
-std::string_view effect_on_actors(ReachedNode operation)
+/// Returns what the operation does, or an empty string if it needs no activation. The backfill runs
+/// on any thread, and does not wait for `main`.
+std::string need_of_activation(Program& program, ReachedNode operation)
 {
     if (operation.effects.has({EffectKind::starts_task})) {
         return "starts a task";
@@ -23,15 +24,16 @@ std::string_view effect_on_actors(ReachedNode operation)
     if (operation.effects.has({EffectKind::sends})) {
         return "sends a message";
     }
-    return operation.effects.has({EffectKind::uses_self}) ? "uses `self`" : "";
+    return operation.effects.has({EffectKind::uses_self}) ? "uses `self`"
+                                                          : use_of_variable(program, operation);
 }
 
-bool has_effect_on_actors(ReachedNode operation)
+auto needs_activation(Program& program)
 {
-    return !effect_on_actors(operation).empty();
+    return [&program](ReachedNode one) { return !need_of_activation(program, one).empty(); };
 }
 
-void check_backfilled_field(Program const& program, Actor& grain, Field& field,
+void check_backfilled_field(Program& program, Actor& grain, Field& field,
                             diagnostics::Diagnostics& diagnostics)
 {
     auto const reject = [&](Span operation, std::string_view problem, char const* hint) {
@@ -44,30 +46,26 @@ void check_backfilled_field(Program const& program, Actor& grain, Field& field,
                                   grain.name))
                 .suggest(hint));
     };
-    if (auto const effect = find_in_initial_value({program, Reach::possible_calls, &grain}, field,
-                                                  has_effect_on_actors)) {
-        reject(effect->node->span, effect_on_actors(*effect),
-               "make the field a `@transient` option, and set it in `on_activate`");
-        return;
-    }
-    if (std::ranges::count(grain.row->fields, field.name, &Field::name) == 0) {
-        return;
-    }
-    if (auto const source = find_variation(program, grain, field)) {
+    bool const is_exposed = std::ranges::count(grain.row->fields, field.name, &Field::name) != 0;
+    if (auto const source = is_exposed ? find_variation(program, grain, field) : std::nullopt) {
         reject(source->span, source->reason,
                "set the field in a handler, so that queries and the grain see the same value");
+    } else if (auto const effect = find_in_initial_value({program, Reach::possible_calls, &grain},
+                                                         field, needs_activation(program))) {
+        reject(effect->node->span, need_of_activation(program, *effect),
+               "make the field a `@transient` option, and set it in `on_activate`");
     }
 }
 
-void check_backfilled_migration(Program const& program, Actor& grain, Migration& step,
+void check_backfilled_migration(Program& program, Actor& grain, Migration& step,
                                 diagnostics::Diagnostics& diagnostics)
 {
     if (auto const effect = find_reached({program, Reach::possible_calls, &grain}, {step.body},
-                                         has_effect_on_actors)) {
+                                         needs_activation(program))) {
         diagnostics.add(
             diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
                                     fmt::format("the schema migration from revision {} {}",
-                                                step.from, effect_on_actors(*effect))}
+                                                step.from, need_of_activation(program, *effect))}
                 .note(fmt::format("`{}` has `@index` or `@column`, so its schema migrations also "
                                   "run without an activation",
                                   grain.name))
