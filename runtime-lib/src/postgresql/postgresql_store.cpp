@@ -15,6 +15,7 @@
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/server_problems.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::detail {
 

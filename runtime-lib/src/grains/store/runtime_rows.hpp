@@ -27,4 +27,12 @@ inline bool is_runtime_row_type(std::string_view type)
     return type.starts_with('@');
 }
 
+// Returns whether a store with shards keeps the rows of this type on its coordinator. Every
+// activation may need them, so they must not depend on any worker. The scan for reminders visits
+// only the shards.
+inline bool is_catalog_type(std::string_view type)
+{
+    return is_runtime_row_type(type) && type != session_row_type && type != handover_row_type;
+}
+
 } // namespace janus::detail

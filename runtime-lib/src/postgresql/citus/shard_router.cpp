@@ -19,11 +19,6 @@ constexpr Duration map_refresh_interval = seconds(1);
 
 } // namespace
 
-bool is_catalog_type(std::string_view type)
-{
-    return is_runtime_row_type(type) && type != session_row_type;
-}
-
 ShardRouter::ShardRouter(LaneContext& context, Lane& main,
                          std::shared_ptr<SessionGroup> const& group)
     : context_(context), main_(main), coordinator_(group),

@@ -15,10 +15,6 @@ namespace janus::detail {
 
 class WorkerLane;
 
-/// Returns whether the rows of this type are in the catalog on the coordinator. Every activation
-/// may need them, so they must not depend on any worker.
-bool is_catalog_type(std::string_view type);
-
 class ShardRouter final : public LaneRouter {
 public:
     using Request = BatchingStore::Request;

@@ -16,8 +16,7 @@ ModelShards::ModelShards(Timeline& timeline, bool is_sharded) : timeline_(timeli
 
 ModelShards::Part ModelShards::part_of(StoreKey const& key) const
 {
-    bool const is_in_shard =
-        count() != 0 && (!key.type.starts_with('@') || key.type == session_row_type);
+    bool const is_in_shard = count() != 0 && !is_catalog_type(key.type);
     return is_in_shard ? shard_of_row(key, count()) : coordinator;
 }
 
