@@ -1,4 +1,4 @@
-# Turns the folders of runtime-lib/src into targets. docs/guides/components.md describes them.
+# Turns the folders of runtime-lib/src into targets. docs/guides/deployment.md describes them.
 #
 # These global properties describe the result. Each list has a component after those that it uses.
 #

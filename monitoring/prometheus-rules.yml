@@ -1,7 +1,7 @@
 # Alerts for the nodes of a Janus service. List this file under `rule_files` in prometheus.yml. The
 # rules work with any job name, and assume a scrape interval of at most 30 s. "critical" means that
 # callers are affected or data is lost, and "warning" that this may follow. The manual explains each
-# metric in guides/metrics.md and guides/operating.md.
+# metric in guides/observing.md and guides/operating.md.
 groups:
   - name: janus-nodes
     rules:
@@ -152,7 +152,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses asks, because a {{ $labels.queue }} is too far behind."
-          description: "Search the log for `overload:`, and see guides/overload.md."
+          description: "Search the log for `overload:`, and see guides/mailboxes.md."
       - alert: JanusMailboxBacklog
         expr: janus_longest_mailbox_messages > 1000
         for: 5m
@@ -179,7 +179,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Workflows of the type {{ $labels.type }} in {{ $labels.job }} are stuck."
-          description: "The log and the dashboard show their errors; see guides/sagas.md."
+          description: "The log and the dashboard show their errors; see guides/workflows.md."
       - alert: JanusPostsDead
         expr: sum by (job) (increase(janus_post_events_total{event="dead"}[1h])) > 0
         labels: { severity: critical }

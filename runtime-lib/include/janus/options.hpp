@@ -93,7 +93,7 @@ struct Options {
     /// whose `admin` is a loopback address logs a random one, and any other node stays locked.
     std::string admin_token;
     /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
-    /// If one is invalid, `http_listen` fails. See docs/guides/proxies.md.
+    /// If one is invalid, `http_listen` fails. See docs/guides/deployment.md.
     List<String> trusted_proxies;
     /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
     bool uses_forwarded_header = false;

@@ -1,5 +1,5 @@
 #pragma once
-// Starts actors, and children of supervisors, on other nodes. docs/guides/remote-actors.md has the
+// Starts actors, and children of supervisors, on other nodes. docs/guides/supervision.md has the
 // rules. If the constructor of the class has parameters, its `actor_traits` must list their types
 // as `using parameters = std::tuple<…>`, and each type must be able to cross the network. The
 // optional array `requires_capabilities` limits the choice to nodes that offer all of its names.

@@ -1,4 +1,4 @@
-// Our server behind nginx and HAProxy, with the configurations of docs/guides/proxies.md.
+// Our server behind nginx and HAProxy, with the configurations of docs/guides/deployment.md.
 const fs = require("node:fs");
 const http = require("node:http");
 const https = require("node:https");
@@ -8,7 +8,7 @@ const WebSocket = require("ws");
 const { assert, needs, once, rest, run, start, started, tests } = require("./programs");
 
 needs("nginx", "haproxy");
-const manual = fs.readFileSync(`${__dirname}/../../../docs/guides/proxies.md`, "utf8");
+const manual = fs.readFileSync(`${__dirname}/../../../docs/guides/deployment.md`, "utf8");
 const front = "127.0.0.3";
 // The client has an address that is not trusted, and claims another one in every header.
 const client = {

@@ -53,7 +53,7 @@ def schedule(deployment, shoppers):
 
     No process is restarted in the last part of the run, because that would hide a leak. An order
     that is at the new step during the rollback is stuck until the second upgrade, as
-    docs/guides/workflow-upgrades.md explains.
+    docs/guides/workflows.md explains.
     """
     return [
         (0.04, "kill node a", lambda: deployment.kill("a")),

@@ -1,5 +1,5 @@
 //! Follows each `@secret` through the program, so that none reaches a client of an exposed grain.
-//! docs/guides/secrets.md lists what counts as derived from a secret.
+//! docs/guides/settings.md lists what counts as derived from a secret.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
