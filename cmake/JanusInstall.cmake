@@ -58,7 +58,8 @@ foreach(name IN LISTS declared_components)
 endforeach()
 if(TARGET janus_runtime)
   janus_install_library(runtime janus_all_components)
-  install(DIRECTORY monitoring DESTINATION "${CMAKE_INSTALL_DATADIR}/janus" COMPONENT Runtime)
+  install(DIRECTORY examples/deployment/monitoring
+    DESTINATION "${CMAKE_INSTALL_DATADIR}/janus" COMPONENT Runtime)
   install(TARGETS janus-state RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT Runtime)
 endif()
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/package/toolchain-$<CONFIG>.txt"

@@ -55,9 +55,8 @@ class Janus:
     def __init__(self, folder, work, marketplace):
         self.folder, self.work, self.marketplace_source = folder, work, marketplace
         self.prepared = set()
-        for name in ("chat", "hello", "modules"):
+        for name in ("chat", "hello", "job_board", "modules"):
             shutil.copytree(HERE / name, work / name)
-        shutil.copytree(ROOT / "examples/job_board", work / "job_board")
 
     @functools.cached_property
     def prefix(self):

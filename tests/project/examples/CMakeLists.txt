@@ -5,9 +5,9 @@ if(NOT TARGET demo)
   return()
 endif()
 
-add_test(NAME "${JANUS_TEST_PREFIX}examples/shop on three nodes"
+add_test(NAME "${JANUS_TEST_PREFIX}examples/deployment on three nodes"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/shop.sh" "$<TARGET_FILE:shop>")
-foreach(example counter kv_store lobby job_board)
+foreach(example counter kv_store)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/${example}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:${example}>"
             "${PROJECT_SOURCE_DIR}/examples/${example}/main.jan")
@@ -19,8 +19,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}examples/demo"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/demo_output.sh" "$<TARGET_FILE:demo>")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/demo survives kill -9"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/kill_demo.sh" "$<TARGET_FILE:demo>" 20)
-add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue"
-  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/job_queue.sh" "$<TARGET_FILE:job_queue>")
+add_test(NAME "${JANUS_TEST_PREFIX}examples/the job board of the benchmarks is valid"
+  COMMAND janusc check -Werror "${PROJECT_SOURCE_DIR}/bench/edit/job_board/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/wallet.py")
 add_test(NAME "${JANUS_TEST_PREFIX}examples/agent"

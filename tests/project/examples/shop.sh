@@ -2,7 +2,7 @@
 # shop.sh SHOP: checks that `./dev demo cluster` shows each cart on its node, and finally all carts
 # on the surviving node.
 set -euo pipefail
-shown=$(bash "$(dirname "$0")/../../../examples/shop/demo.sh" "$1")
+shown=$(bash "$(dirname "$0")/../../../examples/deployment/demo.sh" "$1")
 echo "$shown"
 [[ $shown != *failed* && $shown == *"is at http://127.0.0.1:"*"/#token="* &&
     $shown == *"(b) [ann: apples, pears]"* &&

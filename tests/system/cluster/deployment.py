@@ -13,8 +13,8 @@ from nodes import ANY_PORT, ROOT, Node, configure, fetch, join, request
 from processes import attempt, expect, expect_equal, run, wait_until
 
 UNAVAILABLE = "503 Service Unavailable"
-unit = (ROOT / "examples/shop/shop.service").read_text()
-manifest = (ROOT / "examples/shop/kubernetes.yaml").read_text()
+unit = (ROOT / "examples/deployment/shop.service").read_text()
+manifest = (ROOT / "examples/deployment/kubernetes.yaml").read_text()
 
 
 def localize(arguments, tls):
@@ -43,7 +43,7 @@ shutil.copy("web/node.key", "tls/key.pem")
 
 # A node exits at once if its database is not up yet, so no unit may limit the number of starts.
 for path in [
-    "examples/shop/shop.service",
+    "examples/deployment/shop.service",
     "templates/project/service/@name@.service.in",
     "docs/tutorial/07-cluster.md",
 ]:

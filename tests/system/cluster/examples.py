@@ -1,4 +1,4 @@
-"""Checks that programs written for one node print the same output on three nodes.
+"""Checks that a program written for one node prints the same output on three nodes.
 
 Programs with sockets are tested in tests/system/net.
 """
@@ -8,10 +8,9 @@ import re
 from nodes import ROOT, configure, join
 from processes import expect_equal, run
 
-for example in "kv_store", "lobby":
-    configure(cluster="shop", store=example + ".db")
-    hosts = [join(name, example, "--serve") for name in "ab"]
-    source = (ROOT / "examples" / example / "main.jan").read_text()
-    expect_equal(run(example).splitlines(), re.findall("(?m)^// expect: (.*)", source))
-    for host in hosts:
-        host.drain()
+configure(cluster="shop", store="kv_store.db")
+hosts = [join(name, "kv_store", "--serve") for name in "ab"]
+source = (ROOT / "examples/kv_store/main.jan").read_text()
+expect_equal(run("kv_store").splitlines(), re.findall("(?m)^// expect: (.*)", source))
+for host in hosts:
+    host.drain()

@@ -1,5 +1,6 @@
-# Tests the metrics of a running program, and the alerts and the dashboard in monitoring/, with
-# promtool and with Prometheus itself. A test is skipped if its tools are not installed.
+# Tests the metrics of a running program, and the alerts and the dashboard in
+# examples/deployment/monitoring, with promtool and with Prometheus itself. A test is skipped if its
+# tools are not installed.
 
 add_executable(monitoring_service)
 janus_own_target(monitoring_service)

@@ -1,7 +1,7 @@
-# Unit tests for monitoring/prometheus-rules.yml, which `promtool test rules` runs. Each series has one
+# Unit tests for prometheus-rules.yml, which `promtool test rules` runs. Each series has one
 # value for each minute. Every alert is silent at the first time that is checked, and is the only one
 # that fires at the second.
-rule_files: [../../../monitoring/prometheus-rules.yml]
+rule_files: [../../../examples/deployment/monitoring/prometheus-rules.yml]
 evaluation_interval: 1m
 tests:
   - name: JanusNodeDown reports a node that has stopped responding, but not another kind of target

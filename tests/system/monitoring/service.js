@@ -1,10 +1,10 @@
-// Starts service.jan, and reads the queries of the files in monitoring/.
+// Starts service.jan, and reads the queries of the files in examples/deployment/monitoring.
 const fs = require("node:fs");
 const http = require("node:http");
 const path = require("node:path");
 const { once, start } = require("../net/programs");
 
-const shipped = (name) => path.join(__dirname, "../../../monitoring", name);
+const shipped = (name) => path.join(__dirname, "../../../examples/deployment/monitoring", name);
 const rules = shipped("prometheus-rules.yml");
 const dashboard = JSON.parse(fs.readFileSync(shipped("grafana-dashboard.json")));
 

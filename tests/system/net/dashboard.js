@@ -1,5 +1,5 @@
-// An operator uses the dashboard in Chromium on three nodes of examples/market. With SCREENSHOTS
-// set to a folder, the test saves what the operator sees.
+// An operator uses the dashboard in Chromium on three nodes of examples/demo/market. With
+// SCREENSHOTS set to a folder, the test saves what the operator sees.
 const http = require("node:http");
 const { assert, once, run, tests } = require("./programs");
 const { events, open, quit } = require("./chromium");

@@ -1,4 +1,4 @@
-// Starts nodes of examples/market, which print nothing to wait for.
+// Starts nodes of examples/demo/market, which print nothing to wait for.
 const { spawn } = require("node:child_process");
 const { once, started } = require("./programs");
 

@@ -56,7 +56,7 @@ tell "A node that is asked to stop first migrates its grains, so no call fails."
 echo "    \$ kill ${process[c]}"
 kill "${process[c]}" && wait "${process[c]}"
 on a show
-tell "The program is examples/shop/main.jan. For many machines, see docs/guides/cluster.md."
+tell "The program is examples/deployment/main.jan. For many machines, see docs/guides/cluster.md."
 if [[ ${2:-} != --stay ]]; then
     echo "For the dashboard, run \`./dev demo cluster --stay\` or \`./dev demo dashboard\`."
     exit
