@@ -29,6 +29,8 @@ post='Tally("t").post(.Count)'
 safe '^$' 's/count \* 2/count * 3/; s/\bcount\b/amount/g; s/("cooling off", )1.millis/\12.days/'
 safe '^$' 's/done \{hold\}/done {unread}/'
 safe '^$' '/let unread/d'
+migrated='s/^grain Order/@revision(2) &/; s/var may_go.*/&\n    migrate from 1 to 2 do end/'
+verdict 1 'frame.unread: was i64, is String; keep it' "s/count \+ 100/\$\"{count}\"/; $migrated"
 safe '^$' 's/count \+ 100/count + 200/'
 safe '^$' 's/ship \{parcel\}/sent {parcel}/; s/(release \{hold\}"\))/\1, attempts: 3/'
 safe '^$' 's,// before,let fee = 7,; s,// after,println(fee),'
@@ -213,6 +215,62 @@ review wait 's/size: i64/@json("n") &/'
 review wait 's/flag: bool/flag: i64/'
 review wait 's/fail Error.refused../return/'
 safe '' 's/Red/&, Green/'
+
+# An operation depends on all declarations of its types, unless it is known not to.
+release <<'END'
+message Cash { Take { n: i64 } }
+message Points { Take { n: i64 } }
+grain Wallet implements Cash, Points do
+    var total := 0
+    receive do
+        | Cash.Take { n } => total -= n
+        | Points.Take { n } => total += n
+    end
+end
+struct Fee { cents: i64 = 10 }
+@settings struct Config { rate: i64 = 20 }
+struct Tariff { net: i64, tax: i64 }
+impl Ord for Tariff {}
+struct Key { a: i64 }
+impl Eq for Key do func eq(self, other: Key) -> bool do self.a % 30 == other.a % 30 end end
+impl Hash for Key do func hash(self) -> i64 do 1 end end
+grain Order(id: String) implements Workflow[i64, i64] do
+    var fee: Fee
+    var bonus := 0
+    @transient var limit := 0
+    on_activate do bonus = 40; limit = 50 end
+    func prepare(n: i64) do
+        Wallet().post(Cash.Take { n })
+        var queue: PriorityQueue[Tariff]
+        queue.push(Tariff { net: n, tax: 1 })
+        var seen: HashMap[Key, i64]
+        seen[Key { a: n }] = 1
+        println(fee.cents, Config.current().rate, bonus, limit, seen.len)
+    end
+    on_run(n) do
+        prepare(n)
+        step.sleep("wait", 1.days)?
+        return 1000
+    end
+end
+END
+for edit in 's/post.Cash/post(Points/' 's/= 10 /= 11 /' 's/= 20/= 21/' 's/% 30/% 31/g' \
+    's/net: i64, tax: i64/tax: i64, net: i64/' 's/= 40/= 41/' 's/= 50/= 51/'; do
+    review wait "$edit; s/1000/1001/"
+done
+safe '' '1s/ \}$/, Give }/; s/1000/1001/; s/^ *\| Cash.Take.*/&\n| Give => total = 0/'
+
+# Loops without a variable are told apart by their code.
+release <<'END'
+grain Order(id: String) implements Workflow[i64, void] do
+    on_run(input) do
+        for _ in 0..<2 do
+            for _ in 0..<input do step.sleep("both", 1.days)? end
+        end
+    end
+end
+END
+review both 's/0..<2/0..<input/; t; s/0..<input/0..<2/'
 
 release <<END
 $(<"$here/workflow_order.jan")

@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/environment/zero_value.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -113,47 +114,59 @@ private:
         if (auto const lent = lent_.find(&local); lent != lent_.end()) {
             return value(*lent->second);
         }
-        // Each activation computes such a field again.
         Field const* const field = variables_.field_of(local);
-        if (field && field->initial && (!field->mutable_ || field->transient)) {
-            Term const* const initial = initial_value(*field->initial);
-            return field->mutable_ ? out_.operation(digest_of("transient"),
-                                                    {initial, out_.read(variables_.of(local))})
-                                   : initial;
+        if (!field) {
+            return out_.read(variables_.of(local));
         }
-        return out_.read(variables_.of(local));
+        if (field->initial && !field->mutable_) {
+            return initial_value(*field->initial);
+        }
+        Term const* const read =
+            calls_.with_hooks(out_.read(variables_.of(local)), &local, nullptr);
+        // Each activation computes a transient field again.
+        return field->transient
+                   ? out_.operation(digest_of("transient"), {first_value(*field), read})
+                   : read;
     }
 
     Term const* global_value(Global const& global)
     {
         // Each process sets a variable to its initial value again.
-        Term const* const initial =
-            global.initial ? initial_value(*global.initial) : calls_.declaration_in_script(global);
+        Term const* const initial = global.initial    ? initial_value(*global.initial)
+                                    : global.deferred ? calls_.declaration_in_script(global)
+                                                      : calls_.zero_of(global.type);
         if (global.initial && !global.mutable_) {
             return initial;
         }
         Term const* const read = out_.read(variables_.add_named(digest_of("global", global.name)));
-        return out_.operation(digest_of("transient"), {initial, read});
+        return out_.operation(digest_of("transient"),
+                              {initial, calls_.with_hooks(read, nullptr, &global)});
     }
 
-    /// An instance keeps the initial values of the version that has started it. Zero values are
-    /// left out, so that a field can be added for later code.
+    /// An instance keeps the initial values of the version that has started it. Plain zero values
+    /// are left out, so that a field can be added for later code.
     void initialise_fields()
     {
         Terms values;
         for (Field const& field : context_.grain.state) {
             std::string_view const name = stored_name_of(field);
             auto const uses_it = [&](GraphNode const& node) { return node.fields.contains(name); };
-            if (field.mutable_ && !field.transient && field.initial &&
-                !is_zero_literal(*field.initial) &&
+            if (field.mutable_ && !field.transient &&
+                (field.initial ? !is_zero_literal(*field.initial)
+                               : !defaults_in_zero(field.type).empty()) &&
                 std::ranges::any_of(out_.graph.nodes, uses_it)) {
-                values.push_back(out_.operation(digest_of(name), {initial_value(*field.initial)}));
+                values.push_back(out_.operation(digest_of(name), {first_value(field)}));
             }
         }
         if (!values.empty()) {
             out_.act(digest_of("fields"),
                      {out_.operation(digest_of("values"), values, Term::Kind::set)});
         }
+    }
+
+    Term const* first_value(Field const& field)
+    {
+        return field.initial ? initial_value(*field.initial) : calls_.zero_of(field.type);
     }
 
     Term const* initial_value(Expr& initial)
@@ -185,6 +198,7 @@ private:
         for (Expr** const operand : operands_of(node)) {
             parts.push_back(parts.empty() ? place(**operand, written) : value(**operand));
         }
+        calls_.add_implicit_code(node, parts);
         return out_.operation(label_of(node), parts);
     }
 
@@ -691,7 +705,8 @@ private:
                 return head.condition ? enter_if(*head.condition, head.pattern) : Paths();
             });
         case StmtKind::for_: {
-            Term const* const items = value(*as<For>(node).iterable);
+            Expr& iterable = *as<For>(node).iterable;
+            Term const* const items = calls_.iteration_of(value(iterable), iterable.type);
             Term const* const iterator = out_.result_of(out_.act(digest_of("for"), {items}));
             return loop(node, *as<For>(node).body, [&] {
                 Paths yes;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <set>
 #include <unordered_map>
 #include <vector>
@@ -104,6 +105,8 @@ public:
 
     /// Returns whether a call of the function is replaced by its body.
     bool is_small(Function const& function);
+    /// Returns the bodies of the hooks and `migrate` steps that run without a message.
+    std::vector<std::pair<Expr*, Accesses>> const& hooks();
 
     Machine const& machine;
     Program const& program;
@@ -113,6 +116,7 @@ private:
     std::size_t size_of(Function const& function, std::size_t depth);
 
     std::unordered_map<Function const*, std::size_t> sizes_;
+    std::optional<std::vector<std::pair<Expr*, Accesses>>> hooks_;
 };
 
 } // namespace janus::semantics::workflow

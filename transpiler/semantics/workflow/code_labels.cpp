@@ -4,9 +4,11 @@
 #include <array>
 #include <bit>
 
+#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/program/containment.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/stored_names.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/nodes.hpp"
 
 namespace janus::semantics::workflow {
@@ -20,6 +22,11 @@ Digest label_of_type(TypeRef type)
         Variants const& error = *type->variants; // A built-in error has no module.
         return digest_of("error",
                          error.module ? stored_name_of_error(error) : std::string(error.name));
+    }
+    // Two protocols of one grain may have cases with the same name. The oldest name survives
+    // `@was`.
+    if (type->variants && type->variants->kind == VariantsKind::message) {
+        return digest_of("message", wire_names_of(*type->variants).back());
     }
     if (type->kind == TypeKind::result) {
         return digest_of("result", label_of_type(type->arguments[1]));
@@ -89,89 +96,90 @@ Digest label_of_interpolation(Interpolation const& node)
     return label;
 }
 
-/// Says how much an operation can tell about the declarations of the types of its values.
-enum class Insight : std::uint8_t {
-    none,
-    text,      ///< It writes or reads the names of fields and cases.
-    everything ///< It may also depend on the order and the numbers of cases.
-};
+bool is_sequence_in_given_order(TypeRef type)
+{
+    return type->kind == TypeKind::array || type->kind == TypeKind::slice ||
+           is_library_type(type, {"List", "Deque"});
+}
 
-Insight insight_of(Function const& callee)
+/// Returns whether the call is known to pass the values in a list or an option on without a look.
+bool only_moves_values(Call const& call)
+{
+    static constexpr std::string_view methods[] = {
+        "push",  "append", "pop",  "insert",  "clear",   "extend", "reverse",  "swap",
+        "first", "last",   "get",  "copy",    "map",     "filter", "truncate", "unwrap",
+        "any",   "all",    "find", "is_some", "is_none", "is_ok",  "is_err",   "unwrap_or"};
+    Function const& callee = *call.function;
+    if (callee.kind != FunctionKind::builtin || call.arguments.empty() || !call.arguments[0]) {
+        return false;
+    }
+    TypeRef const receiver = call.arguments[0]->type;
+    return reads_only_length(callee) ||
+           ((is_sequence_in_given_order(receiver) || receiver->kind == TypeKind::option ||
+             receiver->kind == TypeKind::result) &&
+            std::ranges::count(methods, callee.name) != 0);
+}
+
+Insight insight_of_callee(Function const& callee)
 {
     if (callee.role == LibraryRole::encodes_json || callee.role == LibraryRole::decodes_json) {
         return Insight::text;
     }
-    if (!is_native(callee)) {
-        bool const is_generic = !callee.generics.empty() || (callee.owner && callee.owner->open);
-        return is_generic ? Insight::everything : Insight::none;
-    }
-    auto const is_named = [&](std::string_view stem) {
-        return callee.name.find(stem) != stem.npos;
-    };
-    return std::ranges::any_of(std::array{"sort", "min", "max", "search", "compare"}, is_named)
-               ? Insight::everything
-           : is_named("join") || is_named("to_string") ? Insight::text
-                                                       : Insight::none;
-}
-
-Insight insight_of(Expr const& node)
-{
-    switch (node.kind) {
-    case ExprKind::interpolation:
-        return Insight::text;
-    case ExprKind::call:
-        return insight_of(*as<Call>(node).function);
-    case ExprKind::convert:
-        return as<Convert>(node).conversion == Conversion::enum_number ||
-                       as<Convert>(node).conversion == Conversion::cast
-                   ? Insight::everything
-                   : Insight::none;
-    case ExprKind::binary:
-        return as<Binary>(node).op >= BinaryOp::less &&
-                       as<Binary>(node).op <= BinaryOp::greater_equal
-                   ? Insight::everything
-                   : Insight::none;
-    case ExprKind::intrinsic: {
-        Intrinsic const which = as<IntrinsicCall>(node).intrinsic;
-        if (which == Intrinsic::min || which == Intrinsic::max || which == Intrinsic::hash) {
-            return Insight::everything;
-        }
-        bool const prints = which >= Intrinsic::print && which <= Intrinsic::log;
-        return prints || which == Intrinsic::to_text || which == Intrinsic::format_text ||
-                       which == Intrinsic::error_name
-                   ? Insight::text
-                   : Insight::none;
-    }
-    default:
+    // The functions for steps only store and send values, by their stored names.
+    if (callee.role == LibraryRole::step || callee.cpp_name.starts_with("janus::workflow_")) {
         return Insight::none;
     }
+    bool const is_generic = !callee.generics.empty() || (callee.owner && callee.owner->open);
+    return callee.body && !is_generic ? Insight::none : Insight::everything;
 }
 
-/// Extends a label with what an operation can tell about the type and its parts.
-Digest with_declarations(Digest label, TypeRef type, Insight insight)
+Insight insight_of_conversion(Conversion conversion)
+{
+    using enum Conversion;
+    constexpr std::array moving{some,    ok,     fail,      wrap_unique, unwrap_unique,  to_slice,
+                                to_list, forget, grain_ref, narrow_ref,  plain_function, one_of};
+    if (conversion == error_widen || conversion == result_error) {
+        return Insight::impls;
+    }
+    return std::ranges::count(moving, conversion) != 0 ? Insight::none : Insight::everything;
+}
+
+Insight insight_of_intrinsic(Intrinsic which)
+{
+    using enum Intrinsic;
+    constexpr std::array passing{send, try_send, post, send_after, ask, assert_};
+    constexpr std::array printing{print, println, eprint,      eprintln,
+                                  log,   to_text, format_text, error_name};
+    return std::ranges::count(passing, which) != 0    ? Insight::impls
+           : std::ranges::count(printing, which) != 0 ? Insight::text
+                                                      : Insight::everything;
+}
+
+Digest with_declaration(Digest label, TypeRef part, Insight insight)
 {
     auto const add_fields = [&](auto const& fields) {
         for (Field const& field : fields) {
-            label = digest_of(label, field.name, field.json_name, field.is_secret);
+            label = digest_of(label, field.name, field.json_name, field.is_secret, field.transient);
         }
     };
-    any_part(type, [&](TypeRef part) {
-        if (part->structure && part->structure->module) {
-            label = extended(label, part->structure->name);
-            add_fields(part->structure->fields);
-        } else if (part->variants && part->variants->module) {
-            label = extended(label, part->variants->json_tag);
-            for (Case const& one : part->variants->cases) {
-                // The text of any other case is its stored name, so such a case can be added.
-                if (insight == Insight::everything || !one.stored_as.empty() ||
-                    !one.json_name.empty() || !one.fields.empty()) {
-                    label = digest_of(label, label_of_case(one, part), one.name, one.json_name);
-                    add_fields(one.fields);
-                }
+    if (part->structure && part->structure->module) {
+        label = extended(label, part->structure->name);
+        add_fields(part->structure->fields);
+    } else if (part->variants && part->variants->module) {
+        label = extended(label, part->variants->json_tag);
+        for (Case const& one : part->variants->cases) {
+            // The text of any other case is its stored name, so such a case can be added.
+            if (insight == Insight::everything || !one.stored_as.empty() ||
+                !one.json_name.empty() || !one.fields.empty()) {
+                label = digest_of(label, label_of_case(one, part), one.name, one.json_name);
+                add_fields(one.fields);
             }
         }
-        return false;
-    });
+    } else if (part->structure && !part->arguments.empty()) {
+        label = extended(label, part->structure->name); // the kind of collection
+    } else if (part->kind == TypeKind::unique || part->kind == TypeKind::extern_type) {
+        label = extended(label, to_string(part));
+    }
     return label;
 }
 
@@ -270,16 +278,86 @@ Digest own_label_of(Expr const& node)
 
 } // namespace
 
-Digest label_of(Expr const& node)
+Insight insight_of(Expr const& node)
 {
-    Digest label = own_label_of(node);
-    if (Insight const insight = insight_of(node); insight != Insight::none) {
-        label = with_declarations(label, node.type, insight);
-        for (Expr** const operand : operands_of(const_cast<Expr&>(node))) {
-            label = with_declarations(label, (*operand)->type, insight);
-        }
+    switch (node.kind) {
+    case ExprKind::unit:
+    case ExprKind::none:
+    case ExprKind::field:
+    case ExprKind::tuple_element:
+    case ExprKind::tuple:
+    case ExprKind::list:
+    case ExprKind::repeat:
+    case ExprKind::slice:
+    case ExprKind::construct:
+    case ExprKind::construct_case:
+    case ExprKind::enum_case:
+    case ExprKind::self_reference:
+    case ExprKind::call_value:
+    case ExprKind::panic_none:
+        return Insight::none;
+    case ExprKind::index:
+        return insight_of_iteration(as<Index>(node).base->type);
+    case ExprKind::interpolation:
+        return Insight::text;
+    case ExprKind::call:
+        return only_moves_values(as<Call>(node)) ? Insight::none
+                                                 : insight_of_callee(*as<Call>(node).function);
+    case ExprKind::function_reference:
+        return insight_of_callee(*as<FunctionRef>(node).function);
+    case ExprKind::convert:
+        return insight_of_conversion(as<Convert>(node).conversion);
+    case ExprKind::binary: {
+        BinaryOp const op = as<Binary>(node).op;
+        return op == BinaryOp::concatenate                          ? Insight::none
+               : op == BinaryOp::equal || op == BinaryOp::not_equal ? Insight::impls
+                                                                    : Insight::everything;
+    }
+    case ExprKind::intrinsic:
+        return insight_of_intrinsic(as<IntrinsicCall>(node).intrinsic);
+    default:
+        return Insight::everything;
+    }
+}
+
+Insight insight_of_iteration(TypeRef collection)
+{
+    return is_sequence_in_given_order(collection) ? Insight::none : Insight::everything;
+}
+
+// The cases of a protocol say nothing about the actor that a reference names.
+std::vector<TypeRef> touched_types(Expr const& node)
+{
+    std::vector<TypeRef> types{node.type};
+    for (Expr** const operand : operands_of(const_cast<Expr&>(node))) {
+        types.push_back((*operand)->type);
+    }
+    if (node.kind == ExprKind::function_reference) {
+        std::ranges::copy(as<FunctionRef>(node).type_arguments, std::back_inserter(types));
+    } else if (node.kind == ExprKind::call) {
+        std::ranges::copy(as<Call>(node).type_arguments, std::back_inserter(types));
+        types.push_back(as<Call>(node).static_owner);
+    }
+    std::erase_if(types, [](TypeRef type) {
+        return !type || is_library_type(type, {"ActorRef", "GrainRef"});
+    });
+    return types;
+}
+
+Digest with_declarations(Digest label, std::vector<TypeRef> const& types, Insight insight)
+{
+    for (TypeRef const type : insight >= Insight::text ? types : std::vector<TypeRef>()) {
+        any_part(type, [&](TypeRef part) {
+            label = with_declaration(label, part, insight);
+            return false;
+        });
     }
     return label;
+}
+
+Digest label_of(Expr const& node)
+{
+    return with_declarations(own_label_of(node), touched_types(node), insight_of(node));
 }
 
 Digest label_of_zero(TypeRef type)

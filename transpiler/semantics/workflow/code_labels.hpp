@@ -1,6 +1,6 @@
 //! Hashes what a node or a pattern does by itself, without its operands. Fields, cases and grains
-//! count by their stored names, and the names of other types matter only where code depends on
-//! them.
+//! count by their stored names. An operation is assumed to depend on the whole declaration of every
+//! type that it touches, unless it is known to depend on less.
 #pragma once
 
 #include <vector>
@@ -15,6 +15,23 @@ template <class Member> std::string_view stored_name_of(Member const& member)
 {
     return member.stored_as.empty() ? member.name : member.stored_as;
 }
+
+/// Says how much of the declarations of its values' types an operation may depend on. Each level
+/// includes the ones before it.
+enum class Insight : std::uint8_t {
+    none,      ///< It only moves values, or runs code that is hashed by itself.
+    impls,     ///< It may call their impls, as `==` does.
+    text,      ///< It also writes or reads the names of fields and cases.
+    everything ///< It may also depend on their order, their numbers and their defaults.
+};
+
+Insight insight_of(Expr const& node);
+/// Returns the insight of a `for` into a collection of this type, which decides the order.
+Insight insight_of_iteration(TypeRef collection);
+/// Returns the types of the node and of its operands, except for references to actors.
+std::vector<TypeRef> touched_types(Expr const& node);
+/// Extends a label with what an operation can tell about the types and their parts.
+Digest with_declarations(Digest label, std::vector<TypeRef> const& types, Insight insight);
 
 /// The label of a call says nothing about the Janus code that it runs.
 Digest label_of(Expr const& node);

@@ -124,30 +124,45 @@ void GraphCalls::add_implicit_code(std::vector<TypeRef> const& types, bool runs_
 void GraphCalls::add_implicit_code(Expr& node, Terms& terms)
 {
     Accesses const own = effects_of_node(node);
-    std::vector<TypeRef> types{node.type};
-    bool is_generic =
-        node.kind == ExprKind::convert && as<Convert>(node).conversion == Conversion::dynamic;
     if (node.kind == ExprKind::call || node.kind == ExprKind::function_reference) {
-        bool const is_call = node.kind == ExprKind::call;
-        Function const& callee =
-            *(is_call ? as<Call>(node).function : as<FunctionRef>(node).function);
-        std::ranges::copy(is_call ? as<Call>(node).type_arguments
-                                  : as<FunctionRef>(node).type_arguments,
-                          std::back_inserter(types));
-        if (is_call && as<Call>(node).static_owner) {
-            types.push_back(as<Call>(node).static_owner);
-        }
+        Function const& callee = *(node.kind == ExprKind::call ? as<Call>(node).function
+                                                               : as<FunctionRef>(node).function);
         if (callee.body) {
             terms.push_back(add({callee.body, &callee}));
         }
-        is_generic = !is_native(callee) && is_generic_function(callee);
     }
-    if (is_generic || own.calls_impls || own.effects.has({EffectKind::runs_defaults})) {
-        for (Expr** const operand : operands_of(node)) {
-            types.push_back((*operand)->type);
+    Insight const insight = insight_of(node);
+    bool const runs_defaults =
+        insight == Insight::everything || own.effects.has({EffectKind::runs_defaults});
+    if (runs_defaults || insight != Insight::none || own.calls_impls) {
+        add_implicit_code(touched_types(node), runs_defaults, terms);
+    }
+}
+
+Term const* GraphCalls::iteration_of(Term const* collection, TypeRef type)
+{
+    Insight const insight = insight_of_iteration(type);
+    Terms parts{collection};
+    if (insight != Insight::none) {
+        add_implicit_code({type}, false, parts);
+    }
+    return out_.operation(with_declarations(digest_of("items"), {type}, insight), parts);
+}
+
+Term const* GraphCalls::with_hooks(Term const* read, Local const* field, Global const* global)
+{
+    Terms parts{read};
+    for (auto const& [body, accesses] : context_.hooks()) {
+        auto const is_write = [&](Access const& access) {
+            return access.kind == Access::Kind::write && access.path.local == field &&
+                   access.path.global == global;
+        };
+        if (accesses.calls_values || (global ? accesses.calls_impls : accesses.resets_actor) ||
+            (field && field->has_alias) || std::ranges::any_of(accesses.places, is_write)) {
+            parts.push_back(add({body}));
         }
-        add_implicit_code(types, is_generic || own.effects.has({EffectKind::runs_defaults}), terms);
     }
+    return parts.size() == 1 ? read : out_.operation(digest_of("hooks"), parts);
 }
 
 Term const* GraphCalls::zero_of(TypeRef type)
@@ -158,6 +173,26 @@ Term const* GraphCalls::zero_of(TypeRef type)
     }
     Digest const zero = label_of_zero(type);
     return defaults.empty() ? out_.operation(zero) : out_.result_of(out_.act(zero, defaults));
+}
+
+// `on_reminder` and `on_returned` handle events, so `schema diff` treats them as arms.
+std::vector<std::pair<Expr*, Accesses>> const& GraphContext::hooks()
+{
+    if (hooks_) {
+        return *hooks_;
+    }
+    hooks_.emplace();
+    for (Hook const& hook : grain.hooks) {
+        if (hook.body && hook.kind != ast::HookKind::on_run &&
+            hook.kind != ast::HookKind::on_authorize && hook.kind != ast::HookKind::on_reminder &&
+            hook.kind != ast::HookKind::on_returned) {
+            hooks_->emplace_back(hook.body, accesses_of(*hook.body));
+        }
+    }
+    for (Migration const& step : grain.migrations) {
+        hooks_->emplace_back(step.body, accesses_of(*step.body));
+    }
+    return *hooks_;
 }
 
 bool GraphContext::is_small(Function const& function)

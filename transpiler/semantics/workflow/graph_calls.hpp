@@ -23,7 +23,12 @@ public:
     void add_implicit_code(std::vector<TypeRef> const& types, bool runs_defaults, Terms& terms);
     /// Adds the callee of the node, and the impls and the defaults that the node may run.
     void add_implicit_code(Expr& node, Terms& terms);
+    /// Returns the term for a collection, together with all that decides the order of a `for`.
+    Term const* iteration_of(Term const* collection, TypeRef type);
     Term const* zero_of(TypeRef type);
+    /// Returns the term for a read of a field or of a module-level variable, together with the
+    /// hooks and the `migrate` steps that may have changed it without a message.
+    Term const* with_hooks(Term const* read, Local const* field, Global const* global);
     /// Returns the term for the code with which a script declares the variable, or else unit.
     Term const* declaration_in_script(Global const& global);
 
