@@ -14,6 +14,7 @@
 #include "semantics/analyse/effects/global_order.hpp"
 #include "semantics/analyse/grains/backfilled_fields.hpp"
 #include "semantics/analyse/grains/early_replies.hpp"
+#include "semantics/analyse/grains/migration_steps.hpp"
 #include "semantics/analyse/grains/missing_hooks.hpp"
 #include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/posted_messages.hpp"
@@ -306,6 +307,7 @@ void FinalChecks::check_program()
     check_atomic_turns(program, atomic_calls, diagnostics);
     check_outliving_tasks(program, diagnostics);
     check_backfilled_fields(program, diagnostics);
+    check_migration_steps(program, diagnostics);
     check_read_only_code(program, diagnostics);
     check_replied_secrets(program, diagnostics);
     check_step_helpers(environment_);
