@@ -192,7 +192,7 @@ int set(Command const& command)
     std::string const& layout = found.layout;
     schema = command.store.schema_of(words[0], found);
     if (std::string const& name = words[words.size() - 2];
-        is_workflow(schema) && (name == "status" || name == "step" || name == "error")) {
+        schema.is_workflow() && (name == "status" || name == "step" || name == "error")) {
         throw Problem(fmt::format("`{}` only shows where the workflow is; send it `Cancel`, or "
                                   "terminate it on the dashboard",
                                   name));

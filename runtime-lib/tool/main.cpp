@@ -50,7 +50,7 @@ try {
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }
 
-// Turns the differences that need a review into notes, if they are at the place or in its workflow.
+// Turns the differences that need a review into notes, if they are at the place or in its grain.
 // An empty place stands for all.
 void accept(std::string const& place, json::array const& schemas, std::vector<Difference>& found)
 {
@@ -58,9 +58,9 @@ void accept(std::string const& place, json::array const& schemas, std::vector<Di
         return (inner + '.').starts_with(outer + '.');
     };
     if (!place.empty() && std::ranges::none_of(schemas, [&](json::value const& facts) {
-            return is_workflow({facts}) && is_inside(place, Schema{facts}.name());
+            return is_inside(place, Schema{facts}.name());
         })) {
-        throw Problem(fmt::format("--accept '{}' names no workflow; write a place from the report, "
+        throw Problem(fmt::format("--accept '{}' names no grain; write a place from the report, "
                                   "such as main.Order.charge, or put a bare --accept last",
                                   place));
     }
@@ -87,13 +87,13 @@ json::object json_of(Difference const& one)
 int diff(std::span<std::string const> words, bool as_json)
 {
     json::array const before = schemas_in(words[0]);
-    std::optional<WorkflowCensus> census;
+    json::array const now = schemas_in(words[1]);
+    std::optional<StoreCensus> census;
     if (std::ranges::count(words.subspan(2), "--store") != 0) {
         OpenStore opened(std::getenv("JANUS_STORE"), OpenStore::Access::read);
-        census.emplace().add_all(opened, before);
+        census.emplace(now).add_all(opened, before);
     }
-    std::vector<Difference> found =
-        differences(before, schemas_in(words[1]), census ? &*census : nullptr);
+    std::vector<Difference> found = differences(before, now, census ? &*census : nullptr);
     for (std::string const& word : words.subspan(2)) {
         if (word != "--store") {
             std::string const place = word.substr(word.find('=') + 1);

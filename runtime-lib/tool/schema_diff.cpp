@@ -62,11 +62,11 @@ void compare_pending_work(Schema const& before, Schema const& now, std::vector<D
     }
 }
 
-void compare_states(Schema const& before, Schema const& now, WorkflowCensus const* census,
+void compare_states(Schema const& before, Schema const& now, StoreCensus const* census,
                     std::vector<Difference>& all)
 {
     std::string const name = now.name();
-    if (is_workflow(before)) {
+    if (before.is_workflow()) {
         compare_workflows(before, now, census, all);
     } else {
         compare_fields(before, now, all);
@@ -123,7 +123,7 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
     return {false, name, grain_is_gone};
 }
 
-void compare_grain(Schema const& before, Schema const& now, WorkflowCensus const* census,
+void compare_grain(Schema const& before, Schema const& now, StoreCensus const* census,
                    std::vector<Difference>& all)
 {
     compare_keys(before, now, all);
@@ -137,17 +137,11 @@ void compare_grain(Schema const& before, Schema const& now, WorkflowCensus const
     compare_messages(now.name(), before.messages(), now.messages(), all);
 }
 
-json::array instances_of(Schema const& grain)
-{
-    json::value const* const listed = grain.facts.as_object().if_contains("instances");
-    return listed != nullptr ? listed->as_array() : json::array(1, grain.facts.at("name"));
-}
-
 // Each instance of a generic grain has rows of its own, and its arguments are part of its types.
 void compare_instances(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
-    for (json::value const& instance : instances_of(before)) {
-        if (std::ranges::count(instances_of(now), instance) == 0) {
+    for (json::value const& instance : instances_of_grain(before)) {
+        if (std::ranges::count(instances_of_grain(now), instance) == 0) {
             bool const has_state = before.stores() || before.has_session();
             all.push_back({has_state, string_of(instance),
                            has_state ? "is no longer stored; the names of its type arguments are "
@@ -180,8 +174,14 @@ void remove_repetitions(std::vector<Difference>& all)
 
 } // namespace
 
+json::array instances_of_grain(Schema const& grain)
+{
+    json::value const* const listed = grain.facts.as_object().if_contains("instances");
+    return listed != nullptr ? listed->as_array() : json::array(1, grain.facts.at("name"));
+}
+
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
-                                    WorkflowCensus const* census)
+                                    StoreCensus const* census)
 {
     std::vector<Difference> all;
     std::optional<std::pair<Schema, Schema>> with_errors;
@@ -196,6 +196,9 @@ std::vector<Difference> differences(json::array const& older, json::array const&
         Schema const now{*same};
         compare_grain(before, now, census, all);
         compare_instances(before, now, all);
+        if (before.stores()) {
+            compare_earlier_rows(before, now, census, all);
+        }
         if (before.has_errors() && now.has_errors()) {
             with_errors.emplace(before, now);
         }

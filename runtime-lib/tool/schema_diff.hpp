@@ -15,15 +15,17 @@ struct Difference {
     std::string text;
     // Says whether the old version has code that would be refused because of a new field.
     enum class Refusal { none, possible, expected } refusal = Refusal::none;
-    // The rest is only for the steps and variables of a workflow.
     bool needs_review = false;           // nothing is known to be wrong, but there is no proof
-    std::vector<std::string> steps = {}; // the old steps whose instances are affected
+    std::vector<std::string> steps = {}; // the old steps of a workflow that are affected
 };
 
-class WorkflowCensus;
+class StoreCensus;
 
-// Takes two arrays of schemas, and the workflows of a real store if they are known.
+// Returns the stored names of the instances of a generic grain, or else the grain's own name.
+json::array instances_of_grain(Schema const& grain);
+
+// Takes two arrays of schemas, and the census of a real store if there is one.
 std::vector<Difference> differences(json::array const& older, json::array const& newer,
-                                    WorkflowCensus const* census = nullptr);
+                                    StoreCensus const* census = nullptr);
 
 } // namespace janus::tool

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/state_types.hpp"
+#include "schema/migration_rules.hpp"
 
 namespace janus::tool {
 
@@ -28,8 +28,10 @@ bool is_unread(LayoutDifference const& change)
 // Follows the stored fields through the steps of a schema migration, as RowDecoder does.
 class MigrationCheck {
 public:
-    MigrationCheck(Schema const& before, Schema const& now, std::vector<Difference>& found)
-        : grain_(now.name()), before_(before.state()), now_(now.state()), found_(found)
+    MigrationCheck(Schema const& before, Schema const& now, detail::StateTypes const& types,
+                   std::vector<Difference>& found)
+        : types_(types), grain_(now.name()), before_(before.state()), now_(now.state()),
+          found_(found)
     {
         for (Member const& field : before_.members()) {
             old_fields_[field.tag] = &field;
@@ -107,7 +109,13 @@ private:
         Member const* const same = member_with(now_, field.tag);
         TypeChanges kept = same != nullptr ? compare_types(place_of(*same), field.type, same->type)
                                            : TypeChanges();
-        if (same != nullptr && std::ranges::none_of(kept, is_unreadable)) {
+        auto const tag = static_cast<std::uint32_t>(field.tag);
+        bool const fits = same != nullptr && std::ranges::none_of(kept, is_unreadable);
+        if (types_.is_frame(tag) || (!fits && !types_.is_assignable(tag))) {
+            std::ranges::move(describe_stored(kept), std::back_inserter(found_));
+            return;
+        }
+        if (fits) {
             std::ranges::remove_copy_if(describe_stored(kept), std::back_inserter(found_),
                                         &Difference::loses_data);
             readings.push_back(std::move(kept));
@@ -123,20 +131,11 @@ private:
         }
         for (TypeChanges const& reading : readings) {
             for (LayoutDifference const& part : reading) {
-                if (is_unread(part) && is_unread_by_all(readings, part.path)) {
+                if (is_unread(part) && detail::is_unread_by_all(readings, part.path)) {
                     report_loss(part.place, "is gone", field);
                 }
             }
         }
-    }
-
-    static bool is_unread_by_all(std::vector<TypeChanges> const& readings, std::string const& path)
-    {
-        return std::ranges::all_of(readings, [&](TypeChanges const& reading) {
-            return std::ranges::any_of(reading, [&](auto const& part) {
-                return is_unread(part) && path.starts_with(part.path);
-            });
-        });
     }
 
     void report_loss(std::string const& place, std::string_view change, Member const& field)
@@ -147,6 +146,7 @@ private:
                                       change, field.name)});
     }
 
+    detail::StateTypes const& types_;
     std::string grain_;
     Type before_;
     Type now_;
@@ -243,7 +243,7 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
     if (chain.empty()) {
         found = describe_stored(compare_types(now.name(), before.state(), now.state()));
     } else {
-        MigrationCheck check(before, now, found);
+        MigrationCheck check(before, now, types, found);
         std::vector<MigrationStep> const steps = now.steps();
         for (detail::StateTypes::Step const* const step : chain) {
             check.add_step(*std::ranges::find(steps, step->from, &MigrationStep::from));
@@ -330,14 +330,6 @@ void find_rollback_limits(Schema const& old, std::string const& place, Type cons
 void compare_fields(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::ranges::move(compare_instance(before, now), std::back_inserter(all));
-    for (json::value const& from : before.facts.at("migrates").as_array()) {
-        if (std::ranges::count(now.facts.at("migrates").as_array(), from) == 0) {
-            all.push_back({false, now.name(),
-                           fmt::format("no longer has `migrate from {}`; a grain that was last "
-                                       "written at that revision still needs it",
-                                       text_of(from))});
-        }
-    }
 }
 
 } // namespace janus::tool

@@ -175,6 +175,13 @@ private:
                 found.push_back(missing_variable(name));
             }
         }
+        for (std::string const& name : instance.foreign) {
+            if (needs.contains(name) || step->optional.contains(name)) {
+                found.push_back({"frame." + name,
+                                 "has a value of another type in running instances",
+                                 "give the variable another name"});
+            }
+        }
         if (old != nullptr) {
             check_exits(*old, *step, found);
         }
@@ -292,9 +299,13 @@ private:
             auto const add = [&](char const* part, char const* word, bool has_changed) {
                 if (has_changed) {
                     parts.push_back(word);
-                    hazard.lines +=
-                        changed_lines(fmt::format("{} the step", word), old_.lines_of(*old, part),
-                                      new_.lines_of(step, part));
+                    std::string const title = fmt::format("{} the step", word);
+                    std::string const lines =
+                        changed_lines(title, old_.lines_of(*old, part), new_.lines_of(step, part));
+                    hazard.lines += !lines.empty() ? lines
+                                                   : fmt::format("\n  {}: no line has changed, but "
+                                                                 "a declaration that it uses has",
+                                                                 title);
                 }
             };
             add("before", "before", before.before != now.before);
@@ -362,8 +373,7 @@ Schema with_common_variables(Schema schema, Schema const& other)
 void compare_stored_types(Schema const& before, Schema const& now, std::vector<Difference>& all)
 {
     std::vector<Difference> found;
-    compare_fields(now.refuses_unknown() ? before : with_common_variables(before, now),
-                   before.refuses_unknown() ? now : with_common_variables(now, before), found);
+    compare_fields(with_common_variables(before, now), with_common_variables(now, before), found);
     for (Difference& one : found) {
         // A `migrate` block cannot assign to the fields that the compiler has added.
         auto const advise = [&](std::string_view field, std::string_view advice) {
@@ -388,10 +398,10 @@ void compare_stored_types(Schema const& before, Schema const& now, std::vector<D
 
 } // namespace
 
-void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus const* census,
+void compare_workflows(Schema const& before, Schema const& now, StoreCensus const* census,
                        std::vector<Difference>& all)
 {
-    if (!is_workflow(now)) {
+    if (!now.is_workflow()) {
         return all.push_back({true, now.name(),
                               "is no longer a workflow, so its instances would never end and their "
                               "results would be lost; keep it, and add a new grain"});
@@ -402,7 +412,7 @@ void compare_workflows(Schema const& before, Schema const& now, WorkflowCensus c
     Hazards real;
     std::map<Hazard, std::size_t> counts;
     for (auto const& [instance, count] :
-         census != nullptr ? census->instances_of(now) : WorkflowCensus::Counts()) {
+         census != nullptr ? census->instances_of(now) : StoreCensus::Counts()) {
         for (auto const& [hazard, at] : steps.hazards_of(instance)) {
             real[hazard].insert(at.begin(), at.end());
             counts[hazard] += count;

@@ -156,10 +156,10 @@ private:
                 continue;
             }
             for (ValueChange const& change : pair.changes()) {
-                // `schema diff` judges whether a workflow can do without a variable.
+                // `schema diff` judges variables, because only it knows which ones have values.
                 bool const is_variable =
-                    is_workflow(pair.schema) && change.path.starts_with(".frame.");
-                if (!change.after.empty() || !(may_know_less || is_variable)) {
+                    pair.schema.is_workflow() && change.path.starts_with(".frame.");
+                if (!is_variable && (!change.after.empty() || !may_know_less)) {
                     Defect& defect =
                         defects.emplace_back(defect_of(change, type, pair.grain.title));
                     defect.identity = defect.place + '\n' + pair.name.key;
@@ -261,7 +261,7 @@ private:
     {
         auto const is_of_workflow = [&](StoreKey const& grain) {
             Schema const* const schema = from.schema_of(grain.type);
-            return schema != nullptr && is_workflow(*schema);
+            return schema != nullptr && schema->is_workflow();
         };
         Snapshot rest = snapshot;
         std::erase_if(rest.rows, [&](auto const& row) { return is_of_workflow(row.first); });

@@ -423,7 +423,7 @@ private:
 std::vector<std::string> steps_of(Schema const& schema, bool includes_retired)
 {
     std::vector<std::string> names;
-    if (is_workflow(schema)) {
+    if (schema.is_workflow()) {
         for (json::value const& step : schema.facts.at("workflow").at("steps").as_array()) {
             std::string name = string_of(step.at("name"));
             if (!name.empty() && (includes_retired || !step.as_object().contains("retired"))) {
@@ -438,7 +438,7 @@ void compare_outcomes(Version const& older, Version const& newer,
                       std::vector<RehearsedTest> const& tests, Report& report,
                       RehearsalProgress& progress)
 {
-    if (std::ranges::any_of(older.schemas, &is_workflow)) {
+    if (std::ranges::any_of(older.schemas, &Schema::is_workflow)) {
         OutcomeCheck(older, newer, report, progress).run(tests);
     }
 }

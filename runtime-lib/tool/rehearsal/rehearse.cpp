@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "../schema_diff.hpp"
-#include "../workflow_census.hpp"
+#include "../store_census.hpp"
 #include "../workflow_diff.hpp"
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
@@ -178,8 +178,9 @@ private:
         for (Difference const& one : differences(older_, newer_, census_ ? &*census_ : nullptr)) {
             std::string const text = one.place + ": " + one.text;
             if (one.loses_data && !report_.has_finding_at(one.place)) {
-                report_.add(Direction::upgrade,
-                            {DefectKind::schema, one.place, text, "", workflow_of_step(one.place)},
+                // To accept a workflow as a whole covers its reviews, but not its refusals.
+                std::string const workflow = one.needs_review ? workflow_of_step(one.place) : "";
+                report_.add(Direction::upgrade, {DefectKind::schema, one.place, text, "", workflow},
                             origin);
             } else if (one.refusal == Difference::Refusal::expected) {
                 report_.add(Direction::rollback, {DefectKind::refused_change, one.place, text},
@@ -212,15 +213,16 @@ private:
             report_.note("store", own.empty() ? "the store has no grains" : unknown);
         }
         hand_over_and_back({old_, new_, snapshot, 1, "in the real store"});
-        census_.emplace();
+        census_.emplace(newer_);
         for (auto const& row : snapshot.rows) {
-            if (std::string state = row.second.bytes;
-                is_grain_row(row) && detail::fold_changes(state) != detail::Folded::damaged) {
-                census_->add(row.first.type, state);
+            if (StoreRow folded = row.second;
+                is_grain_row(row) &&
+                detail::fold_changes(folded.bytes, &folded.layout) != detail::Folded::damaged) {
+                census_->add(row.first.type, folded);
             }
         }
         for (Schema const& schema : old_.schemas) {
-            if (is_workflow(schema) && !census_->instances_of(schema).empty()) {
+            if (schema.is_workflow() && !census_->instances_of(schema).empty()) {
                 report_.note("store " + schema.name(),
                              fmt::format("the outcomes of the running instances of {} in the real "
                                          "store could not be compared, because their past and "
@@ -320,8 +322,8 @@ private:
     RehearsalProgress progress_;
     json::array const older_;
     json::array const newer_;
-    std::optional<WorkflowCensus> census_; // of the real store
-    std::set<Schema const*> seen_types_;   // those of the old version that were handed over
+    std::optional<StoreCensus> census_;  // of the real store
+    std::set<Schema const*> seen_types_; // those of the old version that were handed over
 };
 
 } // namespace

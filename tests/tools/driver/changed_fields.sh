@@ -93,6 +93,7 @@ grain Score(player: String) implements Msg do
     var label: ?String
     var same: i64
     var big: i64 = 5
+    var fresh = 3
     migrate from 1 to 2 do
         points = old.coins * 2
         points += 100 when old.has("bonus")
@@ -103,6 +104,8 @@ grain Score(player: String) implements Msg do
         let before: i64 = old.points
         points = before + 1
         println("migrated ", player, " ", old.has("coins"), " ", old.has("points"))
+        let unwritten: i64 = old.same
+        assert(unwritten == 7 and not old.has("fresh"))
     end
     receive do
         | Show => println(points, " ", label ?? "?", " ", same, " ", big)

@@ -30,6 +30,15 @@ grain Migrated implements Msg do
     migrate from 2 to 3 do let all: [Step] = old.history; history = all.map(|s| s.note) end // new
     receive do | Add(reply) => do history.push(entry()); reply.send($"{history}") end end
 end
+grain Ledger implements Msg do // Its first row holds only a stored reply.
+    var entries: [Entry]
+    receive do
+        | Add(reply) => do
+            reply.send("x".repeat(2000)) // old
+            entries.push(entry()); reply.send($"{entries}") // new
+        end
+    end
+end
 grain Cell[T] implements Msg do
     var values: [?T]
     receive do | Add(reply) => do values.push(null); reply.send("read") end end
@@ -71,6 +80,8 @@ func main() -> !void do
     match args()[0] do
         "misread" => println(Misread().ask(.Add)?)
         "migrated" => println(Migrated().ask(.Add)?)
+        "keyed" => println(Ledger().ask(.Add, key: "one")?.len)
+        "ledger" => println(Ledger().ask(.Add)?)
         "generic" => println(Cell[Deep]().ask(.Add)?)
         "reply" => println(Keeper().ask(.Fetch, key: "one")?)
         "error" => println(Keeper().ask(.Add)?)
@@ -102,6 +113,9 @@ refuses() { # VERSION WORD TEXT
 reads old misread read
 reads old migrated '[Step { note: "a" }]'
 reads new migrated '["a", "b"]'
+reads old keyed 2000
+reads new ledger '["b"]'
+reads new ledger '["b", "b"]'
 reads old generic read
 run state set shop.Misread value.note '"c"'
 run state get shop.Misread
@@ -143,6 +157,23 @@ diff_says() { # EXIT-CODE TEXT...
 }
 diff_says 1 'error: shop.Misread.value: was shop.Step, is String in `migrate from 1`' \
     'note: shop.Migrated: the old version refuses' 'error: shop.Cell.values[].entries[]'
+
+# The store still has rows of revision 1, which need their steps in every later release.
+mkdir later
+sed '/count = 1 end/d; /value = old.value/d; s/var value: Entry/var text: Entry/
+    s/do value = /do text = /' new/shop.jan >later/shop.jan
+run schema diff new/shop.jan later/shop.jan
+grep -q '^error: shop.Migrated: no longer has `migrate from 1`' output || fail "$(<output)"
+run schema diff new/shop.jan later/shop.jan --store "$JANUS_STORE"
+for text in 'note: shop.Migrated: no longer has `migrate from 1`; no row' \
+    'error: shop.Misread: no longer has `migrate from 1`; keep it for 1 row' \
+    'error: shop.Misread: cannot read 1 row .* which has no `text`'; do
+    grep -q -- "$text" output || fail "the diff does not say '$text' but: $(<output)"
+done
+
+echo 'grain Account do var coins: ?i64 end' >old/shop.jan
+echo 'grain Account do var coins: ??i64 end' >new/shop.jan
+diff_says 0 'coins: was ?i64, is ??i64'
 
 echo 'grain Account do var coins: i64; var email: String end' >old/shop.jan
 migration() { # CODE EXIT-CODE TEXT

@@ -62,6 +62,17 @@ run run --store shop.db giftless/order.jan -- go e
 expect_report 0 paused
 act old await e $'ship 1\nship 2\ndone 6 3'
 
+# A schema migration leaves the variables alone, and a variable that is gone can return with another
+# type, even for an instance that has ended.
+version migrated 's/^grain Order/@revision(2) &/; s/\bhold\b/ticket/g; s/count \+ 100/$"{count}"/
+    s/var may_go.*/&\n    migrate from 1 to 2 do may_go = old.may_go end/'
+act old start g ''
+compare old migrated
+expect_report 1 'frame.ticket: .*\(1 running instance is affected\)'
+act migrated go g "this version needs the variable 'ticket', which the instance has not set"
+act old await g $'ship 1\nship 2\ndone 6 3'
+act migrated await a 'done 6 3'
+
 # A condition that the new version finds true needs no message.
 version lenient 's/\|\| may_go/|| true/'
 act old start f ''
@@ -104,4 +115,10 @@ TEXT
 sed 's/price: i64 }/price: i64, rating: i64 = 0 }/' plain/quotes.jan >rated/quotes.jan
 run test --upgrade-from plain --seeds 10 --accept quotes.Order.wait rated/quotes.jan
 expect_report 1 'is stuck at the step .* only another version'
+
+# The old version can clear such a value when its block ends.
+sed -i 's/var quotes := .*/let quote = Quote { price: price }/; /quotes = /d
+    s/quotes.len/quote.price/' {plain,rated}/quotes.jan
+run test --upgrade-from plain --seeds 10 --accept quotes.Order rated/quotes.jan
+! grep 'is stuck' output || fail "a new field in a variable stops the old version"
 finish

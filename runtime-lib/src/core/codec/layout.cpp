@@ -161,6 +161,19 @@ Layout::Id Layout::add_opaque(std::string const& name)
     return id;
 }
 
+Layout::Id Layout::add_copy(Layout const& other)
+{
+    auto const shifted = [offset = static_cast<Id>(nodes.size())](Id id) {
+        return id < first_node ? id : id + offset;
+    };
+    for (Node const& node : other.nodes) {
+        for (Member& member : nodes.emplace_back(node).members) {
+            member.type = shifted(member.type);
+        }
+    }
+    return shifted(other.root);
+}
+
 // All numbers are varints:  layout = root node*;  node = form count (tag id)*
 std::string Layout::encoded(EnumCases cases) const
 {
@@ -253,7 +266,7 @@ LayoutType LayoutType::member(std::uint32_t tag) const
     return {*layout, found == all.end() ? 0 : found->type};
 }
 
-Layout merge_layouts(Layout const& own, Layout const& other)
+Layout merge_layouts(LayoutType own, LayoutType other)
 {
     return LayoutMerger().run(own, other);
 }

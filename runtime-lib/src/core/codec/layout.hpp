@@ -93,6 +93,8 @@ struct Layout {
     /// Returns the id of a new type of this form, which has no members yet.
     Id add(LayoutForm form);
     Id add_opaque(std::string const& name);
+    /// Appends the types of another layout, and returns the new id of its root.
+    Id add_copy(Layout const& other);
     /// These results are valid until the next `add`.
     Node& node_of(Id id) { return nodes[id - first_node]; }
     std::vector<Member>& members_of(Id id) { return node_of(id).members; }
@@ -123,7 +125,8 @@ struct LayoutType {
     Layout::Id id;
 };
 
-/// Returns `own`, extended at every depth by the fields and cases that only `other` has.
-Layout merge_layouts(Layout const& own, Layout const& other);
+/// Returns `own`, extended at every depth by the fields and cases that only `other` has. The result
+/// has no names, and only the types that can be reached from its root.
+Layout merge_layouts(LayoutType own, LayoutType other);
 
 } // namespace janus::detail

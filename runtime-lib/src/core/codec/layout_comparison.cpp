@@ -296,8 +296,16 @@ private:
              !(difference.kind == Kind::added && difference.is_of_field()))) {
             return;
         }
-        difference.written_name = step.written.name();
-        difference.reader_name = step.reader.name();
+        // A change from `?T` to `??T` is found one level down, as one from `T` to `?T`.
+        std::size_t named = current_;
+        while (
+            (difference.written == LayoutForm::option || difference.reader == LayoutForm::option) &&
+            named != 0 && steps_[steps_[named].outer].written.form() == LayoutForm::option &&
+            steps_[steps_[named].outer].reader.form() == LayoutForm::option) {
+            named = steps_[named].outer;
+        }
+        difference.written_name = steps_[named].written.name();
+        difference.reader_name = steps_[named].reader.name();
         locate(difference);
         found_.push_back(std::move(difference));
     }

@@ -298,6 +298,18 @@ std::optional<std::uint32_t> UnknownFieldKeeper::follow(std::string_view known)
     return change.refused;
 }
 
+bool UnknownFieldKeeper::forget(std::uint32_t field, std::uint32_t member)
+{
+    auto const found = fields_.nested.find(field);
+    if (found == fields_.nested.end() || found->second.nested.erase(member) == 0) {
+        return false;
+    }
+    if (found->second.is_empty()) {
+        fields_.nested.erase(found);
+    }
+    return true;
+}
+
 std::string with_nested_unknown_fields(std::string_view known, UnknownFields const& record)
 {
     if (record.nested.empty()) {

@@ -28,6 +28,9 @@ public:
     /// Makes `known` the present state. If that change is refused, this returns the tag of a
     /// top-level field that has caused the refusal, and has no effect.
     [[nodiscard]] std::optional<std::uint32_t> follow(std::string_view known);
+    /// Drops the unknown fields inside one member of a top-level struct, because its value is gone.
+    /// Returns whether there were any.
+    bool forget(std::uint32_t field, std::uint32_t member);
     /// Returns the unknown fields of the present state.
     UnknownFields const& fields() const { return fields_; }
 

@@ -2,6 +2,8 @@
 // A PartKind says which grains need a GrainPart of one class. Each folder of `parts/` defines one,
 // and the component registers it.
 
+#include <functional>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -28,6 +30,12 @@ enum class ScanNeed : std::uint8_t {
     always,   ///< The grain's alarm is not set for these due times.
 };
 
+/// Gives access to the object that is about to receive a row.
+struct RowReceiver {
+    std::function<std::string()> encode;          ///< Returns the object's initial fields.
+    std::function<bool(std::string_view)> decode; ///< Returns whether the fields could be read.
+};
+
 /// Any thread may call the functions that do not take a grain or its state.
 class PartKind {
 public:
@@ -37,6 +45,12 @@ public:
     virtual bool belongs_to(GrainType const&) const { return false; }
     /// Called when an incarnation is about to begin, so that a part can take a share in the load.
     virtual void before_activation(GrainActivation&) const {}
+    /// Returns a substitute for a folded row, if the program should not decode the row as it is.
+    virtual std::optional<StoreRow> fit_row(StoreRow const&, StateTypes const&,
+                                            RowReceiver const&) const
+    {
+        return std::nullopt;
+    }
     /// Decodes the part's hidden fields, if the reader has them.
     virtual void read_fields(StateReader&, GrainState&) const {}
     /// Returns true if a state that has just been restored from the row needs the part.

@@ -147,6 +147,7 @@ struct Schema {
     Type session() const { return part("session"); }
     bool stores() const { return !has_messages() || facts.at("stores").as_bool(); }
     bool refuses_unknown() const { return facts.as_object().contains("refuses_unknown"); }
+    bool is_workflow() const { return facts.as_object().contains("is_workflow"); }
     std::vector<MigrationStep> steps() const;
     /// Returns the tags that lead to each place in the member `in_place` or `edited`.
     std::vector<std::vector<std::uint32_t>> places(std::string_view member) const;

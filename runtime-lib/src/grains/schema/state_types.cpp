@@ -87,14 +87,14 @@ Layout layout_in_schema(schema::Type const& type)
 }
 
 StateTypes::StateTypes(schema::Schema const& schema)
-    : revision(static_cast<std::uint32_t>(schema.revision())),
+    : revision(static_cast<std::uint32_t>(schema.revision())), is_workflow(schema.is_workflow()),
       fields(SchemaLayoutBuilder(schema).run(schema.state())),
       session(schema.has_session() ? SchemaLayoutBuilder(schema).run(schema.session()) : Layout()),
       in_place(schema.places("in_place"))
 {
     for (schema::MigrationStep const& step : schema.steps()) {
-        steps.push_back(
-            {step.from, step.to, SchemaLayoutBuilder(schema).run(step.reads), step.writes});
+        steps.push_back({step.from, step.to, SchemaLayoutBuilder(schema).run(step.reads),
+                         step.tests, step.writes});
     }
     // The cases only tell an older version that one is gone, which takes a schema migration.
     enum_cases = steps.empty() ? Layout::EnumCases::omitted : Layout::EnumCases::listed;
@@ -117,6 +117,12 @@ std::vector<StateTypes::Step const*> StateTypes::steps_from(std::uint32_t stored
         }
     }
     return chain;
+}
+
+bool StateTypes::is_assignable(std::uint32_t tag) const
+{
+    return !is_workflow ||
+           (tag != frame_tag && tag != field_tag("input") && tag != field_tag("output"));
 }
 
 bool remove_conflicting_fields(schema::Schema& schema, std::string_view layout)

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include <janus/detail/codec/codec_format.hpp>
+
 #include "codec/layout_comparison.hpp"
 
 namespace janus::schema {
@@ -24,16 +26,25 @@ struct StateTypes {
         std::uint32_t from;
         std::uint32_t to;
         Layout reads;                      ///< Has a field for each use of `old.field`.
+        std::vector<std::uint32_t> tests;  ///< The tags of the fields in `old.has`.
         std::vector<std::uint32_t> writes; ///< The tags of the fields that the step may change.
     };
+
+    /// The field that holds the variables of a workflow.
+    static constexpr std::uint32_t frame_tag = field_tag("frame");
 
     /// Throws if the schema is malformed.
     explicit StateTypes(schema::Schema const& schema);
 
     /// Returns the steps through which a state of that revision passes, in order.
     std::vector<Step const*> steps_from(std::uint32_t stored_revision) const;
+    /// Returns whether the field is the frame of a workflow, which no step may read or change.
+    bool is_frame(std::uint32_t tag) const { return is_workflow && tag == frame_tag; }
+    /// Returns whether a step could convert the field. It cannot if only the runtime writes it.
+    bool is_assignable(std::uint32_t tag) const;
 
     std::uint32_t revision;
+    bool is_workflow;
     Layout fields;
     Layout session;
     /// The tags that lead to each struct that the program never replaces as a whole.

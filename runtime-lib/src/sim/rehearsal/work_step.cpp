@@ -238,11 +238,10 @@ private:
     {
         std::string_view const step = workflow.step.name.view();
         std::string_view const reason = workflow.stuck->reason.view();
-        // Each check of a stored position or frame has the words "this version" in its text.
-        DefectKind const kind =
-            reason.find(refused_change_reason) != reason.npos ? DefectKind::refused_change
-            : reason.find("this version") != reason.npos      ? DefectKind::stranded_workflow
-                                                              : DefectKind::stuck_workflow;
+        StuckCause const cause = workflow.stuck->cause;
+        DefectKind const kind = cause == StuckCause::refused_change  ? DefectKind::refused_change
+                                : cause == StuckCause::other_version ? DefectKind::stranded_workflow
+                                                                     : DefectKind::stuck_workflow;
         Defect defect = grain.defect(
             kind, fmt::format("{} is stuck at the step \"{}\": {}", grain.title(), step, reason),
             step);

@@ -10,7 +10,10 @@
 #include "../../../../runtime-lib/tool/state_diff.hpp"
 #include "activation/rows/row_decoder.hpp"
 #include "codec/change_log.hpp"
+#include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"
+#include "parts/workflows/stored_frame.hpp"
+#include "parts/workflows/stored_workflow.hpp"
 #include "runtime_record.hpp"
 #include "wire/fields.hpp"
 #include "wire/no_references.hpp"
@@ -317,6 +320,65 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
         CAPTURE(verdict);
         CHECK(verdicts[verdict] > 30);
     }
+}
+
+TEST_CASE("an older row is refused if the step that would carry its data over is gone")
+{
+    constexpr std::size_t number = 5;
+    constexpr std::size_t record = 16;
+    RecordType const coins{{"coins", number}, {"tier", number}};
+    RecordType const points{{"points", number}, {"tier", number}};
+    Move const first{1, 0, "coins"};
+    Move const second{2, 1, "tier"};
+    CHECK_FALSE(load_samples({{coins}}, {{points, 3, {first, second}}}).refuses_some);
+    CHECK_FALSE(load_samples({{coins}}, {{points, 3, {second}}}).loads_some);
+    CHECK_FALSE(load_samples({{coins}}, {{points, 3}}).loads_some);
+    auto const inside = [&](RecordType const& fields) {
+        return RecordType{{"purse", record, fields}, {"tier", number}};
+    };
+    CHECK_FALSE(load_samples({{inside(coins)}}, {{inside(points), 3, {second}}}).loads_some);
+}
+
+TEST_CASE("a variable keeps its value through versions that lack it or have another type for it")
+{
+    using namespace janus::detail;
+    auto const workflow_with = [](std::string_view variables) {
+        return StateTypes({janus::schema::parse(
+            fmt::format(R"({{"revision": 1, "is_workflow": true, "types": {{}}, )"
+                        R"("state": ["struct", ["frame", ["struct", ["other", "bool"]{}]]]}})",
+                        variables))});
+    };
+    StateTypes const first = workflow_with(R"(, ["code", "i64"], ["cleared", "i64"])");
+    janus::StateWriter frame;
+    frame.write_field(field_tag("code"), std::int64_t{500});
+    std::string const code = frame.bytes();
+    frame.write_field(field_tag("cleared"), std::int64_t{0});
+    StoredWorkflow workflow;
+    workflow.variables.insert("code");
+    workflow.variables.insert("absent");
+    janus::StateWriter hidden;
+    hidden.write_field(StoredWorkflow::tag, workflow);
+    janus::StoreRow row{.bytes = hidden.take(), .layout = first.encoded_fields};
+    append_counted_field(row.bytes, StateTypes::frame_tag, frame.bytes());
+    CHECK_FALSE(fit_frame(row, first, {}).has_value());
+
+    auto const load_in = [&](StateTypes const& types) {
+        row = fit_frame(row, types, {}).value();
+        CHECK_FALSE(find_conflict(Layout::decode(row.layout).value(), types.fields,
+                                  LayoutUse::newer_state));
+        janus::StateReader(std::string_view(row.bytes))
+            .read_field(StoredWorkflow::tag, workflow = {});
+        CHECK_FALSE(workflow.variables.contains("absent"));
+        return std::string(find_encoded_field(row.bytes, StateTypes::frame_tag).content.value());
+    };
+    for (char const* const later : {"", R"(, ["code", "String"], ["cleared", "String"])"}) {
+        CHECK(load_in(workflow_with(later)) == "");
+        CHECK(workflow.foreign.contains("code"));
+        CHECK_FALSE(workflow.foreign.contains("cleared"));
+    }
+    CHECK(load_in(first) == code);
+    CHECK(workflow.foreign.is_empty());
+    CHECK(workflow.variables.contains("code"));
 }
 
 TEST_CASE("a merged layout keeps the types of unknown fields, and a damaged one is harmless")

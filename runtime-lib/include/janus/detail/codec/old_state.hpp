@@ -48,9 +48,6 @@ public:
         return true;
     }
 
-    // Adds the fields of a newer form of the state, which hide older fields of the same name.
-    void overlay(std::string const& newer) { bytes_ = newer + bytes_; }
-
 private:
     // Returns the key and value of the first field with this tag, or an empty view.
     std::string_view find(std::uint32_t tag) const;

@@ -7,6 +7,7 @@
 #include <janus/error.hpp>
 
 #include "codec/encoded_fields.hpp"
+#include "schema/migration_rules.hpp"
 
 namespace janus::detail {
 
@@ -38,24 +39,26 @@ RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow 
     std::optional<Layout> stored = Layout::decode(row.layout);
     throw_if_unreadable(type, stored ? "" : "this version of Janus does not know its layout");
     stored_ = *std::move(stored);
+    std::set<std::uint32_t> present;
     FieldCursor fields(row.bytes);
     while (auto const field = fields.next()) {
-        old_types_.emplace(field->tag, LayoutType(stored_).member(field->tag));
+        present.insert(field->tag);
     }
     throw_if_unreadable(type, fields.rest().empty() ? "" : "it is damaged");
     // A merged layout may have more fields than the row.
     if (stored_.root >= Layout::first_node) {
         std::erase_if(stored_.members_of(stored_.root),
-                      [&](Layout::Member const& field) { return !old_types_.contains(field.tag); });
+                      [&](Layout::Member const& field) { return !present.contains(field.tag); });
     }
 }
 
-// A field that no step mentions must be readable, because it would otherwise be reset unnoticed.
+// A field that no step reads must be readable, because it would otherwise be reset unnoticed.
 RowDecoder::KeptFields RowDecoder::find_kept_fields() const
 {
     if (types_ == nullptr) {
         return {{}, row_.bytes};
     }
+    throw_if_unreadable(type_, find_migration_problem(*types_, stored_, row_.revision));
     KeptFields kept;
     auto const steps = types_->steps_from(row_.revision);
     auto const own = LayoutType(types_->fields).members();
@@ -71,12 +74,10 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
             is_read = is_read || (!is_written && LayoutType(step->reads).has_member(tag));
             is_written = is_written || std::ranges::count(step->writes, tag) != 0;
         }
-        auto const conflict = find_conflict(old_types_.at(tag), {types_->fields, field->type},
-                                            LayoutUse::state, field->name);
-        if (!conflict) {
-            (is_read ? kept.optional : kept.required) += stored->bytes;
-        } else if (!is_read && !is_written) {
-            throw_if_unreadable(type_, conflict->text() + ", and no `migrate` step converts it");
+        if (!find_conflict(LayoutType(stored_).member(tag), {types_->fields, field->type},
+                           LayoutUse::state)) {
+            (is_read && types_->is_assignable(tag) ? kept.optional : kept.required) +=
+                stored->bytes;
         }
     }
     return kept;
@@ -91,40 +92,39 @@ StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
     return found == types_->steps.end() ? nullptr : &*found;
 }
 
-void RowDecoder::check_reads_of_step(std::uint32_t revision) const
+// A stored field that the steps have left alone keeps its old type, for a later step to convert. A
+// field that is neither stored nor written may have been added by a revision in between, so the
+// step gets its default, unless the step asks whether the field exists.
+OldState RowDecoder::old_state_for(std::uint32_t revision, std::string_view fields) const
 {
     StateTypes::Step const* const step = step_from(revision);
-    if (step == nullptr) {
-        return;
+    std::string results;
+    std::string defaults;
+    for (FieldCursor from(fields); auto const field = from.next();) {
+        if (types_ == nullptr || written_.contains(field->tag)) {
+            results += field->bytes;
+        } else if (step != nullptr && LayoutType(step->reads).has_member(field->tag) &&
+                   std::ranges::count(step->tests, field->tag) == 0) {
+            defaults += field->bytes;
+        }
     }
-    for (Layout::Member const& read : LayoutType(step->reads).members()) {
-        auto const stored = old_types_.find(read.tag);
-        if (stored == old_types_.end()) {
-            continue; // `OldState::get` fails, unless the step tests for the field first
-        }
-        if (auto const conflict = find_conflict(stored->second, {step->reads, read.type},
-                                                LayoutUse::state, read.name)) {
-            throw_if_unreadable(type_, conflict->text(fmt::format("`migrate from {}`", revision)));
-        }
+    return OldState(results + row_.bytes + defaults); // The first field with a tag counts.
+}
+
+void RowDecoder::note_writes_of_step(std::uint32_t revision)
+{
+    if (StateTypes::Step const* const step = step_from(revision)) {
+        written_.insert(step->writes.begin(), step->writes.end());
     }
 }
 
-// A stored field that the step has left alone keeps its old type, for a later step to convert.
-std::string RowDecoder::take_results_of_step(std::uint32_t revision, std::string_view fields)
+// Only the variables of a workflow can still have unknown fields.
+void RowDecoder::forget_migrated_types()
 {
-    StateTypes::Step const* const step = step_from(revision);
-    if (step == nullptr) {
-        return std::string(fields);
+    if (stored_.root >= Layout::first_node) {
+        std::erase_if(stored_.members_of(stored_.root),
+                      [&](Layout::Member const& field) { return !types_->is_frame(field.tag); });
     }
-    std::string results;
-    for (FieldCursor from(fields); auto const stored = from.next();) {
-        std::uint32_t const tag = stored->tag;
-        if (!old_types_.contains(tag) || std::ranges::count(step->writes, tag) != 0) {
-            results += stored->bytes;
-            old_types_.insert_or_assign(tag, LayoutType(types_->fields).member(tag));
-        }
-    }
-    return results;
 }
 
 // A row keeps a newer revision, so its writer will not migrate what this program stores in it.
@@ -139,15 +139,20 @@ std::optional<LayoutDifference> RowDecoder::find_conflict_with_program() const
 }
 
 // A field that a newer revision lacks must not get its default, because a schema migration has
-// moved its value elsewhere.
+// moved its value elsewhere. In an older revision, an unknown field may still hold that value.
 std::string RowDecoder::describe_problem(StateReader const& reader,
                                          std::optional<LayoutDifference> const& conflict) const
 {
     if (reader.failed()) {
         return reader.reason();
     }
+    if (row_.revision <= type_.revision && conflict) {
+        return conflict->text() + ". Raise @revision and write a `migrate`";
+    }
     if (row_.revision <= type_.revision) {
-        return conflict ? conflict->text() + ". Raise @revision and write a `migrate`" : "";
+        bool const lacks_step = row_.revision < type_.revision && types_ != nullptr &&
+                                reader.saw_unknown() && !reader.absent_field().empty();
+        return lacks_step ? describe_missing_step(row_.revision, reader.absent_field()) : "";
     }
     std::string difference;
     if (conflict && conflict->kind != LayoutDifference::Kind::added) {

@@ -4,8 +4,8 @@
 // and its methods throw `StorageFailed` if the program cannot understand the row.
 
 #include <cstdint>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <janus/detail/codec/old_state.hpp>
@@ -27,8 +27,8 @@ public:
     RowDecoder(RowDecoder const&) = delete;
     RowDecoder& operator=(RowDecoder const&) = delete;
 
-    /// Runs the schema migration, which drops the fields that no step carries over. Returns false
-    /// if no step applies, in which case the caller must use `decode`.
+    /// Runs the schema migration, which drops the fields that a step has read and not carried over.
+    /// Returns false if no step applies, in which case the caller must use `decode`.
     template <class Object> bool migrate(Object& object)
     {
         if (row_.revision >= type_.revision ||
@@ -40,19 +40,20 @@ public:
         object.decode(reader);
         throw_if_unreadable(type_, reader.reason());
         object.adopt(OldState(kept.optional));
-        OldState old(row_.bytes);
         bool has_stepped = false;
+        std::string fields; // the encoded object, after the latest step
         for (std::uint32_t revision = row_.revision; revision < type_.revision;) {
-            check_reads_of_step(revision);
-            std::uint32_t const next = object.migrate(revision, old);
+            std::uint32_t const next = object.migrate(revision, old_state_for(revision, fields));
             if (next != 0 && next < type_.revision) {
                 StateWriter writer;
                 object.encode(writer);
-                old.overlay(take_results_of_step(revision, writer.bytes()));
+                fields = writer.take();
+                note_writes_of_step(revision);
             }
             has_stepped = has_stepped || next != 0;
             revision = next == 0 ? revision + 1 : next;
         }
+        forget_migrated_types();
         return has_stepped;
     }
 
@@ -85,8 +86,9 @@ private:
 
     KeptFields find_kept_fields() const;
     StateTypes::Step const* step_from(std::uint32_t revision) const;
-    void check_reads_of_step(std::uint32_t revision) const;
-    std::string take_results_of_step(std::uint32_t revision, std::string_view fields);
+    OldState old_state_for(std::uint32_t revision, std::string_view fields) const;
+    void note_writes_of_step(std::uint32_t revision);
+    void forget_migrated_types();
     std::optional<LayoutDifference> find_conflict_with_program() const;
     std::string describe_problem(StateReader const& reader,
                                  std::optional<LayoutDifference> const& conflict) const;
@@ -95,7 +97,8 @@ private:
     StateTypes const* types_;
     StoreRow const& row_;
     Layout stored_; // is unknown if the row has no layout, or if there is nothing to compare
-    std::map<std::uint32_t, LayoutType> old_types_; // the fields of `old` in the next step
+    std::set<std::uint32_t>
+        written_; // the tags of the fields that the steps so far may have changed
 };
 
 } // namespace janus::detail

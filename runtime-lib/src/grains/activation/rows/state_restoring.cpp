@@ -4,7 +4,6 @@
 
 #include <janus/codec.hpp>
 #include <janus/detail/codec/old_state.hpp>
-#include <janus/detail/grain/workflow_type.hpp>
 #include <janus/error.hpp>
 
 #include "activation/grain_host.hpp"
@@ -12,6 +11,7 @@
 #include "activation/rows/row_decoder.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
+#include "codec/encoded_fields.hpp"
 #include "commit/grain_bugs.hpp"
 #include "memory/prefault.hpp"
 #include "message/runtime.hpp"
@@ -21,30 +21,39 @@ namespace janus::detail {
 
 namespace {
 
-// The field with the variables of a workflow. Releases add and remove them as a matter of course,
-// and an instance that lacks one is reported as stuck.
-constexpr std::string_view workflow_frame = "frame";
-
-bool has_only_unknown_variables(UnknownFields const& state)
+// Returns nothing unless the row is that of a workflow, and another version has written it.
+template <class Object>
+std::optional<StoreRow> fit_workflow(StoreRow const& row, StateTypes const* types, Object& object)
 {
-    auto const frame = state.nested.find(field_tag(workflow_frame));
-    return state.bytes.empty() && state.nested.size() == 1 && frame != state.nested.end() &&
-           frame->second.nested.empty();
+    if (types == nullptr || !types->is_workflow) {
+        return std::nullopt;
+    }
+    auto const encode = [&] {
+        StateWriter writer;
+        object.encode(writer);
+        return writer.take();
+    };
+    auto const decode = [&](std::string_view fields) {
+        StateReader reader(fields); // This also finds keys that differ only in unknown fields.
+        object.decode(reader);
+        return !reader.failed();
+    };
+    RowReceiver const receiver{encode, decode};
+    for (PartKind const* const kind : part_kinds()) {
+        if (std::optional<StoreRow> fitted = kind->fit_row(row, *types, receiver)) {
+            return fitted;
+        }
+    }
+    return std::nullopt;
 }
 
 // A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
-void report_unknown_fields(GrainContext const& grain, StateReader const& reader,
-                           UnknownFields const& unknown)
+void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
 {
-    bool const is_workflow = workflow_type_of(grain.type()) != nullptr;
-    if (is_workflow && has_only_unknown_variables(unknown)) {
-        return;
-    }
     std::string line = fmt::format(
         "the stored state of {} has fields that the program does not know; they are kept",
         grain.type().name);
-    if (reader.likely_rename().is_none() ||
-        (is_workflow && reader.likely_rename()->place == workflow_frame)) {
+    if (reader.likely_rename().is_none()) {
         grain.host().report_once(LogLevel::info, std::move(line));
         return;
     }
@@ -59,7 +68,17 @@ bool migrate_schema(RowDecoder& decoder, StoreRow const& row, GrainState& state)
 {
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
     read_hidden_fields(reader, state);
-    return decoder.migrate(*state.object);
+    if (!decoder.migrate(*state.object)) {
+        return false;
+    }
+    // No step can read the variables of a workflow, so their unknown fields must not be dropped.
+    if (state.types != nullptr && state.types->is_workflow) {
+        StateReader frame(find_encoded_field(row.bytes, StateTypes::frame_tag).bytes);
+        state.object->decode(frame);
+        state.keep_unknown_fields(frame);
+        state.kept_layout = decoder.layout_to_keep();
+    }
+    return true;
 }
 
 } // namespace
@@ -91,21 +110,24 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
 bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& state)
 {
     GrainType const& type = grain.type();
-    StoreRow const& row = loaded.result.row;
-    if (!row.has_state) {
+    StoreRow const& stored = loaded.result.row;
+    if (!stored.has_state) {
         return type.initial_state_varies;
     }
-    if (!row.has_fields()) {
-        StateReader reader(std::string_view(row.bytes), Unknown::skip);
+    // A change that is appended would be stored under the layout of the row's snapshot.
+    if (state.types != nullptr && stored.layout != state.types->encoded_fields) {
+        state.row.contents.require_snapshot();
+    }
+    if (!stored.has_fields()) {
+        StateReader reader(std::string_view(stored.bytes), Unknown::skip);
         read_hidden_fields(reader, state);
         throw_if_unreadable(type, reader.reason());
         return type.initial_state_varies;
     }
-    state.row.stored_at = row.stored_at.timestamp();
+    state.row.stored_at = stored.stored_at.timestamp();
+    std::optional<StoreRow> const fitted = fit_workflow(stored, state.types, *state.object);
+    StoreRow const& row = fitted ? *fitted : stored;
     RowDecoder decoder(type, state.types, row);
-    if (decoder.changes_layout()) {
-        state.row.contents.require_snapshot();
-    }
     if (row.revision < type.revision && migrate_schema(decoder, row, state)) {
         return type.upgraded_state_varies;
     }
@@ -117,10 +139,11 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
     state.newer_revision = row.revision > type.revision ? row.revision : 0;
     state.keep_unknown_fields(reader);
     if (reader.saw_unknown()) {
-        report_unknown_fields(grain, reader, state.unknown.fields());
+        report_unknown_fields(grain, reader);
     }
-    loaded.has_own_layout = (!decoder.changes_layout() && reader.absent_field().empty()) ||
-                            grain.runtime().should_inject(bugs::adopts_other_layout);
+    loaded.has_own_layout =
+        (!fitted && !decoder.changes_layout() && reader.absent_field().empty()) ||
+        grain.runtime().should_inject(bugs::adopts_other_layout);
     return type.upgraded_state_varies && !reader.absent_field().empty();
 }
 
@@ -142,11 +165,14 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
 {
     throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
-    StateReader reader(std::string_view(row.bytes), type.unknown);
+    StateTypes const* const types = state_types_of(type);
+    std::optional<StoreRow> const fitted = fit_workflow(row, types, object);
+    StoreRow const& readable = fitted ? *fitted : row;
+    StateReader reader(std::string_view(readable.bytes), type.unknown);
     // The hidden fields are read only so that they do not count as unknown.
     GrainState ignored;
     read_hidden_fields(reader, ignored);
-    RowDecoder decoder(type, state_types_of(type), row);
+    RowDecoder decoder(type, types, readable);
     if (!decoder.migrate(object)) {
         decoder.decode(object, reader);
     }

@@ -125,7 +125,12 @@ void Segment::check_result() const
         }
     }
     // This throws if the commit would, because the code has changed a value of a newer version.
-    grain_.incarnation().state().unknown_fields();
+    try {
+        grain_.incarnation().state().unknown_fields();
+    } catch (EscapedError const&) {
+        throw WorkflowStuck{describe_failure(std::current_exception()).text,
+                            StuckCause::refused_change};
+    }
 }
 
 void Segment::get_stuck(std::exception_ptr const& failure)
@@ -138,7 +143,7 @@ void Segment::get_stuck(std::exception_ptr const& failure)
     try {
         std::rethrow_exception(failure);
     } catch (WorkflowStuck const& stuck) {
-        workflow_.get_stuck(stuck.reason, stuck.is_deferred_error);
+        workflow_.get_stuck(stuck.reason, stuck.cause);
     } catch (...) {
         std::string const reason = describe_failure(failure).text;
         workflow_.get_stuck(reason);

@@ -15,7 +15,7 @@ namespace janus::detail {
 /// Thrown by `workflow_stuck` and `workflow_deferred_failed`.
 struct WorkflowStuck {
     std::string reason;
-    bool is_deferred_error = false;
+    StuckCause cause = StuckCause::code;
 };
 
 class Segment : public Pooled {

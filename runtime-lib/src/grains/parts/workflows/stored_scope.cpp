@@ -4,6 +4,7 @@
 
 #include "activation/incarnation.hpp"
 #include "parts/workflows/segment.hpp"
+#include "schema/state_types.hpp"
 
 namespace janus::detail {
 
@@ -30,16 +31,23 @@ bool is_in_scope_at(WorkflowStep const* step, std::string_view variable)
     return step != nullptr && (is_used_at(*step, variable) || is_among(step->unused, variable));
 }
 
-[[noreturn]] void report_missing_variable(std::string_view name)
+[[noreturn]] void report_other_version(std::string reason)
 {
-    throw WorkflowStuck{
-        fmt::format("this version needs the variable '{}', which the instance has not set", name)};
+    throw WorkflowStuck{std::move(reason), StuckCause::other_version};
+}
+
+[[noreturn]] void report_missing_variable(StoredWorkflow const& workflow, std::string_view name)
+{
+    report_other_version(
+        fmt::format("this version needs the variable '{}', which the instance {}", name,
+                    workflow.variables.contains(String(name)) ? "has set to a value of another type"
+                                                              : "has not set"));
 }
 
 } // namespace
 
 StoredScope::StoredScope(GrainActivation& grain, WorkflowInstance& workflow)
-    : object_(*grain.incarnation().state().object), type_(*workflow_type_of(grain.type())),
+    : state_(grain.incarnation().state()), type_(*workflow_type_of(grain.type())),
       workflow_(workflow)
 {}
 
@@ -52,18 +60,18 @@ WorkflowStep const* StoredScope::open()
     auto const& steps = type_.table.steps;
     step_ = std::ranges::find(steps, present.name.view(), &WorkflowStep::stored_name);
     if (step_ == steps.end()) {
-        throw WorkflowStuck{fmt::format("this version has no step '{}'", present.name.view())};
+        report_other_version(fmt::format("this version has no step '{}'", present.name.view()));
     }
     if (step_->kind != present.kind) {
-        throw WorkflowStuck{
+        report_other_version(
             fmt::format("it has entered that step as `step.{}`, but this version has `step.{}`",
-                        name_of_step_kind(present.kind), name_of_step_kind(step_->kind))};
+                        name_of_step_kind(present.kind), name_of_step_kind(step_->kind)));
     }
     for (String const& name : stored().deferred) {
         if (!is_pending(*step_, name.view())) {
-            throw WorkflowStuck{fmt::format(
+            report_other_version(fmt::format(
                 "the instance has deferred the step '{}', which this version would not run",
-                name.view())};
+                name.view()));
         }
     }
     require_variables(*step_);
@@ -106,15 +114,20 @@ bool StoredScope::is_pending(WorkflowStep const& step, std::string_view deferred
     });
 }
 
+bool StoredScope::has_value(String const& name) const
+{
+    return stored().variables.contains(name) && !stored().foreign.contains(name);
+}
+
 // A variable that is not in scope at the first step has been declared since.
 template <class Place> void StoredScope::require_variables(Place const& place)
 {
     auto const is_missing = [&](std::string_view name) {
-        return !stored().variables.contains(String(name)) && is_in_scope_at(step_, name);
+        return !has_value(String(name)) && is_in_scope_at(step_, name);
     };
     for (std::string_view const name : place.needs) {
         if (is_missing(name)) {
-            report_missing_variable(name);
+            report_missing_variable(stored(), name);
         }
     }
     for (StoredNames const* const options : {&place.optional, &place.optional_in_loop}) {
@@ -122,10 +135,14 @@ template <class Place> void StoredScope::require_variables(Place const& place)
             if (!is_missing(name)) {
                 continue;
             }
-            if (!stored().set_aside.contains(String(name))) {
+            String const key(name);
+            bool const is_set_aside = stored().set_aside.contains(key);
+            if (stored().variables.contains(key) ||
+                (is_set_aside && options == &place.optional_in_loop)) {
+                report_missing_variable(stored(), name);
+            }
+            if (!is_set_aside) {
                 set_to_null(name);
-            } else if (options == &place.optional_in_loop) {
-                report_missing_variable(name);
             }
             define(name);
         }
@@ -134,14 +151,16 @@ template <class Place> void StoredScope::require_variables(Place const& place)
 
 void StoredScope::set_to_null(std::string_view name)
 {
-    type_.clear_variables(object_, {[&](std::string_view member) { return member == name; }});
+    type_.clear_variables(*state_.object,
+                          {[&](std::string_view member) { return member == name; }});
 }
 
 void StoredScope::define(std::string_view name)
 {
-    if (String const key(name); !stored().variables.contains(key)) {
+    if (String const key(name); !has_value(key)) {
         workflow_.field().edit().variables.insert(key);
         workflow_.field().edit().set_aside.remove(key);
+        workflow_.field().edit().foreign.remove(key);
     }
 }
 
@@ -182,22 +201,33 @@ void StoredScope::close(WorkflowStep const* next)
             workflow.deferred.remove(name);
         }
     }
-    type_.clear_variables(object_, {[&](std::string_view member) {
-                              if (is_in_scope_at(next, member)) {
-                                  if (is_used_at(*next, member) || !is_in_scope_at(step_, member)) {
-                                      define(member);
-                                  }
-                                  return false;
-                              }
-                              workflow.variables.remove(String(member));
-                              workflow.set_aside.remove(String(member));
-                              return true;
-                          }});
+    auto const should_clear = [&](std::string_view member) {
+        if (is_in_scope_at(next, member)) {
+            if (is_used_at(*next, member) || !is_in_scope_at(step_, member)) {
+                define(member);
+            }
+            return false;
+        }
+        String const name(member);
+        workflow.variables.remove(name);
+        workflow.set_aside.remove(name);
+        workflow.foreign.remove(name);
+        // Only a snapshot removes the fields that another version has added to the value.
+        if (state_.unknown.forget(StateTypes::frame_tag, field_tag(member))) {
+            state_.row.contents.require_snapshot();
+        }
+        return true;
+    };
+    type_.clear_variables(*state_.object, {should_clear});
     for (Set<String> const defined = workflow.variables; String const& name : defined) {
-        if (!is_in_scope_at(next, name.view())) {
+        if (!is_in_scope_at(next, name.view()) || !has_value(name)) {
             workflow.variables.remove(name);
             workflow.set_aside.insert(name);
         }
+    }
+    if (next == nullptr) {
+        workflow.set_aside = {};
+        workflow.foreign = {};
     }
 }
 

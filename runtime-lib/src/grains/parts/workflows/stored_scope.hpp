@@ -24,7 +24,8 @@ public:
     bool prepare_block(std::string_view name);
 
     /// Clears what is not in scope at the step that the instance has entered, or everything for
-    /// null. The variables of other versions are set aside, because they may go out of date.
+    /// null. Until then, the variables of other versions are set aside, because they may go out of
+    /// date.
     void close(WorkflowStep const* next);
 
     /// Returns this version's hashes for the instance at the step.
@@ -36,10 +37,11 @@ private:
     bool is_registered(DeferredBlock const& block) const;
     bool is_pending(WorkflowStep const& step, std::string_view deferred_step) const;
     template <class Place> void require_variables(Place const& place);
+    bool has_value(String const& name) const;
     void set_to_null(std::string_view name);
     void define(std::string_view name);
 
-    Grain& object_;
+    GrainState& state_;
     WorkflowType const& type_;
     WorkflowInstance& workflow_;
     WorkflowStep const* step_ = nullptr; // at which the segment has begun

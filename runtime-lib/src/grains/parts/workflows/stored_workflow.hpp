@@ -67,6 +67,13 @@ struct StoredStep {
     }
 };
 
+enum class StuckCause : std::uint8_t {
+    code,           ///< Such as a panic.
+    deferred_error, ///< Deferred code has returned an error.
+    other_version,  ///< The running version lacks the instance's position or one of its variables.
+    refused_change  ///< The code has changed a value with fields that only another version knows.
+};
+
 /// Says why a workflow is stuck.
 struct StoredFailure {
     String reason;
@@ -75,6 +82,7 @@ struct StoredFailure {
     bool blames_step = false;    ///< A deferred step has failed, and not the segment after it.
     bool repeats_step = false;   ///< The try that has begun enters that step again.
     bool is_by_operator = false; ///< That try may repeat an effect with only one attempt.
+    StuckCause cause = StuckCause::code;
     NewerFields newer = {};
 
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -85,6 +93,7 @@ struct StoredFailure {
         archive& stored_field("blames_step", blames_step, "#4");
         archive& stored_field("repeats_step", repeats_step, "#5");
         archive& stored_field("is_by_operator", is_by_operator, "#6");
+        archive& stored_field("cause", cause, "#7");
         newer.serialize_with(archive);
     }
 };
@@ -111,9 +120,24 @@ struct PastStep {
     }
 };
 
+/// The value of a variable, outside the frame.
+struct StoredVariable {
+    Bytes field;  ///< Its key and its value, as a frame would hold them.
+    Bytes layout; ///< The encoded layout of its type.
+    NewerFields newer = {};
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("field", field, "#1");
+        archive& stored_field("layout", layout, "#2");
+        newer.serialize_with(archive);
+    }
+};
+
 struct StoredWorkflow {
     /// The tag of the hidden field. No field of a grain can have this name.
     static constexpr std::uint32_t tag = field_tag("@workflow");
+    static constexpr char const* foreign_key = "#19";
 
     std::int64_t started_at = 0;
     std::int64_t ended_at = 0;
@@ -131,7 +155,9 @@ struct StoredWorkflow {
     HashMap<String, std::int64_t> effect_counts; ///< How often the run has entered each effect.
     Set<String> variables; ///< The stored names of the members of the frame that have a value.
     Set<String> set_aside; ///< The variables whose values a version without them has left in place.
-    Set<String> deferred;  ///< The steps of the deferred blocks that are registered.
+    /// The values of those in both sets that the running version lacks or cannot read.
+    HashMap<String, StoredVariable> foreign;
+    Set<String> deferred; ///< The steps of the deferred blocks that are registered.
     /// The children that have refused the latest `Start` from this grain. Their results belong to
     /// other runs.
     HashMap<GrainId, TurnOutcome> refused_starts;
@@ -182,6 +208,7 @@ struct StoredWorkflow {
         archive& stored_field("joiners", joiners, "#9");
         archive& stored_field("refused_starts", refused_starts, "#18");
         archive& stored_field("set_aside", set_aside, "#16");
+        archive& stored_field("foreign", foreign, foreign_key);
         archive& stored_field("start_post", start_post, "#13");
         archive& stored_field("trace", trace, "#11");
         archive& stored_field("run", run, "#3");

@@ -497,17 +497,18 @@ bool WorkflowInstance::needs_operator() const
     return step.was_lost;
 }
 
-void WorkflowInstance::get_stuck(std::string_view reason, bool is_deferred_error)
+void WorkflowInstance::get_stuck(std::string_view reason, StuckCause cause)
 {
     StoredWorkflow& workflow = field_.edit();
     StoredStep const& step = workflow.step;
     StoredFailure const earlier = workflow.stuck.unwrap_or(StoredFailure());
     StoredFailure failure{shorten_error_text(reason), earlier.count + 1};
+    failure.cause = cause;
     failure.retry_at =
         now() + delay_after_failures(failure.count, grain_.runtime().random()).millis();
     // A try that has failed on its way to repeating the step has yet to repeat it.
-    failure.blames_step = (is_deferred_error || earlier.repeats_step) && step.is_deferred &&
-                          step.outcome.error.is_some();
+    failure.blames_step = (cause == StuckCause::deferred_error || earlier.repeats_step) &&
+                          step.is_deferred && step.outcome.error.is_some();
     workflow.stuck = failure;
     count("stuck");
     if (failure.reason != earlier.reason) {

@@ -77,7 +77,7 @@ public:
     void check_repetition();
     void finish(Option<Error> error);
     /// Pauses the workflow after a segment has been undone.
-    void get_stuck(std::string_view reason, bool is_deferred_error = false);
+    void get_stuck(std::string_view reason, StuckCause cause = StuckCause::code);
 
     // -- Between turns
     /// Ends a call or a join whose post has become a dead letter, for example in a version without

@@ -38,7 +38,8 @@ void trim_frame(StoredWorkflow const& workflow, schema::Type const& type,
     for (schema::Member const& member : type.members()) {
         std::string const& stored_name =
             member.stored_name.empty() ? member.name : member.stored_name;
-        if (frame.contains(member.name) && workflow.variables.contains(String(stored_name))) {
+        if (frame.contains(member.name) && workflow.variables.contains(String(stored_name)) &&
+            !workflow.foreign.contains(String(stored_name))) {
             variables[member.name] = frame.at(member.name);
         }
     }

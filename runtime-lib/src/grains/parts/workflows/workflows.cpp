@@ -11,6 +11,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
 #include "parts/workflows/condition_scan.hpp"
+#include "parts/workflows/stored_frame.hpp"
 #include "parts/workflows/workflow_part.hpp"
 #include "store/grain_thresholds.hpp"
 #include "values/error_text.hpp"
@@ -28,6 +29,11 @@ public:
     bool belongs_to(GrainType const& type) const override
     {
         return workflow_type_of(type) != nullptr;
+    }
+    std::optional<StoreRow> fit_row(StoreRow const& row, StateTypes const& types,
+                                    RowReceiver const& receiver) const override
+    {
+        return fit_frame(row, types, receiver);
     }
     void read_fields(StateReader& reader, GrainState& state) const override
     {
@@ -288,7 +294,8 @@ Option<Error> read_step_outcome(void* value, WireType const& type)
     StepOutcome const& outcome = ended_step().outcome;
     if (outcome.error.is_none() && &type != &wire_type<Unit> &&
         (outcome.value.view().empty() || !load_reply(outcome.value.view(), value, type))) {
-        throw WorkflowStuck{"this version expects another type of result from that step"};
+        throw WorkflowStuck{"this version expects another type of result from that step",
+                            StuckCause::other_version};
     }
     return outcome.error;
 }
@@ -406,13 +413,14 @@ void workflow_fail(Error error)
 
 void workflow_stuck(String const& reason)
 {
-    throw detail::WorkflowStuck{reason.to_std()};
+    throw detail::WorkflowStuck{reason.to_std(), detail::StuckCause::other_version};
 }
 
 void workflow_deferred_failed(Error const& error)
 {
-    throw detail::WorkflowStuck{
-        "deferred code has failed with " + detail::error_with_details(error), true};
+    throw detail::WorkflowStuck{"deferred code has failed with " +
+                                    detail::error_with_details(error),
+                                detail::StuckCause::deferred_error};
 }
 
 } // namespace janus
