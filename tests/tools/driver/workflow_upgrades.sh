@@ -87,6 +87,8 @@ rehearse new --accept order.Order
 expect_report 0 'accepted .*"approval".*check 103 -1.*the upgrade and the rollback passed'
 rehearse needy
 expect_report 1 "is stuck at the step \"approval\": this version needs the variable 'fee'"
+rehearse renamed --accept order.Order
+expect_report 1 'FAIL  upgrade: [^:]*reserve'
 rehearse panicky
 expect_report 1 'is stuck at the step "cooling off"'
 rehearse greedy
