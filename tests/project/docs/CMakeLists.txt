@@ -5,13 +5,22 @@ if(NOT TARGET janusc OR NOT TARGET janus_runtime)
 endif()
 
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/*.md")
-list(FILTER pages EXCLUDE REGEX "/docs/(decisions|site)/[^/]*$")
+list(FILTER pages EXCLUDE REGEX "/docs/(decisions|site|tutorial)/[^/]*$")
 list(APPEND pages "${PROJECT_SOURCE_DIR}/README.md")
 foreach(page IN LISTS pages)
   cmake_path(RELATIVE_PATH page BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE name)
   add_test(NAME "${JANUS_TEST_PREFIX}${name}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" "${page}")
 endforeach()
+
+# The pages of the tutorial build one project, so they are tested together.
+file(GLOB tutorial CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/tutorial/*.md")
+add_test(NAME "${JANUS_TEST_PREFIX}docs/tutorial"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/fences.sh" "$<TARGET_FILE:janusc>" ${tutorial})
+add_test(NAME "${JANUS_TEST_PREFIX}docs/commands of tutorial"
+  COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/transcript.py" ${tutorial})
+add_test(NAME "${JANUS_TEST_PREFIX}docs/length of the tutorial"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/length.sh" 12000 ${tutorial})
 
 foreach(page guides/state.md guides/queries.md guides/operating.md guides/settings.md
     guides/runbook.md tutorial/tour/14-cluster.md)

@@ -66,7 +66,8 @@ def fix_page(page):
 
 
 for page in [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/**/*.md")]:
-    if page.parent.name != "decisions":
+    # The blocks of the tutorial import each other. fences.sh checks them for old forms too.
+    if page.parent.name not in ("decisions", "tutorial"):
         fix_page(page)
 for template in ROOT.glob("templates/project/*/src"):
     files = sorted(template.glob("*.jan.in"), reverse=True)

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# fences.sh JANUSC PAGE.md: checks the Janus code blocks in a page of the manual. The opening fence
-# of a block selects the check:
-#   ```janus         a module or program that `janusc check` must accept; a file name may follow
+# fences.sh JANUSC PAGE.md...: checks the Janus code blocks in pages of the manual, which are read as
+# one text. The opening fence of a block selects the check:
+#   ```janus         a module or program that `janusc check` must accept
+#   ```janus A.jan   the same, and the later blocks can import it
 #   ```janus more    continues the previous block, and both are checked together
 #   ```janus wrong   code that `janusc check` must refuse
 #   ```output        the expected output of `janusc run` (both streams) for the previous block,
@@ -13,23 +14,23 @@
 set -uo pipefail
 
 janusc=$(realpath "$1")
-page=$2
+pages=("${@:2}")
 work=$(mktemp -d) || exit 2
 trap 'rm -rf "$work"' EXIT
-if grep -qx '```zig' "$page" && ! command -v "${JANUS_ZIG:-zig}" >/dev/null; then
+if grep -qx '```zig' "${pages[@]}" && ! command -v "${JANUS_ZIG:-zig}" >/dev/null; then
     echo "skipped: Zig is missing"
     exit 77
 fi
 
-# Each fence becomes a folder NUMBER with example.jan, kind, line, and wanted if there is output.
+# Each fence becomes a folder NUMBER with example.jan, kind, place, and wanted if there is output.
 awk -v work="$work" '
     function open_folder() {
         folder = sprintf("%s/%03d", work, ++count)
         system("mkdir " folder)
         print kind > (folder "/kind")
-        print FNR > (folder "/line")
+        print FILENAME ":" FNR > (folder "/place")
     }
-    !inside && /^```janus( (more|wrong|[a-z0-9\/]+[.]jan))?$/ {
+    !inside && /^```janus( (more|wrong|[a-z0-9_\/]+[.]jan))?$/ {
         kind = $2
         before = folder
         open_folder()
@@ -66,13 +67,14 @@ awk -v work="$work" '
     }
     inside && file != "/dev/null" { print > file }
     END { exit failed }
-' "$page" || exit 1
+' "${pages[@]}" || exit 1
 
+mkdir "$work/modules"
 failed=0
 checked=0
 complain() {
     failed=1
-    echo "$page:$(cat "$1/line"): $2"
+    echo "$(cat "$1/place"): $2"
 }
 
 for folder in "$work"/*/; do
@@ -81,8 +83,9 @@ for folder in "$work"/*/; do
     kind=$(cat "$folder/kind")
     cd "$folder" || exit 2
     [ ! -f ../text.zig ] || cp ../text.zig .
-    "$janusc" check -WW0060 example.jan >said 2>&1
+    "$janusc" check -WW0060 -I "$work/modules" example.jan >said 2>&1
     code=$?
+    [[ $kind != *.jan ]] || cp example.jan "$work/modules/${kind##*/}"
     sed -i '/^[^ ]* needs a node with --offers /d' said # this is information, and not a warning
     if [ "$kind" = wrong ]; then
         [ "$code" = 1 ] || complain "$folder" "janusc accepts it (exit code $code)"
@@ -100,5 +103,5 @@ for folder in "$work"/*/; do
     fi
 done
 
-echo "$page: $checked fences with Janus"
+echo "${pages[*]}: $checked fences with Janus"
 exit $failed

@@ -1,8 +1,8 @@
-"""Executes the page of the manual that the argument names, in one shell and one folder.
+"""Executes the pages of the manual that the arguments name, in order and in one shell.
 
 The opening fence of a block selects the action:
 
-    ```janus NAME.jan   saves the block under that name
+    ```janus NAME.jan   saves the block under that name, in the shell's current folder
     ```console          runs the lines that begin with `$ `. The other lines are the expected
                         output, in which … matches any text. A command that ends in `&` starts a
                         node, and the script waits for that node to come up.
@@ -22,7 +22,8 @@ from pathlib import Path
 from postgresql import Server, find_programs
 from processes import Process, Skip, expect, wait_until
 
-TRANSCRIPT = Path("transcript")
+TRANSCRIPT = Path("transcript").absolute()
+BLOCK = Path("block").absolute()
 
 
 class Shell(Process):
@@ -56,7 +57,7 @@ def matches(expected_line, line):
     return re.fullmatch(".*".join(map(re.escape, expected_line.split("…"))), line)
 
 
-page = Path(os.environ["OLDPWD"], sys.argv[1]).read_text()
+page = "".join(Path(os.environ["OLDPWD"], name).read_text() for name in sys.argv[1:])
 needs_server = "$DATABASE" in page
 stores = {"DATABASE": "other.db", "NEW_DATABASE": "new.db"}
 if needs_server and find_programs():
@@ -67,8 +68,8 @@ shell = Shell(stores)
 expected = []
 for fence, block in re.findall(r"(?ms)^```([^\n]*)\n(.*?)^```", page):
     if file := re.fullmatch(r"janus (.*\.jan)", fence):
-        Path(file[1]).parent.mkdir(exist_ok=True)
-        Path(file[1]).write_text(block)
+        BLOCK.write_text(block)
+        shell.execute(f"install -D -m 644 {BLOCK} {file[1]}")
     elif fence == "console":
         expected += block.splitlines()
         for command in re.findall(r"(?m)^\$ (.*)", block):

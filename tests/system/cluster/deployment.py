@@ -45,7 +45,7 @@ shutil.copy("web/node.key", "tls/key.pem")
 for path in [
     "examples/deployment/shop.service",
     "templates/project/service/@name@.service.in",
-    "docs/tutorial/07-cluster.md",
+    "docs/tutorial/08-cluster.md",
 ]:
     restarts = r"(?m)^StartLimitIntervalSec=0\n[^[]*\[Service][^[]*^RestartSec=[1-9]"
     expect(re.search(restarts, (ROOT / path).read_text()), f"the unit in {path} gives up")
