@@ -187,8 +187,8 @@ private:
             return error(place, "is no longer exposed");
         }
         if (now.at("view") != before.at("view")) {
-            return error(place, now.at("view") == true ? "was a call, is a view"
-                                                       : "was a view, is a call");
+            return error(place, now.at("view") == true ? "was a call, is a live view"
+                                                       : "was a live view, is a call");
         }
         compare(place, before.at("arguments"), now.at("arguments"), Sender::page);
         compare(place + ".reply", before.at("reply"), now.at("reply"), Sender::server);

@@ -164,7 +164,7 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
         if (is_migrated) {
             note(column,
                  "changes with the revision; during the upgrade, a query by it fails with NotReady "
-                 "on old nodes too, and a view shows NULL for the rows of the other revision");
+                 "on old nodes too, and an SQL view shows NULL for the rows of the other revision");
         }
         bool const is_kept = earlier != nullptr && earlier->role == column.role &&
                              earlier->type == column.type && !is_migrated;
@@ -184,13 +184,14 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                              column.name));
         }
         if (later == nullptr && keeps_view && !older.view().name.empty()) {
-            note(column, fmt::format("is no longer in the view `{}`", older.view().name));
+            note(column, fmt::format("is no longer in the SQL view `{}`", older.view().name));
         }
     }
     if (!keeps_view && !older.view().name.empty()) {
-        all.push_back({false, now.name(),
-                       fmt::format("no longer has the view `{}`; check the reports that read it",
-                                   older.view().name)});
+        all.push_back(
+            {false, now.name(),
+             fmt::format("no longer has the SQL view `{}`; check the reports that read it",
+                         older.view().name)});
     }
 }
 

@@ -9,8 +9,8 @@ namespace {
 constexpr auto exposure_table = std::to_array<Explanation>({
     {Code::S8001,
      "`@expose(calls: […], views: […])` names the cases of a grain that clients can reach through\n"
-     "`http.api`. Each case is named once, and a view has a `Reply`. The grain needs the hook\n"
-     "`on_authorize`, which decides who may send them.",
+     "`http.api`. Each case is named once, and a live view has a `Reply`. The grain needs the\n"
+     "hook `on_authorize`, which decides who may send them.",
      "message CounterMsg { Add }\n"
      "@expose(calls: [.Add])\n"
      "grain Counter(name: String) implements CounterMsg do\n"
@@ -30,7 +30,7 @@ constexpr auto exposure_table = std::to_array<Explanation>({
      "    receive do | Invite { guests } => println(guests) end\n"
      "end\n"},
     {Code::S8003,
-     "The runtime runs `on_authorize` and the arm of a view again whenever the grain changes, so\n"
+     "The runtime repeats `on_authorize` and the arm of a live view after each change, so\n"
      "they must have no effects. The arm must reply by itself, and its value may depend only on\n"
      "the message and the grain's fields. Do everything else in a call.",
      "message PageMsg { Visits(Reply[i64]) }\n"

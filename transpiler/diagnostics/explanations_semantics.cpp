@@ -170,10 +170,10 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    end)\n"
      "end\n"},
     {Code::S3011,
-     "A collection or a grain does not notice a write through a view of a list inside it. A\n"
-     "view of such a list, or of a borrowed list, must therefore end with the function or\n"
+     "A collection or a grain does not notice a write through a slice of a list inside it. A\n"
+     "slice of such a list, or of a borrowed list, must therefore end with the function or\n"
      "handler that makes it, and the collection cannot be copied while a stored value holds\n"
-     "the view. Store a list, `[T]`, or borrow the element with `&mut`.",
+     "the slice. Store a list, `[T]`, or borrow the element with `&mut`.",
      "struct Cursor { row: []i64 }\n"
      "func main() do\n"
      "    var grid := [[1, 2]]\n"

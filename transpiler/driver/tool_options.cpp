@@ -348,13 +348,14 @@ void add_schema(CLI::App& app, CommandLine& line, std::string& format)
         ->expected(0, 1)
         ->trigger_on_parse()
         ->type_name("[PLACE]");
-    command.footer("  show FILE...        prints the schemas of a program as JSON\n"
-                   "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
-                   "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
-                   "                      views of a program; ENGINE is sqlite or postgresql\n\n"
-                   "FILE and NEW default to the project of janus.toml.\n"
-                   "Exit codes: 0 success, 1 data would be lost, a client broken or a change\n"
-                   "needs review, 2 the command failed.");
+    command.footer(
+        "  show FILE...        prints the schemas of a program as JSON\n"
+        "  diff OLD NEW        compares two Janus files, projects or such JSON files\n"
+        "  sql ENGINE FILE...  prints the statements that create the indexes and\n"
+        "                      SQL views of a program; ENGINE is sqlite or postgresql\n\n"
+        "FILE and NEW default to the project of janus.toml.\n"
+        "Exit codes: 0 success, 1 data would be lost, a client broken or a change\n"
+        "needs review, 2 the command failed.");
 }
 
 void add_explain(CLI::App& app, CommandLine& line)

@@ -164,7 +164,7 @@ void Audience::evict(Set<String> const& callers)
         auto const entry = next++;
         if (Viewer const& viewer = entry->second; callers.contains(viewer.link->caller.id)) {
             viewer.link->fail(viewer.id, entry->first,
-                              ApiFailure::too_many("the views of this node have reached "
+                              ApiFailure::too_many("the live views of this node have reached "
                                                    "`view_memory`, and this caller uses the most"));
             leave(entry, false);
         }

@@ -88,7 +88,7 @@ ApiFailure ApiFailure::unsafe_number(bool maybe_executed)
 
 ApiFailure ApiFailure::view_too_large()
 {
-    return {500, "ViewTooLarge", "the view has more than 1 MiB; divide it into pages"};
+    return {500, "ViewTooLarge", "the live view has more than 1 MiB; divide it into pages"};
 }
 
 Option<ApiFailure> ApiFailure::of_store_outage()
@@ -160,7 +160,7 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     case ApiOutcome::forgotten:
         throw ApiFailure{
             422, "CallForgotten",
-            "the grain can no longer tell whether this call has run; read a view to find out",
+            "the grain can no longer tell whether this call has run; read a live view to find out",
             true};
     case ApiOutcome::over_quota:
         throw ApiFailure::too_many("the grain cannot remember further keys until some expire");

@@ -49,7 +49,7 @@ TEST_CASE_METHOD(Sending, "self-contained values can be sent")
     CHECK_FALSE(why_not_sendable(program.types.parameter("T", 1, {})));
 }
 
-TEST_CASE_METHOD(Sending, "references, views and C++ types cannot be sent, functions can")
+TEST_CASE_METHOD(Sending, "references, slices and C++ types cannot be sent, functions can")
 {
     Trait trait;
     trait.name = "Show";
@@ -64,7 +64,7 @@ TEST_CASE_METHOD(Sending, "references, views and C++ types cannot be sent, funct
           "`Index` is a C++ type that is not declared `@serializable`");
     CHECK(why_not_sendable(builtin("List", {one(TypeKind::slice, i64())})));
     CHECK(why_not_sendable(structure("Job", one(TypeKind::slice, i64()))) ==
-          "field `inner` of `Job`: `[]i64` is a view of elements that it does not own");
+          "field `inner` of `Job`: `[]i64` is a slice of elements that it does not own");
 }
 
 TEST_CASE_METHOD(Sending, "a type that contains itself is looked at once")
@@ -78,7 +78,7 @@ TEST_CASE_METHOD(Sending, "a type that contains itself is looked at once")
     CHECK_FALSE(why_not_sendable(type));
     node.fields.push_back(field("part", one(TypeKind::slice, i64())));
     CHECK(why_not_sendable(type) ==
-          "field `part` of `Tree.Node`: `[]i64` is a view of elements that it does not own");
+          "field `part` of `Tree.Node`: `[]i64` is a slice of elements that it does not own");
 }
 
 TEST_CASE_METHOD(Sending, "replies, channels and actors can be sent but not stored")

@@ -86,7 +86,7 @@ expect 's/Free, /@was("Free") Gratis, /' "note: Shop.Items.reply[].price.Gratis:
 expect 's/, \.Close/, .Hidden/' 'error: Shop.Close: is no longer exposed' \
     'note: Shop.Hidden: is newly exposed to clients'
 expect 's/\.Close\], views: \[\.Items, /.Close, .Items], views: [/' \
-    'error: Shop.Items: was a view, is a call'
+    'error: Shop.Items: was a live view, is a call'
 expect 's/name: String\)/name: String, floor: i64)/' 'error: Shop.key: had 1 parts, has 2'
 expect 's,/v1,/v2,' 'error: Shop: has moved from /v1 to /v2'
 expect 's/^@name/@persist(.interval(100)) @name/' \

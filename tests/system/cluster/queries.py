@@ -45,7 +45,7 @@ def check_schema_commands():
     diff = ["janusc", "schema", "diff"]
     note = "note: queries.Account.balance: gets a new index; `by_balance` fails with NotReady"
     expect("city" not in expect_output(note, *diff, OLD, NEW), "an unchanged index is reported")
-    expect_output("balance: is no longer in the view", *diff, NEW, OLD)
+    expect_output("balance: is no longer in the SQL view", *diff, NEW, OLD)
     expect("NotReady" not in run(*diff, OLD, REVISED), "a revision alone rebuilds the indexes")
     expect_refusal("usage: janusc schema sql", "janusc", "schema", "sql", "oracle", OLD)
 
@@ -98,7 +98,7 @@ def check_tools(shell, engine, table, json_type):
 
     script = run("janusc", "schema", "sql", engine, OLD)
     sql("DROP VIEW accounts; CREATE VIEW accounts AS SELECT 'mine' AS owner")
-    expect_output("has another table or view of that name", *shell, input=script, code=None)
+    expect_output("has another table or SQL view of that name", *shell, input=script, code=None)
     expect_equal(sql("SELECT owner FROM accounts"), "mine")
     sql("DROP VIEW accounts")
     sql(script)

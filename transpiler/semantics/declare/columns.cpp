@@ -54,8 +54,8 @@ public:
             }
         }
         if (!first && !actor_.workflow && !actor_.options.view.empty()) {
-            refuse(actor_.options.view_span, "this view would show no field",
-                   "write `@index` or `@column` before each field that the view should show");
+            refuse(actor_.options.view_span, "this SQL view would show no field",
+                   "write `@index` or `@column` before each field that the SQL view should show");
         }
         if (first && actor_.grain) {
             check_grain(*first);
@@ -145,17 +145,17 @@ private:
             refuse(first.span,
                    fmt::format("`@{}` needs a stored field, but `{}` has `@persist(.none)`", word,
                                actor_.name),
-                   "remove `@persist(.none)`; queries and views read only the store");
+                   "remove `@persist(.none)`; queries and SQL views read only the store");
         } else if (!actor_.generics.empty()) {
             refuse(first.span, fmt::format("`@{}` is not available in a generic grain", word),
                    "declare a grain without type parameters for each type that you query");
         } else if (word == "column" && actor_.options.view_span.empty() &&
                    std::ranges::none_of(actor_.columns, &ExposedField::is_indexed)) {
-            refuse(
-                first.span,
-                fmt::format("nothing can read this column, because `{}` has no index and no view",
-                            actor_.name),
-                "write `@index` instead, or write `@view(\"name\")` before the grain");
+            refuse(first.span,
+                   fmt::format(
+                       "nothing can read this column, because `{}` has no index and no SQL view",
+                       actor_.name),
+                   "write `@index` instead, or write `@view(\"name\")` before the grain");
         }
     }
 
@@ -250,7 +250,7 @@ void read_view_name(Environment& environment, Actor& grain, ast::Annotation cons
             Diagnostic{Code::S2001, annotation.span, std::move(message)}.suggest(std::move(help)));
     };
     if (!grain.options.view_span.empty()) {
-        return refuse("this grain already has a view", "keep only one `@view`");
+        return refuse("this grain already has an SQL view", "keep only one `@view`");
     }
     grain.options.view_span = annotation.span;
     std::string_view const name = annotation_text(&annotation);
@@ -258,7 +258,7 @@ void read_view_name(Environment& environment, Actor& grain, ast::Annotation cons
         return refuse("invalid arguments for `@view`", "write `@view(\"accounts\")`");
     }
     if (!is_plain_sql_name(name)) {
-        return refuse(fmt::format("`{}` is not a valid name for a view", name),
+        return refuse(fmt::format("`{}` is not a valid name for an SQL view", name),
                       fmt::format("use at most {} of the characters a-z, 0-9 and _, and begin "
                                   "with a letter",
                                   max_sql_name_bytes));
@@ -266,19 +266,20 @@ void read_view_name(Environment& environment, Actor& grain, ast::Annotation cons
     for (std::string_view const prefix : {"janus_", "pg_", "sqlite_"}) {
         if (name.starts_with(prefix)) {
             return refuse(fmt::format("names that begin with `{}` are reserved", prefix),
-                          "choose another name for the view");
+                          "choose another name for the SQL view");
         }
     }
     if (std::ranges::count(store_tables, name) != 0) {
         return refuse(fmt::format("the store has a table named `{}`", name),
-                      "choose another name for the view");
+                      "choose another name for the SQL view");
     }
     for (Actor const& other : environment.program.actors) {
         if (other.options.view == name) {
-            return environment.report(Diagnostic{
-                Code::S0008, annotation.span, fmt::format("the view `{}` is declared twice", name)}
-                                          .at(other.options.view_span, "first declared here")
-                                          .suggest("give each grain a view of its own"));
+            return environment.report(
+                Diagnostic{Code::S0008, annotation.span,
+                           fmt::format("the SQL view `{}` is declared twice", name)}
+                    .at(other.options.view_span, "first declared here")
+                    .suggest("give each grain an SQL view of its own"));
         }
     }
     grain.options.view = name;

@@ -104,14 +104,14 @@ private:
         Case const& message = *one.message;
         if (std::ranges::count(grain_.exposed, &message, &ExposedCase::message) != 0) {
             refuse(one.span, fmt::format("`{}` is exposed twice", message.name),
-                   "list it once; a client can also read a view once, without following it");
+                   "list it once; a client can also read a live view once, without following it");
         } else if (one.protocol->variants == environment_.builtins.workflow &&
                    message.reply_field >= 0) {
-            refuse(
-                one.span, "`Result` cannot be exposed, because it waits for the workflow to end",
-                "keep the result in a field, and expose a view that replies with it and `status`");
+            refuse(one.span, "`Result` cannot be exposed, because it waits for the workflow to end",
+                   "keep the result in a field, and expose a live view that replies with it and "
+                   "`status`");
         } else if (one.is_view && message.reply_field < 0) {
-            refuse(one.span, fmt::format("the view `{}` has no `Reply`", message.name),
+            refuse(one.span, fmt::format("the live view `{}` has no `Reply`", message.name),
                    fmt::format("declare it as `{}(Reply[T])`, or list it under `calls`",
                                message.name));
         } else {

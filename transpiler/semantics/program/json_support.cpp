@@ -71,7 +71,7 @@ PartVerdict json_decoding_rule(ValuePart part)
         return reject_for_json(type, "has two values that are both written as `null`");
     }
     if (type->kind == TypeKind::slice) {
-        return reject_for_json(type, "is a view, so it cannot own the decoded elements");
+        return reject_for_json(type, "is a slice, so it cannot own the decoded elements");
     }
     bool const is_text =
         type->kind == TypeKind::open_error || type->kind == TypeKind::range ||

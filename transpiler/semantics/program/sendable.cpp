@@ -66,7 +66,7 @@ Reason Check::of(TypeRef type)
     case TypeKind::reference:
         return rejection(type, "is a reference to a value that it does not own");
     case TypeKind::slice:
-        return rejection(type, "is a view of elements that it does not own");
+        return rejection(type, "is a slice of elements that it does not own");
     case TypeKind::dyn:
         return rejection(type, "is a reference to a value of unknown type");
     case TypeKind::extern_type:

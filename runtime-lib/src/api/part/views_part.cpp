@@ -249,7 +249,7 @@ bool ViewsPart::try_reply(AcceptedPoll& poll)
     } else {
         auto const record = [&](TurnResult result) {
             if (result.panic) {
-                message->report_panic("the view", result.panic);
+                message->report_panic("the live view", result.panic);
                 reply.result.outcome = ApiOutcome::panicked;
             }
         };
@@ -276,7 +276,7 @@ AttemptVerdict ViewsPart::request_attempt(AcceptedPoll& poll)
         work.due = wall_time(grain_) - resubscription_time;
     }
     return ask_quarantine(grain_, poll.attempt, work, [&] {
-        return fmt::format("the view {} of", text_of_message(poll.message));
+        return fmt::format("the live view {} of", text_of_message(poll.message));
     });
 }
 

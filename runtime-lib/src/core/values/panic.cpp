@@ -62,10 +62,11 @@ void panic_slice(long long first, long long end, long long length, std::source_l
 
 void panic_stale_view(std::source_location where)
 {
-    throw Panic("P007",
-                "cannot write through a view whose list was shortened or reordered since the view "
-                "was taken",
-                where);
+    throw Panic(
+        "P007",
+        "cannot write through a slice whose list was shortened or reordered since the slice "
+        "was taken",
+        where);
 }
 
 void panic_conflicting_writes(std::source_location where)

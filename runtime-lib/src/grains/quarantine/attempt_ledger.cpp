@@ -56,7 +56,7 @@ std::string LedgerEntry::advice() const
     case WorkKind::keyed_call:
         return fmt::format("Calls with its key fail until {}", command("release"));
     case WorkKind::view:
-        return fmt::format("The view fails until {}", command("release"));
+        return fmt::format("The live view fails until {}", command("release"));
     case WorkKind::segment:
     case WorkKind::effect:
         return fmt::format("The workflow is stuck until {}", command("release"));

@@ -434,7 +434,7 @@ void LostWriteFinder::report_unread()
             diagnostics_.add(Diagnostic{Code::W0026, span, std::move(message)}
                                  .at(local->span, fmt::format("`{}` is copied here", local->name))
                                  .suggest("write it back, or refer to the original with `&mut`, or "
-                                          "with a view such as `let part: []T = list[a..<b]`"));
+                                          "with a slice such as `let part: []T = list[a..<b]`"));
         }
     }
 }

@@ -329,11 +329,11 @@ void StoredViewCheck::check_extent(ViewSite const& site, ViewFlow const& flow)
                               : Hazard{"may lose elements", "a removed element would see"};
         diagnostics_.add(
             Diagnostic{Code::S3011, site.view->span,
-                       fmt::format("`{}` {} while {} views an element of it", site.variable(),
+                       fmt::format("`{}` {} while {} refers to an element of it", site.variable(),
                                    event,
                                    bound ? fmt::format("`{}`", bound->name) : "a stored value")}
-                .note(fmt::format("{} what is written through the view", reason))
-                .suggest("borrow the element with `&mut`, or put the view into an inner block"));
+                .note(fmt::format("{} what is written through the slice", reason))
+                .suggest("borrow the element with `&mut`, or put the slice into an inner block"));
     }
 }
 
@@ -341,22 +341,23 @@ void StoredViewCheck::report_escape(ViewSite const& site, ViewFlow const& flow)
 {
     bool const is_element = !site.path.is_fixed();
     std::string_view const reason =
-        is_element ? "copies of the collection would see what is written through the view"
+        is_element ? "copies of the collection would see what is written through the slice"
         : site.path.local->kind == LocalKind::state
-            ? "the grain would not store what is written through the view later"
+            ? "the grain would not store what is written through the slice later"
             : "the borrowed list may be part of a collection or a grain, which would not notice "
-              "later writes through the view";
+              "later writes through the slice";
     Diagnostic problem{Code::S3011, site.view->span,
-                       fmt::format("this view {} `{}` may outlive the code that makes it",
+                       fmt::format("this slice {} `{}` may outlive the code that makes it",
                                    is_element ? "into an element of" : "of", site.variable())};
     if (Span const where = flow.escapes_at ? *flow.escapes_at : *flow.returned_at;
         where != site.view->span) {
-        problem.at(where, flow.escapes_at ? "the view is kept here" : "the view is returned here");
+        problem.at(where,
+                   flow.escapes_at ? "the slice is kept here" : "the slice is returned here");
     }
     diagnostics_.add(
         std::move(problem)
             .note(std::string(reason))
-            .suggest("keep a list, `[T]`, or view a copy that you make with `.copy()`"));
+            .suggest("keep a list, `[T]`, or take a slice of a copy that you make with `.copy()`"));
 }
 
 /// Finds the bodies that make a view. Most bodies make none, and need no further work.

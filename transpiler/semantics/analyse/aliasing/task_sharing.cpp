@@ -276,7 +276,7 @@ private:
                     Diagnostic{
                         Code::S3002, span,
                         fmt::format("this function uses `{}`, which is not sendable", local->name)}
-                        .note("a view, an iterator, a `&dyn` or a C++ object would be shared with "
+                        .note("a slice, an iterator, a `&dyn` or a C++ object would be shared with "
                               "the sender")
                         .suggest("capture a list or a plain value instead")
                         .at(local->span, fmt::format("`{}` declared here", local->name)));

@@ -83,7 +83,7 @@ void WaitSiteCollector::collect_handler(Handler handler)
         Arm& arm = actor.arms[handler.position];
         collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
         if (serves_view(actor, arm)) {
-            collect_forbidden(arm.body, "the arm of a view",
+            collect_forbidden(arm.body, "the arm of a live view",
                               "do it in a call, and keep its result in a field");
         } else {
             collect_turn(arm.body, arm.suspends);

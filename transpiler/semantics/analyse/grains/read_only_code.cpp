@@ -490,7 +490,7 @@ private:
                 Diagnostic{Code::S8003, found->span,
                            fmt::format("`on_authorize` {}", found->action)}
                     .note("the hook also runs for callers without permission, and before every "
-                          "update of a view")
+                          "update of a live view")
                     .suggest(found->help));
         }
     }
@@ -541,7 +541,8 @@ private:
         std::vector<Arm const*> const arms = arms_reached_by(grain_, *view.message);
         if (arms.empty()) {
             diagnostics_.add(
-                Diagnostic{Code::S8003, view.span, fmt::format("the view `{}` has no arm", name)}
+                Diagnostic{Code::S8003, view.span,
+                           fmt::format("the live view `{}` has no arm", name)}
                     .suggest(fmt::format("add {} to the `receive`", example_arm(*view.message))));
         }
         for (Arm const* const arm : arms) {
@@ -551,9 +552,10 @@ private:
             if (auto const found = find_in_view(*arm, *view.message)) {
                 diagnostics_.add(
                     Diagnostic{Code::S8003, found->span,
-                               fmt::format("the view `{}` {}", name, found->action)}
-                        .at(view.span, "exposed as a view here")
-                        .note("the arm of a view runs again whenever the grain changes, and must "
+                               fmt::format("the live view `{}` {}", name, found->action)}
+                        .at(view.span, "exposed as a live view here")
+                        .note("the arm of a live view runs again whenever the grain changes, and "
+                              "must "
                               "only reply")
                         .suggest(found->help));
             }
@@ -589,9 +591,10 @@ private:
             }
             auto problem = find_change(reached);
             if (problem && reached.effects.has({EffectKind::sends})) {
-                problem->help = fmt::format("keep what the view needs in this grain, and reply in "
-                                            "the arm itself: {}",
-                                            example_arm(message));
+                problem->help =
+                    fmt::format("keep what the live view needs in this grain, and reply in "
+                                "the arm itself: {}",
+                                example_arm(message));
             }
             return problem ? problem : find_outside_input(reached);
         });

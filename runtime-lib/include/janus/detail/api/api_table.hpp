@@ -120,7 +120,7 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
         } else {
             auto task = object.janus_view(message);
             if (!task.await_ready() && task.await_suspend({})) {
-                panic("P004", "the arm of a view cannot wait");
+                panic("P004", "the arm of a live view cannot wait");
             }
             task.await_resume();
         }

@@ -122,9 +122,10 @@ private:
             schema_check_.due = now() + schema_check_interval;
             host_.report_once(
                 LogLevel::warning,
-                fmt::format("the indexes or the view of {} cannot be created; `janusc schema sql` "
-                            "prints their statements. {}",
-                            type_.name, result.failure.text));
+                fmt::format(
+                    "the indexes or the SQL view of {} cannot be created; `janusc schema sql` "
+                    "prints their statements. {}",
+                    type_.name, result.failure.text));
         }
     }
 
