@@ -10,7 +10,7 @@ namespace janus::detail {
 
 JANUS_COMPONENT(sqlite)
 {
-    add_component({.name = "sqlite", .prepare_process = &skip_sqlite_statistics});
+    add_component({.name = "sqlite", .prepare_process = &prepare_sqlite});
     add_store_engine({.name = "sqlite",
                       .schemes = {"sqlite"},
                       .takes_paths = true,

@@ -29,9 +29,9 @@ private:
     int system_error_;
 };
 
-// Turns off SQLite's memory statistics, which take a lock for each allocation. This affects the
-// whole process, and must be called before it starts threads.
-void skip_sqlite_statistics();
+/// Turns off SQLite's memory statistics, which take a lock for each allocation, and calls
+/// `make_sqlite_locks_last`. This affects the whole process, and must precede its threads.
+void prepare_sqlite();
 
 class SqliteConnection {
 public:

@@ -95,6 +95,9 @@ void unlock_byte(int file, std::int64_t offset);
 bool is_byte_locked(int file, std::int64_t offset);
 /// Closes a file whose bytes any descriptor may have locked, and releases only this one's locks.
 void close_lock_file(int file);
+/// Returns the command of `fcntl` that does for an open file what `command` does for the process.
+/// Returns nothing if `command` does not concern locks, or if the system has no such locks.
+std::optional<int> open_file_lock_command(int command) noexcept;
 
 /// The name under which `dlopen` finds PostgreSQL's client library.
 extern char const* const libpq_name;

@@ -70,6 +70,20 @@ void close_lock_file(int file)
     ::close(file);
 }
 
+std::optional<int> open_file_lock_command(int command) noexcept
+{
+    switch (command) {
+    case F_GETLK:
+        return F_OFD_GETLK;
+    case F_SETLK:
+        return F_OFD_SETLK;
+    case F_SETLKW:
+        return F_OFD_SETLKW;
+    default:
+        return std::nullopt;
+    }
+}
+
 char const* const libpq_name = "libpq.so.5";
 
 } // namespace janus::detail::platform

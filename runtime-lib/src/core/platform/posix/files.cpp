@@ -99,6 +99,11 @@ void close_lock_file(int file)
     }
 }
 
+std::optional<int> open_file_lock_command(int) noexcept
+{
+    return std::nullopt;
+}
+
 #if defined(__APPLE__)
 
 timespec modification_time(struct stat const& status) noexcept
