@@ -320,14 +320,12 @@ StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
     return row;
 }
 
+// A row that is lost gets a checksum without a state, so that it reads as a damaged one.
 StoreRow GrainRows::read_claim(StoreKey const& key)
 {
-    bool const was_stored = bind_key(was_stored_, key).step();
-    was_stored_.reset();
-    if (was_stored) {
-        throw SqliteError(SQLITE_CORRUPT, "a row is missing");
-    }
     StoreRow row;
+    row.checksum = bind_key(was_stored_, key).step() ? 1 : 0;
+    was_stored_.reset();
     if (bind_key(claimant_, key).step()) {
         row.owner = static_cast<std::uint64_t>(claimant_.number(0));
         row.epoch = static_cast<std::uint64_t>(claimant_.number(1));

@@ -48,6 +48,20 @@ bool has_checksum(std::string_view bytes)
 
 constexpr char const* missing_record = "its record of its own progress is missing or damaged";
 
+std::string find_lacking_commit(CommitId last, std::span<CommitId const> commits)
+{
+    for (CommitId const& commit : commits) {
+        if (commit.store_id != last.store_id) {
+            return "it is another store than the one that was used under this name";
+        }
+        if (commit.transactions > last.transactions) {
+            return "it lacks writes that were acknowledged, because it is an older copy, or "
+                   "because its write-ahead log was lost or damaged";
+        }
+    }
+    return {};
+}
+
 // Returns whether most of the first rows lack their keys. A single row or page may be damaged.
 bool lacks_keys(RowTables& tables)
 try {
@@ -170,19 +184,7 @@ unsigned StoreProgress::data_version() const
 std::string StoreProgress::find_loss(std::span<CommitId const> commits)
 {
     std::optional<Record> const record = read();
-    if (!record) {
-        return {};
-    }
-    for (CommitId const& commit : commits) {
-        if (commit.store_id != record->commit.store_id) {
-            return "it is another store than the one that was used under this name";
-        }
-        if (commit.transactions > record->commit.transactions) {
-            return "it lacks writes that were acknowledged, because it is an older copy, or "
-                   "because its write-ahead log was lost or damaged";
-        }
-    }
-    return {};
+    return record ? find_lacking_commit(record->commit, commits) : std::string();
 }
 
 std::string StoreProgress::find_stale_part()
@@ -214,12 +216,13 @@ std::string StoreProgress::find_new_loss(ProcessLock const* lock_file)
         throw SqliteError(SQLITE_IOERR, "cannot read the lock file", error.code().value());
     }
     commits.push_back(known_);
-    std::string loss = read() ? find_loss(commits) : missing_record;
+    std::optional<Record> const record = read();
+    std::string loss = record ? find_lacking_commit(record->commit, commits) : missing_record;
     if (loss.empty() && count_reached_by(writer_, read_history()) < written_) {
         loss = "it lacks writes that it had confirmed";
     }
     if (loss.empty()) {
-        CommitId const before = std::exchange(known_, read().value().commit);
+        CommitId const before = std::exchange(known_, record->commit);
         loss = before.transactions == known_.transactions ? find_stale_table() : "";
         known_data_version_ = data_version();
         has_compared_lock_file_ = lock_file != nullptr;
@@ -305,9 +308,17 @@ void StoreProgress::note_last_write(StoreWrite const& write)
     note_row(write.key, stored_checksum(write), write.write_id);
 }
 
-// A deleted row can prove nothing, so any remaining row gets a random number that no copy has.
+// A deleted row can prove nothing, so any remaining row gets a random number that no copy has. If
+// that row is damaged, SQLite fails the transaction, and the next one leaves the type without
+// proof.
 void StoreProgress::note_last_edit(std::string_view type)
 try {
+    if (damaged_types_.contains(type)) {
+        SqliteStatement(connection_, "DELETE FROM progress WHERE id = ?")
+            .bind(1, checksum_of(type))
+            .run();
+        return;
+    }
     tables_.refresh();
     SqliteStatement& any =
         tables_.statement(type, "SELECT key, random() FROM grains WHERE type = ? LIMIT 1");
@@ -321,8 +332,11 @@ try {
         set.bind(1, type).bind_blob(2, key.key).bind(3, number).run();
     }
     note_row(key, number, number);
-} catch (SqliteError const&) {
+} catch (SqliteError const& error) {
     tables_.reset();
+    if (error.code() == SQLITE_CORRUPT) {
+        damaged_types_.emplace(type);
+    }
     throw;
 }
 

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -93,6 +94,7 @@ private:
     unsigned known_data_version_ = 0;    // as of `known_`
     bool has_compared_lock_file_ = true; // with `known_`
     std::atomic<Timestamp> deleted_logical_time_{Timestamp()};
+    std::set<std::string, std::less<>> damaged_types_; // their first rows cannot be written
 };
 
 } // namespace janus::detail

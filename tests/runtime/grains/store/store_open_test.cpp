@@ -4,11 +4,13 @@
 #include <future>
 #include <iterator>
 
+#include <fcntl.h>
 #include <sqlite3.h>
 #include <unistd.h>
 
 #include <janus/store.hpp>
 
+#include "platform/platform.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store_calls.hpp"
 #include "temporary_folder.hpp"
@@ -120,6 +122,52 @@ TEST_CASE("a process that opens a new store waits for another that is creating i
     REQUIRE(sqlite3_exec(other, "COMMIT", nullptr, nullptr, nullptr) == SQLITE_OK);
     CHECK(start.get().empty());
     sqlite3_close(other);
+}
+
+TEST_CASE("reading the files of a store releases none of its locks", "[store][sqlite]")
+{
+    namespace platform = janus::detail::platform;
+    if (!platform::open_file_lock_command(F_SETLK)) {
+        return; // This system has only POSIX locks.
+    }
+    // Each connection has a shared lock on these bytes of the file and of the log's index.
+    constexpr std::int64_t shared_byte = 0x4000'0002, index_in_use_byte = 128;
+    auto const is_locked = [](std::string const& file, std::int64_t offset) {
+        read_file(file);
+        int const probe = ::open(file.c_str(), O_RDWR | O_CLOEXEC);
+        REQUIRE(probe >= 0);
+        bool const found = platform::is_byte_locked(probe, offset);
+        ::close(probe);
+        return found;
+    };
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    auto first = janus::open_sqlite_store(path);
+    auto second = janus::open_sqlite_store(path);
+    first.reset(); // It has taken the locks, which the second one still needs.
+    CHECK(is_locked(path, shared_byte));
+    CHECK(is_locked(path + "-shm", index_in_use_byte));
+    second.reset();
+    CHECK_FALSE(is_locked(path, shared_byte));
+    CHECK(::access((path + "-wal").c_str(), F_OK) != 0); // That has needed an exclusive lock.
+}
+
+TEST_CASE("a lost row reads as a damaged one, and can be written again", "[store][sqlite]")
+{
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    auto const store = janus::open_sqlite_store(path);
+    janus::StoreKey const key{"t", "lost"};
+    auto const write = [&] {
+        std::uint64_t const epoch = store_calls::load(*store, key).row.epoch;
+        return store_calls::commit(*store, store_calls::write_of(key, 0, epoch, "a")).status;
+    };
+    REQUIRE(write() == janus::StoreStatus::done);
+    run_sql(path, "DELETE FROM grains");
+    janus::LoadResult const lost = store_calls::load(*store, key);
+    CHECK((lost.status == janus::StoreStatus::done && !lost.row.has_state));
+    CHECK(lost.row.checksum != 0);
+    CHECK(write() == janus::StoreStatus::done);
 }
 
 TEST_CASE("folders and missing folders are refused", "[store][sqlite]")
