@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <boost/endian/conversion.hpp>
 #include <fmt/format.h>
 
 #include "postgresql/server_clock.hpp"
@@ -47,18 +48,15 @@ MarkColumn const& column_of(MarkedTable const& table)
     return table.type.empty() ? changes_column : grains_column;
 }
 
-std::string big_endian(std::uint64_t number, int size)
-{
-    std::string bytes;
-    while (size-- > 0) {
-        bytes += static_cast<char>(number >> (8 * size) & 0xFF);
-    }
-    return bytes;
-}
+constexpr std::size_t slot_key_bytes = 4;
 
 std::string mark_key(std::uint64_t slot, std::uint64_t count)
 {
-    return big_endian(slot, 4) + big_endian(count >> bits_per_key, 8);
+    std::string key(slot_key_bytes + sizeof count, '\0');
+    auto* const bytes = reinterpret_cast<unsigned char*>(key.data());
+    boost::endian::store_big_u32(bytes, static_cast<std::uint32_t>(slot));
+    boost::endian::store_big_u64(bytes + slot_key_bytes, count >> bits_per_key);
+    return key;
 }
 
 // Selects `value` from the row of `table` that is in the slot of `w.key`, at that key or later.
@@ -330,7 +328,7 @@ void SessionMarks::queue_first(Batch& batch, MarkedTable const& table, std::uint
 {
     Tables const own = batch.types().narrow(table.tables, table.type);
     MarkColumn const& column = column_of(table);
-    std::string const slot = big_endian(slot_, 4);
+    std::string const slot = mark_key(slot_, 0).substr(0, slot_key_bytes);
     auto const queue_one = [&](std::string const& sql,
                                std::initializer_list<Pipeline::Value> values) {
         batch.server().queue(own.sql(sql).c_str(), values);
