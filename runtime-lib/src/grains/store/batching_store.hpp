@@ -69,6 +69,7 @@ public:
         std::shared_ptr<PurgeCall> purge = {};
         // The group of keys by which a store with several connections has chosen one.
         std::uint32_t route = no_route;
+        bool has_been_refused = false; // An engine may try once more before it blames the row.
 
         bool only_reads() const { return call == Call::read || call == Call::locate || listed; }
     };

@@ -14,7 +14,7 @@ public:
     enum class Kind : std::uint8_t {
         // The transaction was rolled back, and the session can still be used.
         locked,    ///< Another session holds a lock that the transaction needs.
-        bad_row,   ///< The server will refuse one of the rows every time.
+        bad_row,   ///< One of the rows is refused, unless the server refuses all writes.
         exhausted, ///< The server lacks space, memory or time, perhaps only for one of the rows.
         // The transaction was rolled back, and a new session may succeed.
         read_only, ///< The server is no longer the primary.

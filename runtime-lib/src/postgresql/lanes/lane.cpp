@@ -42,6 +42,24 @@ BatchingStore::Requests split_off_other_types(BatchingStore::Requests requests)
     });
 }
 
+// No code of an error proves that a row is its cause. For example, a server that refuses all writes
+// to avoid the wraparound of its transaction ids uses the code for a value that is too large. The
+// probe needs no table, so no damaged page can fail it. Throws an error that ends the session.
+bool probe_for_fault_of_row(Pipeline& server, PostgresError const& error)
+try {
+    if (error.kind() != PostgresError::Kind::bad_row) {
+        return false;
+    }
+    server.queue("SELECT CASE WHEN NOT pg_is_in_recovery() THEN txid_current() END");
+    server.run();
+    return true;
+} catch (PostgresError const& refusal) {
+    if (refusal.ends_session()) {
+        throw;
+    }
+    return false;
+}
+
 } // namespace
 
 void RowServer::add_session_in_doubt(std::uint64_t number)
@@ -233,6 +251,13 @@ Lane::Requests Lane::provide_tables(Requests requests)
                 close_session(error);
                 break;
             }
+            bool is_permanent = false;
+            try {
+                is_permanent = probe_for_fault_of_row(session_.server(), error);
+            } catch (PostgresError const& loss) {
+                close_session(loss);
+                break;
+            }
             Requests const affected =
                 std::ranges::stable_partition(requests, [&](Request const& request) {
                     return request.listed || request.write.key.type != type;
@@ -243,7 +268,7 @@ Lane::Requests Lane::provide_tables(Requests requests)
             } else {
                 ++server_->interruptions;
                 std::string const line = log_line_for(server_->group->finder.url(), error);
-                BatchingStore::fail(affected, {line, error.kind() == Kind::bad_row}, false);
+                BatchingStore::fail(affected, {line, is_permanent}, false);
             }
         }
     }
@@ -458,8 +483,12 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
     if (requests.size() > 1) {
         return execute_halves(requests, locks);
     }
+    bool const is_permanent = probe_for_fault_of_row(session_.server(), error);
+    // An outage may have ended just before the probe, so the request must fail once more.
+    if (is_permanent && !std::exchange(requests[0].has_been_refused, true)) {
+        return execute(requests, locks);
+    }
     ++server_->interruptions;
-    bool const is_permanent = error.kind() == PostgresError::Kind::bad_row;
     BatchingStore::fail(requests, {log_line_for(server_->group->finder.url(), error), is_permanent},
                         false);
 }

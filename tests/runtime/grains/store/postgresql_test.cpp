@@ -185,6 +185,26 @@ TEST_CASE("a row that the server refuses fails alone", "[store]")
     CHECK(done == 99);
 }
 
+TEST_CASE("a row is not blamed while the server refuses all writes", "[store]")
+{
+    PostgresqlServer const server;
+    auto const store = server.open();
+    load(*store, account);
+    // This imitates the stop before a wraparound, which fails whatever needs a transaction id.
+    server.tell("sql", "CREATE FUNCTION stop() RETURNS trigger AS 'BEGIN"
+                       " RAISE program_limit_exceeded; END' LANGUAGE plpgsql; CREATE TRIGGER stop"
+                       " BEFORE UPDATE ON janus_grains FOR EACH ROW EXECUTE FUNCTION stop();"
+                       " ALTER FUNCTION pg_catalog.txid_current() RENAME TO real_txid;"
+                       " CREATE FUNCTION pg_catalog.txid_current() RETURNS bigint AS 'BEGIN"
+                       " RAISE program_limit_exceeded; END' LANGUAGE plpgsql");
+    auto const stopped = commit(*store, write_of(account, 0, 1, "a"));
+    CHECK(stopped.status == StoreStatus::unavailable);
+    CHECK_FALSE(stopped.failure.is_row_specific);
+    server.tell("sql", "DROP FUNCTION pg_catalog.txid_current();"
+                       " ALTER FUNCTION pg_catalog.real_txid() RENAME TO txid_current");
+    CHECK(commit(*store, write_of(account, 0, 1, "a")).failure.is_row_specific);
+}
+
 TEST_CASE("batches look their keys up, also in tables that were nearly empty", "[store]")
 {
     PostgresqlServer server;
