@@ -57,9 +57,9 @@ std::string_view one_name(Environment& environment, ast::Annotation const& annot
 
 bool is_valid_stored_name(std::string_view name)
 {
-    return !name.empty() && name[0] != '#' && std::ranges::none_of(name, [](unsigned char byte) {
-        return byte < ' ' || byte == '"' || byte == '\\';
-    });
+    return name.find_first_of("#@") != 0 && !name.empty() &&
+           std::ranges::none_of(
+               name, [](unsigned char byte) { return byte < ' ' || byte == '"' || byte == '\\'; });
 }
 
 std::string_view read_stored_name(Environment& environment, ast::List<ast::Annotation> annotations)

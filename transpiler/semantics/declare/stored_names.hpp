@@ -13,8 +13,8 @@ namespace janus::semantics {
 /// annotations are ignored.
 std::string_view read_stored_name(Environment& environment, ast::List<ast::Annotation> annotations);
 
-/// Returns whether `@name` or `@was` may give this name. It must not be empty, begin with `#`, or
-/// contain a quote, a backslash or a control character.
+/// Returns whether `@name` or `@was` may give this name. It must not be empty, begin with `#` or
+/// with the runtime's `@`, or contain a quote, a backslash or a control character.
 bool is_valid_stored_name(std::string_view name);
 
 struct StoredName {
