@@ -76,18 +76,6 @@ ViewColumn const* column_named(GrainView const& view, std::string_view name)
     return found == view.columns.end() ? nullptr : &*found;
 }
 
-std::vector<std::string_view> find_null_fields(GrainView const& view, StoreColumns const& stored)
-{
-    auto const values = detail::decode_columns(view, stored);
-    std::vector<std::string_view> names;
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        if (view.columns[i].role != ColumnRole::key && values[i] == ColumnValue()) {
-            names.push_back(view.columns[i].name);
-        }
-    }
-    return names;
-}
-
 } // namespace
 
 SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
@@ -101,18 +89,30 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
         columns_.push_back(
             {column.at(0).as_string(), enum_named<ColumnType>(column_types, column.at(1)),
              enum_named<ColumnRole>(column_roles, column.at(2)),
-             column.as_array().size() > 3 ? column.at(3).to_number<std::uint32_t>() : 0});
+             column.as_array().size() > 3 ? column.at(3).to_number<std::uint32_t>() : 0,
+             column.as_array().size() > 4 ? column.at(4).to_number<std::uint32_t>() : 0});
     }
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
              static_cast<std::uint32_t>(schema_.revision()), columns_};
 }
 
+std::vector<std::string_view> SchemaView::find_unknown_columns(StoreRow const& row) const
+{
+    std::vector<std::string_view> names;
+    if (!columns_.empty() && detail::has_failed_backfill(view_, row.columns)) {
+        auto const values = detail::decode_columns(view_, row.columns);
+        for (std::size_t i = 0; i < values.size(); ++i) {
+            if (columns_[i].role != ColumnRole::key && !values[i]) {
+                names.push_back(columns_[i].name);
+            }
+        }
+    }
+    return names;
+}
+
 std::vector<std::string_view> SchemaView::find_stale_columns(StoreKey const& key,
                                                              StoreRow const& row) const
 {
-    if (!columns_.empty() && detail::has_failed_backfill(view_, row.columns)) {
-        return find_null_fields(view_, row.columns);
-    }
     if (columns_.empty() || row.revision != view_.revision) {
         return {};
     }
@@ -158,13 +158,16 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
     };
     for (ViewColumn const& column : newer.view().columns) {
         ViewColumn const* const earlier = column_named(older.view(), column.name);
-        bool const is_migrated =
-            earlier != nullptr && before.revision() != now.revision() &&
-            detail::json_name(older.view(), *earlier) != detail::json_name(newer.view(), column);
+        bool const is_migrated = earlier != nullptr && detail::json_name(older.view(), *earlier) !=
+                                                           detail::json_name(newer.view(), column);
         if (is_migrated) {
             note(column,
-                 "changes with the revision; during the upgrade, a query by it fails with NotReady "
-                 "on old nodes too, and an SQL view shows NULL for the rows of the other revision");
+                 fmt::format("changes with {}; during the upgrade, a query by it fails with "
+                             "NotReady on old nodes too, and an SQL view shows NULL for the rows "
+                             "of the other version",
+                             before.revision() != now.revision()
+                                 ? "the revision"
+                                 : "its type, stored name, initial value or `migrate` steps"));
         }
         bool const is_kept = earlier != nullptr && earlier->role == column.role &&
                              earlier->type == column.type && !is_migrated;

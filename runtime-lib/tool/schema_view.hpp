@@ -24,6 +24,8 @@ public:
     // If the backfill has failed for the row, it returns the columns that were left null.
     std::vector<std::string_view> find_stale_columns(StoreKey const& key,
                                                      StoreRow const& row) const;
+    /// Returns the columns that the backfill has failed to compute for the row.
+    std::vector<std::string_view> find_unknown_columns(StoreRow const& row) const;
 
 private:
     Schema schema_;

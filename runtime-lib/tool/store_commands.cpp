@@ -40,6 +40,14 @@ int verify(Command const& command)
         if (!views.contains(key.type)) {
             views.try_emplace(key.type, command.store.schema_of(key.type));
         }
+        if (auto const unknown = views.at(key.type).find_unknown_columns(row); !unknown.empty()) {
+            ++stale;
+            report_damage(command, std::cout, key,
+                          fmt::format("the program cannot compute `{}`, and its log says why; "
+                                      "correct the program or the state",
+                                      fmt::join(unknown, "`, `")));
+            return;
+        }
         auto const columns = views.at(key.type).find_stale_columns(key, row);
         if (columns.empty()) {
             ++(row.checksum != 0 ? intact : unverified);

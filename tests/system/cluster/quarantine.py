@@ -180,6 +180,29 @@ def key(service):
     service.await_count("keyed", 1)
 
 
+def backfill(service):
+    """No grain is used while the columns of one row end the process."""
+    service.restart("fixed")
+    for name in "after", "bad", "good":
+        wait_until(lambda: request(service.url(f"shelf/{name}"))[0] == "200 OK", "it is stored")
+    for host in service.hosts:
+        host.drain()
+    for name in "after", "bad", "good":
+        run(*service.state("set", "quarantine.Shelf", name, "count", 7))
+    service.arguments = []
+    service.hosts = [service.start() for _ in service.hosts]
+
+    def is_contained():
+        service.replace_ended_hosts(2)
+        return service.quarantined()
+
+    wait_until(is_contained, "the row is quarantined")
+    [entry] = service.quarantined()
+    expect_equal(entry["work"], 'the backfill of quarantine.Shelf("bad")')
+    wait_until(lambda: request(service.url("shelves"))[1] == "2", "the other rows are indexed")
+    run(*service.state("quarantine", "release", entry["id"]))
+
+
 def backlog(service):
     """Kills the hosts while they recover posts, none of which may be blamed."""
     fetch(service.url("backlog"))
@@ -203,7 +226,7 @@ def check(scenario):
 
 
 scenarios = [post, returned, reminder, dropped, chain, activation, expiry, farewell, backlog]
-scenarios += [] if MODE == "single" else [key]
+scenarios += [backfill] if MODE == "single" else [backfill, key]
 chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
 server = Server().create().start() if MODE == "postgresql" else None
 with ThreadPoolExecutor({"single": len(scenarios), "cluster": 3, "postgresql": 1}[MODE]) as pool:

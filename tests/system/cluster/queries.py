@@ -70,9 +70,9 @@ def check_tools(shell, engine, table, json_type):
     def sql(statement):
         return run(*shell, input=statement)
 
-    def check_damage_is_found(new_fields, rows="true"):
+    def check_damage_is_found(new_fields, rows="true", problem="queries see a wrong value for"):
         sql(f"UPDATE {table} SET indexed_fields = CAST({new_fields} AS {json_type}) WHERE {rows}")
-        expect_output("queries.Account [3]: queries see a wrong value for `city`", *VERIFY, code=1)
+        expect_output(f"queries.Account [3]: {problem} `city`", *VERIFY, code=1)
 
     def check_backfill():
         expect_output('AccountRow { number: 6, city: "Rome", visits: 1 }', *program(OLD), "read")
@@ -88,8 +88,8 @@ def check_tools(shell, engine, table, json_type):
     check_backfill()
 
     # These columns are those of a row whose backfill has failed.
-    failed = f"""replace(replace(replace({fields}, ' ', ''), '":0,', '":1,'), '"Bern"', 'null')"""
-    check_damage_is_found(failed, rows=f"{fields} LIKE '%Bern%'")
+    failed = f"""replace(replace(replace({fields}, ' ', ''), '":0,', '":1,'), '"city:', '"x:')"""
+    check_damage_is_found(failed, f"{fields} LIKE '%Bern%'", "the program cannot compute")
 
     accounts = "type = 'queries.Account' AND indexed_fields <> '{}'"
     sql(f"UPDATE {table} SET indexed_fields = NULL, plain_fields = NULL WHERE {accounts}")

@@ -417,10 +417,15 @@ private:
         cpp::View made;
         made.name = actor_.options.view;
         for (ViewColumn const& column : view_columns(actor_)) {
-            made.columns.push_back(fmt::format(
-                "{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}{}}}", column.name,
-                column.type, column.role,
-                column.since == actor_.options.revision ? "" : fmt::format(", {}", column.since)));
+            std::string more;
+            if (column.origin != 0) {
+                more = fmt::format(", {}, {:#x}", column.since, column.origin);
+            } else if (column.since != actor_.options.revision) {
+                more = fmt::format(", {}", column.since);
+            }
+            made.columns.push_back(
+                fmt::format("{{\"{}\", janus::ColumnType::{}, janus::ColumnRole::{}{}}}",
+                            column.name, column.type, column.role, more));
         }
         for (ExposedField const& column : actor_.columns) {
             auto const field = std::ranges::find(actor_.state_locals, column.name, &Local::name);

@@ -312,6 +312,7 @@ struct ExposedField {
     Span span;
     TypeRef type = nullptr;
     bool is_indexed = false;
+    std::uint32_t origin = 0; // see `janus::ViewColumn::origin`
 };
 
 struct WorkflowSteps;

@@ -42,6 +42,17 @@ bool is_column_type(TypeRef type)
     return column_type_of(type) != opaque_column;
 }
 
+std::int64_t last_revision_changing(Actor const& grain, std::string_view field)
+{
+    std::int64_t last = 1;
+    for (Migration const& step : grain.migrations) {
+        if (std::ranges::count(step.writes, field, &Field::name) != 0) {
+            last = std::max(last, step.to);
+        }
+    }
+    return last;
+}
+
 std::vector<ViewColumn> view_columns(Actor const& grain)
 {
     std::vector<ViewColumn> columns;
@@ -52,13 +63,9 @@ std::vector<ViewColumn> view_columns(Actor const& grain)
         columns.push_back({part->name, column_type_of(part->type), "key"});
     }
     for (ExposedField const& field : grain.columns) {
-        columns.push_back(
-            {field.name, column_type_of(field.type), field.is_indexed ? "indexed" : "plain"});
-        for (Migration const& step : grain.migrations) {
-            if (std::ranges::count(step.writes, field.name, &Field::name) != 0) {
-                columns.back().since = std::max(columns.back().since, step.to);
-            }
-        }
+        columns.push_back({field.name, column_type_of(field.type),
+                           field.is_indexed ? "indexed" : "plain",
+                           last_revision_changing(grain, field.name), field.origin});
     }
     return columns;
 }

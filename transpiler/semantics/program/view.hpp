@@ -13,6 +13,7 @@ struct ViewColumn {
     std::string_view type;  // the name of a `janus::ColumnType`
     std::string_view role;  // the name of a `janus::ColumnRole`
     std::int64_t since = 1; // the last revision whose schema migration may change the value
+    std::uint32_t origin = 0;
 };
 
 /// Returns `T` for `?T`, and any other type unchanged.
@@ -20,6 +21,9 @@ TypeRef without_option(TypeRef type);
 
 /// Returns whether a field of this type may have `@index` or `@column`.
 bool is_column_type(TypeRef type);
+
+/// Returns the last revision whose schema migration may change the field, or else 1.
+std::int64_t last_revision_changing(Actor const& grain, std::string_view field);
 
 /// Returns the parts of the key followed by the exposed fields, or nothing if no field is exposed.
 std::vector<ViewColumn> view_columns(Actor const& grain);

@@ -24,19 +24,33 @@ std::optional<LedgerEntry::State> listed_state(GrainContext const& grain, WorkKi
 
 Attempt::Attempt(GrainContext const& grain, RecoveredWork const& work)
 {
-    Quarantine* const quarantine = grain.runtime().find<Quarantine>();
-    if (quarantine == nullptr || grain.type().persist == Persist::never ||
-        (grain.route() == nullptr && !grain.host().store().is_shared())) {
-        return;
+    if (grain.runtime().find<Quarantine>() != nullptr && grain.type().persist != Persist::never &&
+        (grain.route() != nullptr || grain.host().store().is_shared())) {
+        open(grain.cell(), row_of(grain),
+             {work.kind, work.name, work.text + ' ' + grain.text(), work.first, work.last});
     }
-    grain.runtime().begin_pending();
-    request_.reset(
-        &quarantine->open(grain.cell(), {.subject = subject_of(row_of(grain), work.kind, work.name),
-                                         .first = work.first,
-                                         .last = work.last,
-                                         .kind = static_cast<std::uint8_t>(work.kind),
-                                         .at = wall_milliseconds(grain.cell()),
-                                         .text = String(work.text + ' ' + grain.text())}));
+}
+
+Attempt::Attempt(GrainHost& host, Cell& actor, StoreKey const& row, RecoveredWork const& work)
+{
+    if (host.runtime().find<Quarantine>() != nullptr &&
+        (host.routes != nullptr || host.store().is_shared())) {
+        open(actor, row, work);
+    }
+}
+
+void Attempt::open(Cell& actor, StoreKey const& row, RecoveredWork const& work)
+{
+    if (!is_background_work(work.kind)) {
+        actor.runtime->begin_pending();
+    }
+    request_.reset(&actor.runtime->get<Quarantine>().open(
+        actor, {.subject = subject_of(row, work.kind, work.name),
+                .first = work.first,
+                .last = work.last,
+                .kind = static_cast<std::uint8_t>(work.kind),
+                .at = wall_milliseconds(actor),
+                .text = String(work.text)}));
 }
 
 AttemptVerdict Attempt::verdict() const
@@ -80,8 +94,11 @@ void Attempt::End::operator()(AttemptRequest* request) const
         request->show_idle();
     }
     Runtime& runtime = *request->cell->runtime;
+    bool const is_pending = !is_background_work(static_cast<WorkKind>(request->entry.kind));
     runtime.get<Quarantine>().close(*request);
-    runtime.end_pending();
+    if (is_pending) {
+        runtime.end_pending();
+    }
 }
 
 } // namespace janus::detail

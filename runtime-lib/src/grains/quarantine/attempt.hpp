@@ -1,6 +1,6 @@
 #pragma once
 // An Attempt is the permission to run work that may have ended an earlier process. It is the
-// interface of the quarantine for the parts of a grain. Only the grain's turns use it.
+// interface of the quarantine for the parts of a grain. Only the actor that has made it uses it.
 
 #include <memory>
 #include <optional>
@@ -40,6 +40,8 @@ public:
     Attempt() = default;
     /// Asks for permission. The attempt is empty if no store keeps the grain's work.
     Attempt(GrainContext const& grain, RecoveredWork const& work);
+    /// Asks for work on a row that `actor` does without the grain. The text must name the grain.
+    Attempt(GrainHost& host, Cell& actor, StoreKey const& row, RecoveredWork const& work);
 
     bool is_empty() const { return request_ == nullptr; }
     AttemptVerdict verdict() const;
@@ -59,6 +61,8 @@ private:
     struct End {
         void operator()(AttemptRequest* request) const;
     };
+
+    void open(Cell& actor, StoreKey const& row, RecoveredWork const& work);
 
     std::unique_ptr<AttemptRequest, End> request_;
 };

@@ -60,6 +60,10 @@ std::string LedgerEntry::advice() const
     case WorkKind::segment:
     case WorkKind::effect:
         return fmt::format("The workflow is stuck until {}", command("release"));
+    case WorkKind::backfill:
+        return fmt::format("Queries leave the grain out or fail until it is written, its `migrate` "
+                           "steps change, or the program starts after {}",
+                           command("release"));
     case WorkKind::activation:
         break;
     }

@@ -23,8 +23,16 @@ enum class WorkKind : std::uint8_t {
     activation,
     segment,
     view,
-    effect
+    effect,
+    backfill
 };
+
+/// Returns whether the work neither waits for `main` nor keeps the program running. The compiler
+/// ensures that a backfill uses no module-level variable, and `main` may need it for a query.
+constexpr bool is_background_work(WorkKind kind)
+{
+    return kind == WorkKind::backfill;
+}
 
 struct LedgerEntry {
     /// If several entries cover the same work, the highest state counts.

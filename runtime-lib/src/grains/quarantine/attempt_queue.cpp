@@ -130,12 +130,13 @@ AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
     }
     remove_ended(ledger);
     Load load = load_at(now.elapsed);
-    load.is_blocked |= now.waits_for_main;
     // Effects come last, because a queue of suspects among them takes far longer than other work.
     for (bool const judges_effects : {false, true}) {
         for (AttemptRequest& request : requests_) {
             if (request.verdict < AttemptVerdict::run && is_effect(request) == judges_effects) {
+                auto const kind = static_cast<WorkKind>(request.entry.kind);
                 bool const must_wait = load.is_blocked ||
+                                       (now.waits_for_main && !is_background_work(kind)) ||
                                        (judges_effects && load.are_effects_blocked) ||
                                        load.recent >= GrainThresholds::max_recent_attempts();
                 request.planned =

@@ -133,6 +133,7 @@ TEST_CASE("a field refuses a column value of another version", "[query]")
     std::uint8_t small = 0;
     CHECK(from_column(std::int64_t{255}, small));
     CHECK_FALSE(from_column(std::int64_t{256}, small));
+    CHECK_FALSE(from_column(ColumnValue(), small));
     float real = 0;
     CHECK((from_column(ColumnValue(), real) && std::isnan(real)));
 }
@@ -195,6 +196,51 @@ TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start
     while (fixed.find(by_score).empty() && std::chrono::steady_clock::now() < deadline) {
     }
     CHECK(fixed.find(by_score) == "1=100");
+}
+
+TEST_CASE("a query returns no row with a column that cannot be computed", "[query]")
+{
+    SqliteFile const store;
+    Run<1>(store.url()).tell(1, 10);
+    Run<1>(store.url()).tell(3, 30);
+    {
+        auto const rows = janus::open_store(store.url(), "test");
+        janus::StoreKey const key{"game.Player",
+                                  *janus::detail::encode_key(std::tuple{std::int64_t{1}})};
+        janus::StoreRow const row = store_calls::load(*rows, key).row;
+        janus::StoreWrite write = store_calls::write_of(key, row.etag, row.epoch, "\xFF\xFF");
+        write.columns = row.columns;
+        REQUIRE(store_calls::commit(*rows, write).status == janus::StoreStatus::done);
+    }
+    Run<2> run(store.url());
+    CHECK(run.find(by_twice) == "3=30");
+    CHECK(run.find(by_score) == "StorageFailed");
+    CHECK(run.find(by_score, {.from = 20}) == "3=30");
+}
+
+TEST_CASE("an unknown column differs from null until it has been computed", "[query]")
+{
+    using namespace janus::detail;
+    auto const& view = janus::actor_traits<Player<2>>::view;
+    janus::StoreColumns const failed = with_failed_backfill(view, {});
+    CHECK(has_failed_backfill(view, failed));
+    CHECK_FALSE(decode_columns(view, failed)[by_score].has_value());
+    janus::StoreColumns computed = encode_columns(view, ColumnValues(3));
+    merge_columns(computed, failed);
+    CHECK(decode_columns(view, computed)[by_score] == ColumnValue());
+}
+
+TEST_CASE("a column of another origin is another column", "[query]")
+{
+    using namespace janus::detail;
+    auto const& view = janus::actor_traits<Player<2>>::view;
+    auto columns = player_columns;
+    columns[by_score].origin = 7;
+    janus::GrainView const other{view.type, view.name, view.revision, columns};
+    auto const found = decode_columns(other, encode_columns(view, ColumnValues(3)));
+    CHECK_FALSE(found[by_score].has_value());
+    CHECK(found[by_twice].has_value());
+    CHECK(completeness_mark(other) != completeness_mark(view));
 }
 
 TEST_CASE("a row that exists only for posts or keyed calls is in no query", "[query]")

@@ -406,8 +406,11 @@ std::string view_member(Actor const& grain)
     Texts columns;
     for (ViewColumn const& column : view_columns(grain)) {
         Texts parts{json_string(column.type), json_string(column.role)};
-        if (column.since != grain.options.revision) {
+        if (column.since != grain.options.revision || column.origin != 0) {
             parts.push_back(std::to_string(column.since));
+        }
+        if (column.origin != 0) {
+            parts.push_back(std::to_string(column.origin));
         }
         columns.push_back(formed(column.name, parts));
     }

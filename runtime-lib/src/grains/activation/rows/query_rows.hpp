@@ -11,6 +11,7 @@ namespace janus::detail {
 struct ViewRow {
     std::string key;
     ColumnValues values;
+    bool is_complete = true; ///< If it is false, some nulls stand for values that are unknown.
 };
 
 /// Fails as `grain_query` does.

@@ -55,12 +55,6 @@ struct BackfillState {
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
 };
 
-bool is_responsible_for(GrainHost& host, GrainType const& type)
-{
-    return !host.is_stopping() &&
-           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
-}
-
 Duration boot_time_of(GrainHost& host)
 {
     return nanoseconds(host.runtime().clock().boot_nanoseconds());
@@ -173,8 +167,8 @@ private:
         co_return false;
     }
 
-    // Yields false if the store has failed. A row that is skipped here keeps its columns, so the
-    // next pass finds it again.
+    // Yields false if the store has failed, or the quarantine has held a row up. A row that is
+    // skipped here keeps its columns, so the next pass finds it again.
     Task<bool> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
     {
         std::vector<std::string> keys;
@@ -184,22 +178,32 @@ private:
         auto reading = read_rows(host_, type_, keys);
         std::vector<LoadResult> results = co_await reading;
         FillColumns fill;
-        bool has_read_all = true;
+        std::vector<RowToCompute> states;
+        bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             StoreRow& row = results[i].row;
             if (results[i].status == StoreStatus::done) {
                 fill.rows.push_back({keys[i], row.etag, row.write_id, {}});
-                fill.rows.back().columns = compute_columns(host_, type_, keys[i], std::move(row));
+                states.push_back({keys[i], std::move(row)});
             } else if (results[i].failure.is_row_specific) {
                 host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
                                                 results[i].failure);
             } else {
-                has_read_all = false;
+                has_all = false;
+            }
+        }
+        auto computing = compute_columns(host_, type_, std::move(states));
+        std::vector<std::optional<StoreColumns>> computed = co_await computing;
+        std::vector<FillColumns::Row> read = std::exchange(fill.rows, {});
+        for (std::size_t i = 0; i < read.size(); ++i) {
+            has_all = has_all && computed[i].has_value();
+            if (computed[i]) {
+                fill.rows.emplace_back(std::move(read[i])).columns = *std::move(computed[i]);
             }
         }
         auto filling = call_view(store, {view_, std::move(fill)});
         ViewResult const filled = co_await filling;
-        co_return has_read_all&& filled.status == StoreStatus::done;
+        co_return has_all&& filled.status == StoreStatus::done;
     }
 
     GrainHost& host_;

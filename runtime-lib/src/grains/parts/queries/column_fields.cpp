@@ -84,7 +84,7 @@ bool from_column(ColumnValue const& value, void* field, WireType const& type)
         } else if (type.form == WireForm::option) {
             make_default(field, type, no_part);
         }
-        return true;
+        return type.form == WireForm::floating || type.form == WireForm::option;
     }
     bool fits = true;
     switch (type.form) {

@@ -9,7 +9,7 @@ namespace janus::detail {
 /// Returns null for a type that no column can hold, and for an enum's value that has no name.
 ColumnValue to_column(void const* field, WireType const& type);
 /// Returns false if `field` cannot hold the value, which another version of the program has then
-/// written. Null makes a float NaN, empties an option, and leaves any other field as it is.
+/// written. Null makes a float NaN and empties an option, and no other field can hold it.
 bool from_column(ColumnValue const& value, void* field, WireType const& type);
 
 template <class T> ColumnValue to_column(T const& field)

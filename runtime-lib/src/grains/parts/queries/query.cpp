@@ -108,8 +108,8 @@ SelectPage page_of(std::size_t column, UntypedQuery const& query)
 
 // A row lacks a column that this version has added until the backfill reaches it. That column is
 // computed from the state here, so that adding a field does not disturb the existing queries.
-// Returns false if such a row cannot be read, has been erased since the query, or has gone back
-// with the failover of a worker.
+// Returns false if such a row cannot be read, has been erased since the query, has gone back with
+// the failover of a worker, or is held up by the quarantine.
 Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const& view,
                          std::vector<ViewResult::Row>& rows)
 {
@@ -126,14 +126,22 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
     }
     auto reading = read_rows(host, type, keys);
     std::vector<LoadResult> results = co_await reading;
+    std::vector<RowToCompute> states;
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        bool const is_older = results[i].row.stored_at < incomplete[i]->times.stored_at;
-        StoreColumns const computed =
-            compute_columns(host, type, keys[i], std::move(results[i].row));
-        if (results[i].status != StoreStatus::done || computed.indexed == hidden_row || is_older) {
+        StoreRow& row = results[i].row;
+        if (results[i].status != StoreStatus::done || !row.has_fields() ||
+            row.stored_at < incomplete[i]->times.stored_at) {
             co_return false;
         }
-        merge_columns(incomplete[i]->columns, computed);
+        states.push_back({keys[i], std::move(row)});
+    }
+    auto computing = compute_columns(host, type, std::move(states));
+    std::vector<std::optional<StoreColumns>> const computed = co_await computing;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        if (!computed[i]) {
+            co_return false;
+        }
+        merge_columns(incomplete[i]->columns, *computed[i]);
     }
     co_return true;
 }
@@ -205,6 +213,8 @@ std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::
     for (ViewResult::Row& row : rows) {
         decoded.push_back({std::move(row.key), {}});
         for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
+            bool const is_key = view.columns[decoded.back().values.size()].role == ColumnRole::key;
+            decoded.back().is_complete &= value.has_value() || is_key;
             decoded.back().values.push_back(std::move(value).value_or(ColumnValue()));
         }
     }

@@ -1,35 +1,70 @@
 #include "parts/queries/row_columns.hpp"
 
+#include <algorithm>
 #include <atomic>
+#include <map>
 
 #include <fmt/format.h>
 
 #include "activation/rows/state_restoring.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
+#include "quarantine/attempt.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
+#include "task/until.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// Returns the values that the row has, the parts of the key if `object` has them, and else nulls.
-ColumnValues known_values_of(GrainView const& view, DetachedGrain const* object,
-                             StoreColumns const& stored)
+// A node that begins to stop wakes no actor that waits for the quarantine.
+constexpr Duration stop_poll_interval = milliseconds(50);
+
+StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToCompute& one,
+                             std::string_view reason)
 {
-    ColumnValues values;
-    if (object != nullptr) {
-        object->expose(values);
+    host.outage().report_permanent(
+        fmt::format("The backfill of {}{}", type.name, type.key_text(one.key)),
+        {fmt::format("queries leave out a grain whose columns cannot be computed, or fail: {}.",
+                     reason)});
+    return with_failed_backfill(type.exposed->view, std::move(one.row.columns));
+}
+
+StoreColumns compute_row(GrainHost& host, GrainType const& type, RowToCompute& one)
+try {
+    std::unique_ptr<DetachedGrain> const object = type.exposed->make_detached(one.key);
+    if (object == nullptr) {
+        throw EscapedError(Error("StorageFailed", "its key has another type"));
     }
-    auto const known = decode_columns(view, stored);
-    values.resize(view.columns.size());
-    for (std::size_t i = 0; i < values.size(); ++i) {
-        if (view.columns[i].role != ColumnRole::key) {
-            values[i] = known[i].value_or(ColumnValue());
+    restore_detached(type, one.row, *object);
+    ColumnValues values;
+    object->expose(values);
+    StoreColumns columns = encode_columns(type.exposed->view, std::move(values));
+    merge_columns(columns, one.row.columns);
+    return columns;
+} catch (...) {
+    return give_up_columns(host, type, one, describe_failure(std::current_exception()).text);
+}
+
+// Only one node records these attempts, because the ledger takes the entries of other processes for
+// those of dead ones. The mark changes with the code, so a corrected version is not quarantined.
+std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& type,
+                                              std::vector<RowToCompute> const& rows)
+{
+    std::map<std::size_t, Attempt> attempts;
+    bool const is_recorded = !rows.empty() && is_responsible_for(host, type);
+    std::string const mark = is_recorded ? completeness_mark(type.exposed->view) : "";
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        Attempt& attempt = attempts[i];
+        if (is_recorded && rows[i].row.has_fields()) {
+            attempt = Attempt(
+                host, current_cell(), {std::string(type.name), rows[i].key},
+                {WorkKind::backfill, mark,
+                 fmt::format("the backfill of {}{}", type.name, type.key_text(rows[i].key))});
         }
     }
-    return values;
+    return attempts;
 }
 
 } // namespace
@@ -69,35 +104,41 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
     co_return results;
 }
 
-StoreColumns compute_columns(GrainHost& host, GrainType const& type, std::string const& key,
-                             StoreRow row)
+bool is_responsible_for(GrainHost& host, GrainType const& type)
 {
-    GrainView const& view = type.exposed->view;
-    if (!row.has_fields()) {
-        return {std::string(hidden_row)};
-    }
-    std::unique_ptr<DetachedGrain> object;
-    try {
-        object = type.exposed->make_detached(key);
-        if (object == nullptr) {
-            throw EscapedError(Error("StorageFailed", "its key has another type"));
+    return !host.is_stopping() &&
+           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
+}
+
+// Each attempt ends with its row, because suspects run one after another.
+Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
+                                                               GrainType const& type,
+                                                               std::vector<RowToCompute> rows)
+{
+    std::vector<std::optional<StoreColumns>> computed(rows.size());
+    std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows);
+    auto const is_decided = [](auto const& entry) { return !entry.second.is_waiting(); };
+    for (Deadline const end = deadline_in(view_request_timeout.millis());;) {
+        for (auto next = attempts.begin();
+             (next = std::find_if(next, attempts.end(), is_decided)) != attempts.end();
+             next = attempts.erase(next)) {
+            auto& [i, attempt] = *next;
+            if (!rows[i].row.has_fields()) {
+                computed[i] = StoreColumns{std::string(hidden_row)};
+            } else if (attempt.verdict() != AttemptVerdict::run) {
+                computed[i] = give_up_columns(host, type, rows[i], "that has ended processes");
+            } else {
+                attempt.begin();
+                computed[i] = compute_row(host, type, rows[i]);
+            }
         }
-        restore_detached(type, row, *object);
-    } catch (...) {
-        host.outage().report_permanent(
-            fmt::format("The backfill of {}{}", type.name, type.key_text(key)),
-            {fmt::format("queries leave out a grain whose columns cannot be computed: {}.",
-                         describe_failure(std::current_exception()).text)});
-        merge_columns(row.columns,
-                      encode_columns(view, known_values_of(view, object.get(), row.columns),
-                                     failed_mark_value));
-        return std::move(row.columns);
+        if (attempts.empty() || host.is_stopping() || deadline_in(0) >= end) {
+            co_return computed;
+        }
+        auto waiting = until([&] { return std::ranges::any_of(attempts, is_decided); },
+                             deadline_in(stop_poll_interval.millis()), WaitsFor::work);
+        co_await waiting;
     }
-    ColumnValues values;
-    object->expose(values);
-    StoreColumns columns = encode_columns(view, std::move(values));
-    merge_columns(columns, row.columns);
-    return columns;
 }
 
 } // namespace janus::detail

@@ -1,6 +1,7 @@
 #pragma once
 // Computes the columns of stored rows from their states, without activating the grains.
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,11 +19,20 @@ Task<ViewResult> call_view(Store& store, ViewRequest request);
 Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
                                         std::vector<std::string> keys);
 
-/// Returns the columns that this program would write for the row. It keeps the members that other
-/// versions have stored, so that their queries continue to work. A state that cannot be decoded
-/// gets nulls and `failed_mark_value`, and is logged. Call it from an actor, because it runs the
-/// initialisers of the grain's fields and its schema migration.
-StoreColumns compute_columns(GrainHost& host, GrainType const& type, std::string const& key,
-                             StoreRow row);
+/// Returns whether this node runs the backfill of the type.
+bool is_responsible_for(GrainHost& host, GrainType const& type);
+
+struct RowToCompute {
+    std::string key;
+    StoreRow row;
+};
+
+/// Yields the columns that this program would write for each row, or nothing for a row that the
+/// quarantine has held up for too long. It keeps the members that other versions have stored, so
+/// that their queries continue to work. A row whose computation fails or is quarantined gets the
+/// failed mark, and is logged. It runs the grain's initial values and schema migrations.
+Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
+                                                               GrainType const& type,
+                                                               std::vector<RowToCompute> rows);
 
 } // namespace janus::detail

@@ -21,14 +21,16 @@ struct PreparedQuery {
 
 namespace {
 
-// Returns the error for a row that another version of the program has written.
-Error unreadable_row_error(GrainType const& type)
+Error unreadable_row_error(GrainType const& type, ViewRow const& row)
 {
     host_of(current_runtime())
         .report_once(LogLevel::error,
-                     fmt::format("a query of {} has found a key or a value that only another "
-                                 "version of the program can read",
-                                 type.name));
+                     fmt::format("a query of {} has found {}", type.name,
+                                 row.is_complete
+                                     ? "a key or a value that only another version of the program "
+                                       "can read"
+                                     : "a grain whose columns cannot be computed; `janusc state "
+                                       "verify` names it"));
     return AskError{AskError::StorageFailed{false}};
 }
 
@@ -95,8 +97,8 @@ Task<Result<Unit, Error>> run_query(QueryHandle prepared, void* rows)
         bool fits = false;
         make_and_fill(rows, prepared->rows_type, 0,
                       [&](void* row) { fits = from_view_row(one, row, *prepared, key_fields); });
-        if (!fits) {
-            co_return unreadable_row_error(prepared->type);
+        if (!fits || !one.is_complete) {
+            co_return unreadable_row_error(prepared->type, one);
         }
     }
     co_return Unit{};

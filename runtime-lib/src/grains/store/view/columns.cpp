@@ -18,6 +18,9 @@ namespace janus::detail {
 
 namespace {
 
+// A member of `plain_fields` with this and a column's name says that the column's null is no value.
+constexpr char unknown_prefix = '?';
+
 std::string_view json_type(ColumnType type)
 {
     switch (type) {
@@ -115,15 +118,37 @@ ColumnValue shortened_key_part(std::string const& text)
                        checksum_of(text) & 0xFFFF'FFFF);
 }
 
-void merge_object(std::string& object, std::string const& other)
+// The parts of a key are stored by position, whatever their names are.
+std::string name_with(GrainView const& view, ViewColumn const& column, std::string_view type)
+{
+    auto const origin = column.role != ColumnRole::key
+                            ? column.origin
+                            : static_cast<std::uint32_t>(
+                                  std::ranges::find(view.columns, column.name, &ViewColumn::name) -
+                                  view.columns.begin());
+    std::string const name =
+        fmt::format("{}:{}:{}", column.name, type, revision_of_column(view, column));
+    return origin == 0 ? name : fmt::format("{}:{:x}", name, origin);
+}
+
+bool has_member(StoreColumns const& columns, std::string_view name)
+{
+    return find_json_member(columns.indexed, name) || find_json_member(columns.plain, name);
+}
+
+// A column that `own` has is not unknown, whatever `other` says.
+std::string merged_object(StoreColumns const& own, std::string const& object,
+                          std::string const& other)
 {
     std::string merged = object.empty() ? "{}" : object;
     for (JsonMember const& member : members_of_json(other)) {
-        if (!find_json_member(object, member.name)) {
+        bool const is_overruled =
+            member.name.starts_with(unknown_prefix) && has_member(own, member.name.substr(1));
+        if (!is_overruled && !find_json_member(object, member.name)) {
             add_json_member(merged, member.name, member.value);
         }
     }
-    object = std::move(merged);
+    return merged;
 }
 
 } // namespace
@@ -135,9 +160,7 @@ std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column
 
 std::string json_name(GrainView const& view, ViewColumn const& column)
 {
-    std::string name(column.name);
-    name.append(1, ':').append(json_type(column.type)).append(1, ':');
-    return name += std::to_string(revision_of_column(view, column));
+    return name_with(view, column, json_type(column.type));
 }
 
 bool is_indexed_by_bits(ViewColumn const& column)
@@ -147,9 +170,7 @@ bool is_indexed_by_bits(ViewColumn const& column)
 
 std::string indexed_name(GrainView const& view, ViewColumn const& column)
 {
-    return is_indexed_by_bits(column)
-               ? fmt::format("{}:bits:{}", column.name, revision_of_column(view, column))
-               : json_name(view, column);
+    return is_indexed_by_bits(column) ? name_with(view, column, "bits") : json_name(view, column);
 }
 
 std::string completeness_mark(GrainView const& view)
@@ -161,6 +182,9 @@ std::string completeness_mark(GrainView const& view)
         layout += static_cast<char>(column.role);
         if (revision_of_column(view, column) != view.revision) {
             layout += std::to_string(column.since);
+        }
+        if (column.origin != 0) {
+            layout += fmt::format(":{:x}", column.origin);
         }
     }
     return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
@@ -218,8 +242,8 @@ std::string indexed_json(ColumnValue const& value)
     return column_json(value);
 }
 
-ColumnEncoder::ColumnEncoder(GrainView const& view, std::string_view mark_value)
-    : mark_(fmt::format("{{\"{}\":{}", completeness_mark(view), mark_value))
+ColumnEncoder::ColumnEncoder(GrainView const& view)
+    : mark_(fmt::format("{{\"{}\":0", completeness_mark(view)))
 {
     auto const head = [](std::string const& name) { return fmt::format(",\"{}\":", name); };
     for (ViewColumn const& column : view.columns) {
@@ -271,15 +295,31 @@ StoreColumns ColumnEncoder::encode(ColumnValues values) const
     return {fmt::to_string(indexed), fmt::to_string(plain)};
 }
 
-StoreColumns encode_columns(GrainView const& view, ColumnValues values, std::string_view mark_value)
+StoreColumns encode_columns(GrainView const& view, ColumnValues values)
 {
-    return ColumnEncoder(view, mark_value).encode(std::move(values));
+    return ColumnEncoder(view).encode(std::move(values));
+}
+
+// An index needs the null, because a row that lacks the column would keep it from being ready.
+StoreColumns with_failed_backfill(GrainView const& view, StoreColumns columns)
+{
+    StoreColumns added{"{}", "{}"};
+    add_json_member(added.indexed, completeness_mark(view), failed_mark_value);
+    for (ViewColumn const& column : view.columns) {
+        std::string const name = indexed_name(view, column);
+        if (column.role == ColumnRole::indexed && !find_json_member(columns.indexed, name)) {
+            add_json_member(added.indexed, name, "null");
+            add_json_member(added.plain, unknown_prefix + name, "0");
+        }
+    }
+    return {merged_object({}, columns.indexed, added.indexed),
+            merged_object({}, columns.plain, added.plain)};
 }
 
 void merge_columns(StoreColumns& columns, StoreColumns const& other)
 {
-    merge_object(columns.indexed, other.indexed);
-    merge_object(columns.plain, other.plain);
+    columns = {merged_object(columns, columns.indexed, other.indexed),
+               merged_object(columns, columns.plain, other.plain)};
 }
 
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
@@ -287,11 +327,19 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
 {
     std::vector<JsonMember> members = members_of_json(columns.plain);
     std::ranges::copy(members_of_json(columns.indexed), std::back_inserter(members));
+    auto const is_unknown = [&](ViewColumn const& column) {
+        return std::ranges::any_of(members, [&](JsonMember const& member) {
+            return member.name.starts_with(unknown_prefix) &&
+                   member.name.substr(1) == indexed_name(view, column);
+        });
+    };
     std::vector<std::optional<ColumnValue>> values;
     for (ViewColumn const& column : view.columns) {
         auto const member = std::ranges::find(members, json_name(view, column), &JsonMember::name);
         if (column.type == ColumnType::opaque) {
             values.emplace_back(ColumnValue());
+        } else if (is_unknown(column)) {
+            values.emplace_back();
         } else if (member != members.end()) {
             values.push_back(parse_column(column.type, member->value));
         } else if (auto const bits =

@@ -34,8 +34,8 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 /// Returns the revision since which the column's values have their present meaning.
 std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column);
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
-/// column's type and revision, so that a value is never read with another meaning than it was
-/// written with.
+/// column's type, revision and origin, so that a value is never read with another meaning than it
+/// was written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
 /// Returns whether the column is a float in an index. It is stored as an integer that is made of
 /// the float's bits, because versions of SQLite round some decimal numbers differently.
@@ -46,7 +46,7 @@ std::string indexed_name(GrainView const& view, ViewColumn const& column);
 std::string completeness_mark(GrainView const& view);
 /// The JSON value of the completeness mark in a row whose columns could not be computed.
 inline constexpr std::string_view failed_mark_value = "1";
-/// Returns whether the row has nulls in place of columns that the backfill could not compute.
+/// Returns whether the backfill could not compute the row's columns.
 bool has_failed_backfill(GrainView const& view, StoreColumns const& columns);
 
 /// Returns `value` as a row holds it: text is valid UTF-8 without NUL, and a float that is not
@@ -65,7 +65,7 @@ std::string indexed_json(ColumnValue const& value);
 /// Does what `encode_columns` does, and computes the names only once for many rows.
 class ColumnEncoder {
 public:
-    explicit ColumnEncoder(GrainView const& view, std::string_view mark_value = "0");
+    explicit ColumnEncoder(GrainView const& view);
     StoreColumns encode(ColumnValues values) const;
 
 private:
@@ -79,13 +79,13 @@ private:
     std::vector<Column> columns_;
 };
 
-/// Returns the columns of a row that has the given values. `mark_value` is the JSON value of the
-/// completeness mark.
-StoreColumns encode_columns(GrainView const& view, ColumnValues values,
-                            std::string_view mark_value = "0");
+/// Returns the columns of a row that has the given values.
+StoreColumns encode_columns(GrainView const& view, ColumnValues values);
+/// Returns `columns` with the failed mark, and with each column that it lacks recorded as unknown.
+StoreColumns with_failed_backfill(GrainView const& view, StoreColumns columns);
 /// Adds the members of `other` that `columns` lacks. Both must describe the same state.
 void merge_columns(StoreColumns& columns, StoreColumns const& other);
-/// Returns a value for each column of `view`, or nothing for a column that the row lacks.
+/// Returns a value for each column of `view`, or nothing for one that is missing or unknown.
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
                                                        StoreColumns const& columns);
 /// Returns whether the row is neither hidden nor has `name` in its indexed object.

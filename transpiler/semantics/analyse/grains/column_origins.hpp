@@ -1,0 +1,14 @@
+//! Finds out what decides the value of each exposed field in a stored row, so that a version of the
+//! program never uses a column that another version has computed differently.
+#pragma once
+
+#include "semantics/program/program.hpp"
+
+namespace janus::semantics {
+
+/// Sets `ExposedField::origin`. The program must have no errors, and `Migration::writes` must be
+/// known. The origin is 0 for a field that is stored under its own name, starts at zero or empty,
+/// and is changed by no schema migration.
+void find_column_origins(Program& program);
+
+} // namespace janus::semantics
