@@ -43,6 +43,13 @@ class Store:
         words += "|variable|step|saved|unsaved|body|comment|title|input"
         return set(re.findall(f"{prefix}-(?:{words}|)", self.contents()))
 
+    def count_tool_requests(self):
+        query = "SELECT count(*) FROM {} WHERE type = '@handover'"
+        if self.server:
+            return int(self.server.sql(query.format("janus_grains")))
+        with closing(sqlite3.connect(self.file, timeout=60)) as database:
+            return database.execute(query.format("grains")).fetchone()[0]
+
     def await_deletions(self):
         try:
             wait_until(lambda: not self.marks("gone"), "", seconds=60, interval=0.5)
@@ -87,6 +94,8 @@ def check_one_node(store):
     node.crash()
     node = start("count")
     expect(node.logged("^3 3 2 3 2 3 3 done"), "a state has changed")
+    run("janusc", "state", "set", "Article", 1, "subtitle", '""')
+    wait_until(lambda: store.count_tool_requests() == 0, "the request with the key is purged")
     node.crash()
 
 

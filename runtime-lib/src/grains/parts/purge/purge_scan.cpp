@@ -10,6 +10,7 @@
 #include "parts/purge/row_purge.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
+#include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 
 namespace janus::detail {
@@ -150,8 +151,11 @@ private:
                 break;
             }
             GrainOfRow grain = GrainOfRow::find(context_.host, row.key);
-            if (grain.type != nullptr && take_charge_of(row, *grain.type) &&
-                (is_time_for_active(row, *grain.type) || !grain.is_active_on(context_.host))) {
+            if (row.key.type == handover_row_type
+                    ? !row.is_owner_alive
+                    : grain.type != nullptr && take_charge_of(row, *grain.type) &&
+                          (is_time_for_active(row, *grain.type) ||
+                           !grain.is_active_on(context_.host))) {
                 running.emplace_back(context_, std::move(grain), row);
             } else {
                 ++round_.skipped;

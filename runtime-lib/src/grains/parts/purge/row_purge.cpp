@@ -48,6 +48,9 @@ void edit_while_unused(PurgeContext const& context, GrainOfRow const& grain, Row
                        GrainCleanup cleanup, Store::Committed const& done)
 {
     StorePurging& purging = *context.store.features().purging;
+    if (grain.type == nullptr) { // No grain relies on the request of a tool.
+        return purging.edit(std::move(change), done);
+    }
     bool const is_unnoticed = change.kind == RowEdit::Kind::postpone ||
                               context.host.runtime().should_inject(bugs::purges_active_grain);
     bool const is_submitted =
@@ -129,6 +132,8 @@ PolledTask<RowPurge::Outcome> RowPurge::run()
     if (plan_.row.etag == 0) {
         bool const is_damaged = plan_.row.checksum != 0;
         plan_.kind = is_damaged ? RowEdit::Kind::postpone : RowEdit::Kind::remove;
+    } else if (plan_.key.type == handover_row_type) {
+        plan_.kind = RowEdit::Kind::remove; // The tool that has written it has ended.
     } else if (plan_.key.type == session_row_type) {
         plan_for_session();
     } else {
