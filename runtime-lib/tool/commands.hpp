@@ -63,6 +63,10 @@ int make_certificates(std::string const& cluster, std::string const& folder, boo
 // Implements `janusc call`. The words are TIMEOUT OPTION... -- TYPE KEY... CASE [JSON].
 int call_grain(std::span<std::string const> words, Secrets secrets);
 
+/// Returns the key that the words TYPE KEY... name. A generic grain has no schema that gives the
+/// types of the parts, so its stored keys are compared with the words.
+StoreKey find_key(OpenStore& store, std::span<std::string const> words);
+
 // Returns the parts of a key as an array, or its bytes in hexadecimal if it cannot be decoded.
 json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets);
 // Works like `json_of_key`, but also for the row of a session, whose first part is a grain type.

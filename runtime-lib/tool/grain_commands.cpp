@@ -4,9 +4,9 @@
 
 #include <iostream>
 #include <map>
-#include <sstream>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <janus/values/text.hpp>
 
 #include "activation/types/schemas.hpp"
@@ -14,9 +14,9 @@
 #include "commit/stored_state.hpp"
 #include "delivery/stored_posts.hpp"
 #include "delivery/stored_replies.hpp"
+#include "field_edit.hpp"
 #include "parts/workflows/workflow_json.hpp"
 #include "schema/state_json.hpp"
-#include "schema/state_types.hpp"
 #include "workflow_diff.hpp"
 
 namespace janus::tool {
@@ -96,6 +96,23 @@ try {
     return json_of_unreadable_key(schema, key, secrets);
 }
 
+StoreKey find_key(OpenStore& store, Words words)
+{
+    Schema const schema = store.schema_of(words[0]);
+    StoreKey key = key_of(schema, words);
+    if (schema.facts.is_null() && !store.read(OpenStore::Keys(&key, 1))[0].row.has_state) {
+        std::string const wanted = fmt::to_string(fmt::join(words.subspan(1), "\t"));
+        store.for_each_page(words[0], [&](OpenStore::Keys keys) {
+            for (StoreKey const& stored : keys) {
+                if (words_of(json_of_key(schema, stored.key, Secrets::revealed)) == wanted) {
+                    key = stored;
+                }
+            }
+        });
+    }
+    return key;
+}
+
 json::value json_of_row_key(Command const& command, Schema const& schema, StoreKey const& key)
 {
     if (masks_everything(command, key.type)) {
@@ -139,10 +156,9 @@ int list(Command const& command)
 
 int get(Command const& command)
 {
-    Schema schema = command.store.schema_of(command.words[0]);
-    StoreKey const key = key_of(schema, command.words);
+    StoreKey const key = find_key(command.store, command.words);
     StoreRow const row = with_state(command.store.read(key));
-    schema = command.store.schema_of(command.words[0], row);
+    Schema schema = command.store.schema_of(command.words[0], row);
     if (!schema.facts.is_null()) {
         schema.facts.at("state").as_array().push_back(
             parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
@@ -181,58 +197,36 @@ int get(Command const& command)
 int set(Command const& command)
 {
     Words const words = command.words;
-    Schema schema = command.store.schema_of(words[0]);
-    if (schema.facts.is_null()) {
+    if (command.store.schema_of(words[0]).facts.is_null()) {
         throw Problem(fmt::format(
             "the store has no schema of '{}'; a program stores its schemas when it starts",
             words[0]));
     }
-    StoreKey const key = key_of(schema, words.first(words.size() - 2));
+    StoreKey const key = find_key(command.store, words.first(words.size() - 2));
     StoreRow const found = command.store.read(key);
-    std::string const& layout = found.layout;
-    schema = command.store.schema_of(words[0], found);
-    if (std::string const& name = words[words.size() - 2];
-        schema.is_workflow() && (name == "status" || name == "step" || name == "error")) {
+    Schema const schema = command.store.schema_of(words[0], found);
+    std::string const& name = words[words.size() - 2];
+    if (schema.is_workflow() && (name == "status" || name == "step" || name == "error")) {
         throw Problem(fmt::format("`{}` only shows where the workflow is; send it `Cancel`, or "
                                   "terminate it on the dashboard",
                                   name));
     }
-    Member target{{}, 0, schema.state()};
-    std::vector<std::uint32_t> path;
-    std::istringstream names(words[words.size() - 2] + '.');
-    for (std::string name; std::getline(names, name, '.');) {
-        Member const* const field =
-            target.type.form() == "struct" ? member_named(target.type, name) : nullptr;
-        if (field == nullptr) {
-            throw Problem(fmt::format(
-                "there is no field '{}'; `get` shows the fields, which are those of revision {}",
-                name, schema.revision()));
-        }
-        if (field->is_secret) {
-            refuse_mask(name, parse(words.back()));
-        }
-        path.push_back(static_cast<std::uint32_t>(field->tag));
-        target = Member(*field);
-    }
-    std::string operations;
-    detail::append_replace(operations, path, member_of_json(target, parse(words.back())));
+    FieldEdit const edit =
+        plan_field_edit(schema, command.store.schemas(), found.layout, name, words.back());
     command.store.own({&key, 1});
     StoreRow row = with_state(command.store.read(key));
-    if (row.revision != found.revision || row.layout != layout) {
+    if (row.revision != found.revision || row.layout != found.layout) {
         return set(command); // The program has written the row since, and now this process owns it.
     }
-    if (row.revision != schema.revision() ||
-        detail::fold_changes(row.bytes += detail::change_of(operations, false)) ==
-            detail::Folded::damaged) {
+    if (row.revision != schema.revision()) {
         throw Problem("the state was written by another version of the program; let the newest "
                       "version store it first");
     }
-    if (auto const stored = detail::Layout::decode(layout); stored && !layout.empty()) {
-        detail::StateTypes const types(schema);
-        if (layout != types.encoded_fields) {
-            row.layout = detail::merge_layouts(types.fields, *stored).encoded(types.enum_cases);
-        }
+    if (detail::fold_changes(row.bytes += edit.change) == detail::Folded::damaged) {
+        throw Problem(fmt::format("the grain has not stored '{}' yet; set that struct as a whole",
+                                  name.substr(0, name.rfind('.'))));
     }
+    row.layout = edit.layout;
     row.stored_at = RowTime(command.store.clock().wall_time());
     command.store.write({&key, 1}, {&row, 1});
     return 0;
@@ -240,7 +234,7 @@ int set(Command const& command)
 
 int remove(Command const& command)
 {
-    StoreKey const key = key_of(command.store.schema_of(command.words[0]), command.words);
+    StoreKey const key = find_key(command.store, command.words);
     if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
         found.status == StoreStatus::done && !has_stored_replies(found.row)) {
         with_state(found.row); // a grain without stored state is not disturbed

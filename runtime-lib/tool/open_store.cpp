@@ -11,6 +11,7 @@
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "commit/stored_state.hpp"
+#include "commit/two_phase_replica.hpp"
 #include "handover_requests.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
@@ -223,19 +224,21 @@ Schema OpenStore::schema_of(std::string const& type, StoreRow const& row)
         return version.name() == type && !detail::remove_conflicting_fields(version, row.layout);
     };
     auto const fitting = std::find_if(found, schemas_.end(), fits);
-    // After a rollback, the running program is not the one with the newest schema.
     Schema newest = fitting != schemas_.end() ? *fitting : *found;
     auto const writer = std::find_if(fitting, schemas_.end(), [&](Schema const& version) {
         return row.has_fields() && version.revision() == row.revision && fits(version);
     });
     if (writer != schemas_.end()) {
         newest = *writer;
-        newest.mask_fields_missing_in(*fitting);
     }
     newest.lookup = [this](std::string const& target) { return schema_of(target); };
     for (Schema const& version : schemas_) {
         if (version.name() == type) {
             newest.add_secrets_of(version);
+            if (writer != schemas_.end() && version.revision() > newest.revision() &&
+                fits(version)) {
+                newest.mask_fields_missing_in(version);
+            }
         }
     }
     detail::remove_conflicting_fields(newest, row.layout);
@@ -382,18 +385,19 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
     detail::RealRandom random;
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
         StoreRow const& row = rows[i];
+        bool const is_for_purge = needs_purge(row) || keys[i].type == detail::handover_row_type;
         std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
         store_->commit({.key = keys[i],
                         .expect_etag = row.etag,
                         .epoch = row.epoch,
-                        .write_id = random.next(),
+                        .write_id = detail::write_id_of_edit(row.write_id, random.next()),
                         .stored_at = row.stored_at,
                         .revision = row.revision,
                         .next_reminder = row.has_state ? row.next_reminder : RowTime(),
                         .erase = !row.has_state,
                         .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
                         .bytes = bytes,
-                        .purge_at = needs_purge(row) ? detail::purge_at_once : RowTime()},
+                        .purge_at = is_for_purge ? detail::purge_at_once : RowTime()},
                        done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);

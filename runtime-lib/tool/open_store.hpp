@@ -72,7 +72,7 @@ public:
     // See `StoreDiagnosis::find_problems`.
     StoreDiagnosis::Findings find_problems();
 
-    // Returns the newest schema of the type.
+    // Returns the schema of the type in the version that was started last.
     // Given a row, it skips the schemas and fields that would misread that row, and prefers the
     // schemas of the row's revision.
     Schema schema_of(std::string const& type, StoreRow const& row = {});

@@ -15,6 +15,7 @@
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_replies.hpp"
+#include "row_survey.hpp"
 #include "workflow_repair.hpp"
 
 namespace janus::tool {
@@ -75,11 +76,20 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
 int list_posts(Command const& command, PostTable table)
 {
     std::string const type = command.words.size() > 1 ? command.words[1] : "";
+    if (!type.empty() && !command.store.type_names().contains(type)) {
+        throw Problem(fmt::format("the store has no type '{}'; `ls` lists the types", type));
+    }
+    bool is_any_damaged = false;
     command.store.for_each_page(type, [&](OpenStore::Keys keys) {
         auto key = keys.begin();
         for (LoadResult const& found : command.store.read(keys)) {
             StoreKey const& sender = *key++;
             if (detail::is_runtime_row_type(sender.type)) {
+                continue;
+            }
+            if (found.status != StoreStatus::done) {
+                is_any_damaged = true;
+                report_damage(command, std::cerr, sender, found.failure.text);
                 continue;
             }
             StoredPosts const posts = posts_in(found.row).unwrap_or(StoredPosts());
@@ -88,7 +98,7 @@ int list_posts(Command const& command, PostTable table)
             }
         }
     });
-    return 0;
+    return is_any_damaged ? 1 : 0;
 }
 
 // Takes the post that the arguments ACTION TYPE KEY... NUMBER name out of `table`, and stores the
@@ -104,7 +114,7 @@ int change_post(Command const& command, PostTable table,
         throw Problem(fmt::format("'{}' is not the number of a post; `ls` shows them", digits));
     }
     PostNumber const number{value};
-    StoreKey const key = key_of(command.store.schema_of(grain[0]), grain);
+    StoreKey const key = find_key(command.store, grain);
     command.store.own({&key, 1});
     StoreRow row = command.store.read(key);
     StoredPosts posts = posts_in(row).unwrap_or(StoredPosts());

@@ -95,7 +95,10 @@ std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intac
         StoreRow& row = written.rows.emplace_back(wanted.rows[i]);
         row.etag = owned[i].etag;
         row.epoch = owned[i].epoch;
+        row.write_id = owned[i].write_id;
         if (intact == IntactState::replace) {
+            row.stored_at =
+                RowTime(store.clock().wall_time()); // The grain must not expire at once.
             require_restorable_step(present[i].row, row);
             carry_over_joiners(present[i].row, row);
         }
@@ -110,7 +113,7 @@ std::size_t write_page(OpenStore& store, DumpPage const& page, IntactState intac
 int restore_grain(Command const& command)
 {
     auto const grain = command.words.subspan(1);
-    StoreKey const wanted = key_of(command.store.schema_of(grain[0]), grain);
+    StoreKey const wanted = find_key(command.store, grain);
     DumpPage found;
     DumpFile(command.words[0]).for_each_page(command.store.page_rows(), [&](DumpPage const& page) {
         for (std::size_t i = 0; i < page.keys.size(); ++i) {

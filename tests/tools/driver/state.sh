@@ -69,6 +69,7 @@ refused "no field 'age'" set zoo.Pen north 7 star.age 1
 refused 'one argument for each part' get zoo.Pen north
 refused 'nothing is stored' rm zoo.Pen south -7
 refused "no type 'en'" ls en
+refused "no type 'en'" outbox ls en
 refused "no field 'age'" set Pen north 7 star.age 1
 refused 'neither a file nor a URL' ls --store 'host=db password=hunter2'
 ! grep hunter2 error || fail "$called shows the password"
@@ -99,6 +100,8 @@ LC_ALL=C sed -i 's/Ida/Ada/g' copy.db
 run state verify --store copy.db
 expect_code 1
 grep -q '^zoo.Pen \["north",7\]: the state is damaged' output || fail "$called misses the damage"
+run state outbox ls --store copy.db
+expect_code 1 'the state is damaged'
 run state rm zoo.Pen north 7 --store copy.db
 run state restore dump --store copy.db
 expect_output '1 restored, 299 already there'
@@ -188,5 +191,38 @@ run state set Draft d last '{"a":null,"b":2}'
 run state set Draft d last.c null
 run run patches.jan
 expect_output 'Patch { a: Some(null), b: Some(Some(2)), c: Some(null) } Some(null)'
+run state set Draft d remark absent
+run state get Draft d
+expect_output 'last: {"a":null,"b":2,"c":null}'
+
+# After a rollback, `set` changes the field that it names, and leaves the row readable.
+mkdir first second
+cat >first/price.jan <<'TEXT'
+message Msg { Show }
+grain Price implements Msg do
+    var small: f32 := 0.5
+    @index var city: String := "none"
+    receive do | Show => do city = "Oslo" when small == 0.5; small += 1.0 end end
+end
+func main() -> !void do
+    Price().ask(.Show)? when args().is_empty()
+    println(Price.by_city("Oslo")?.len, " ", Price.by_city("none")?.len)
+end
+TEXT
+sed 's/f32/f64/; s/@index var city/@was("city") var town: String\n    @was("new") &/' \
+    first/price.jan >second/price.jan
+export JANUS_STORE=prices.db
+run run first/price.jan
+expect_output '1 0'
+run run second/price.jan -- query
+expect_output '0 1'
+run state set Price small 2.5
+run run first/price.jan
+expect_output '1 0'
+run state get Price
+expect_output 'small: 3.5
+city: "Oslo"'
+refused "different fields named 'city'" set Price city '"Rome"'
+refused 'not a valid f32' set Price small 1e60
 
 finish

@@ -9,6 +9,9 @@ namespace janus::detail {
 
 namespace {
 
+// These bits of a write id name the turn, and the tools change only the others.
+constexpr std::uint64_t turn_bits = (std::uint64_t{1} << 48) - 1;
+
 struct PreparedSession {
     static constexpr std::uint32_t tag = field_tag("@prepared");
 
@@ -24,6 +27,11 @@ struct PreparedSession {
 
 } // namespace
 
+std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random)
+{
+    return before == 0 ? random : before ^ ((random & ~turn_bits) | (turn_bits + 1));
+}
+
 TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_view found,
                                  std::uint64_t write_id)
     : copies_(std::move(copies))
@@ -38,7 +46,7 @@ TwoPhaseReplica::TwoPhaseReplica(std::shared_ptr<Replica> copies, std::string_vi
         }
     }
     committed_ += fields.rest(); // so that the session's decoder reports the damage
-    if (prepared.is_some() && prepared->write_id == write_id) {
+    if (prepared.is_some() && ((prepared->write_id ^ write_id) & turn_bits) == 0) {
         committed_ = prepared->fields.view();
     }
 }

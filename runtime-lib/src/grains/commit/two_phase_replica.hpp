@@ -27,4 +27,8 @@ private:
     std::string committed_;
 };
 
+/// Returns a new write id for a tool's edit of a row that has the write id `before`. A session that
+/// was prepared for the earlier write still counts as committed.
+std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random);
+
 } // namespace janus::detail

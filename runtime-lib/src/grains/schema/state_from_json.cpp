@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <set>
 
 #include <boost/algorithm/hex.hpp>
@@ -238,7 +239,7 @@ WireKind append_value(std::string& out, Type const& type, json::value const& val
         append_varint(out, detail::zigzag(number_of(type, value)));
         break;
     case WireKind::float32:
-        expect(value.is_number(), type, value);
+        expect(value.is_number() && std::isfinite(value.to_number<float>()), type, value);
         detail::append_fixed(out, std::bit_cast<std::uint32_t>(value.to_number<float>()), 4);
         break;
     case WireKind::float64:

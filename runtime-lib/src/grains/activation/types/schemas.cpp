@@ -65,6 +65,21 @@ std::map<detail::GrainType const*, detail::StateTypes> compute_state_types()
     return all;
 }
 
+// After a rollback, the tools must use the names of the version that runs again.
+void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
+{
+    constexpr std::size_t max_versions = 10'000;
+    StoreKey const first{write.key.type, write.key.key.substr(0, write.key.key.rfind(' ') + 1)};
+    store.list_type(first, max_versions, [&store, write, first, published_at](ListResult found) {
+        for (std::size_t i = 0; i < found.times.size(); ++i) {
+            if (found.keys[i].type == first.type && found.keys[i].key.starts_with(first.key) &&
+                found.times[i].stored_at > published_at) {
+                return store.commit(write, [](CommitResult) {});
+            }
+        }
+    });
+}
+
 } // namespace
 
 detail::StateTypes const* detail::state_types_of(GrainType const& type)
@@ -102,10 +117,14 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
                      std::string(type) + ' ' + std::to_string(write.checksum)};
         write.stored_at = RowTime(now_milliseconds);
         store.load(write.key, [&store, write](LoadResult found) mutable {
-            if (found.status == StoreStatus::done &&
-                (found.row.bytes != write.bytes || found.row.checksum != write.checksum)) {
-                write.expect_etag = found.row.etag; // a damaged record is replaced
-                write.epoch = found.row.epoch;
+            if (found.status != StoreStatus::done) {
+                return;
+            }
+            write.expect_etag = found.row.etag;
+            write.epoch = found.row.epoch;
+            if (found.row.bytes == write.bytes && found.row.checksum == write.checksum) {
+                renew_if_superseded(store, std::move(write), found.row.stored_at);
+            } else { // a damaged record is replaced
                 store.commit(std::move(write), [](CommitResult) {});
             }
         });
