@@ -240,7 +240,7 @@ int restore(Command const& command)
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     command.store.load_schemas();
-    if (std::ranges::any_of(command.store.schemas(), is_workflow)) {
+    if (std::ranges::any_of(command.store.schemas(), &Schema::is_workflow)) {
         std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
                      "that starts again repeats its effects with new step ids; compare it with the "
                      "records of other services before you start the program\n";
