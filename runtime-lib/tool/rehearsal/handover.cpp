@@ -1,10 +1,12 @@
 #include "handover.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include <fmt/format.h>
 
 #include "../workflow_diff.hpp"
+#include "codec/change_log.hpp"
 #include "value_changes.hpp"
 
 namespace janus::tool {
@@ -66,6 +68,17 @@ detail::ByteCursor case_in(std::string_view message)
     detail::ByteCursor from(message);
     from.varint();
     return detail::ByteCursor(from.counted());
+}
+
+// Returns whether a version has encoded the state of a row exactly as it was stored.
+bool is_rewritten_alike(StoreRow const& stored, StoreRow const& written)
+{
+    auto const content_of = [](StoreRow row) {
+        bool const is_damaged =
+            detail::fold_changes(row.bytes, &row.layout) == detail::Folded::damaged;
+        return std::tuple(is_damaged, row.revision, std::move(row.bytes), std::move(row.layout));
+    };
+    return content_of(stored) == content_of(written);
 }
 
 class HandoverCheck : Handover {
@@ -169,13 +182,36 @@ private:
         return defects;
     }
 
+    // Lets `from` load the rows as `to` has encoded them. It has already loaded those that are
+    // unchanged, and most releases change only a few types.
+    StepResult load_again(Snapshot written) const
+    {
+        LoadedGrains unchanged;
+        for (auto const& [name, grain] : before_) {
+            auto const stored = snapshot.rows.find(name);
+            auto const row = written.rows.find(name);
+            if (stored != snapshot.rows.end() && row != written.rows.end() &&
+                is_rewritten_alike(stored->second, row->second)) {
+                written.rows.erase(row);
+                unchanged.emplace(name, grain);
+            }
+        }
+        StepResult result;
+        if (std::ranges::any_of(written.rows, is_grain_row)) {
+            result = from.run({Step::load, seed}, written);
+        }
+        unchanged.merge(result.grains);
+        result.grains = std::move(unchanged);
+        return result;
+    }
+
     void check_loading()
     {
         StepResult control = from.run({Step::load, seed}, snapshot);
         before_ = std::move(control.grains);
         control.snapshot = {};
         StepResult loaded = to.run({Step::load, seed}, snapshot);
-        StepResult returned = from.run({Step::load, seed}, loaded.snapshot);
+        StepResult returned = load_again(std::move(loaded.snapshot));
         report_.totals.grains += loaded.grains.size();
         Defects changed = compare_with(to, loaded.grains);
         Defects round_trip = compare_with(from, returned.grains);
@@ -323,6 +359,11 @@ private:
 };
 
 } // namespace
+
+bool is_grain_row(Rows::value_type const& row)
+{
+    return row.second.has_state && !row.first.type.starts_with('@');
+}
 
 std::optional<Snapshot> hand_over(Handover const& handover, Report& report)
 {

@@ -17,4 +17,7 @@ struct Handover {
 /// Returns the store as `to` leaves it, or nothing after a defect that would only cause others.
 std::optional<Snapshot> hand_over(Handover const& handover, Report& report);
 
+/// Returns whether a row has the state of a grain.
+bool is_grain_row(Rows::value_type const& row);
+
 } // namespace janus::tool

@@ -66,11 +66,6 @@ json::array read_schemas(std::string const& path)
     return parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
 }
 
-bool is_grain_row(Rows::value_type const& row)
-{
-    return row.second.has_state && !row.first.type.starts_with('@');
-}
-
 // Two programs may have a type of the same name, but then hardly with the same fields.
 bool is_row_of(Version const& version, Rows::value_type const& row)
 {
@@ -119,9 +114,8 @@ public:
     explicit Rehearsal(std::span<std::string const> words)
         : plan_(read_plan(words.subspan(6))),
           old_{false, words[0], words[1], plan_.program_arguments},
-          new_{true, words[3], words[4], plan_.program_arguments},
-          report_(with_full_names(plan_.accepted, read_schemas(words[2]), read_schemas(words[5]))),
-          older_(read_schemas(words[2])), newer_(read_schemas(words[5]))
+          new_{true, words[3], words[4], plan_.program_arguments}, older_(read_schemas(words[2])),
+          newer_(read_schemas(words[5])), report_(with_full_names(plan_.accepted, older_, newer_))
     {
         for (json::value const& facts : newer_) {
             new_.schemas.push_back({facts});
@@ -318,10 +312,10 @@ private:
     RehearsalPlan const plan_;
     Version old_;
     Version new_;
-    Report report_;
-    RehearsalProgress progress_;
     json::array const older_;
     json::array const newer_;
+    Report report_;
+    RehearsalProgress progress_;
     std::optional<StoreCensus> census_;  // of the real store
     std::set<Schema const*> seen_types_; // those of the old version that were handed over
 };

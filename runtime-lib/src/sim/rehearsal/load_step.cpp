@@ -43,6 +43,9 @@ public:
     }
 
 private:
+    // The work of a row stays overdue here, so the scan would load its grain again and again.
+    bool shows_due_rows() const override { return false; }
+
     // The exception ends the activation before a hook or pending work can change the values.
     void on_restore(GrainContext const& grain, GrainState& state, StoreRow const& row) override
     {

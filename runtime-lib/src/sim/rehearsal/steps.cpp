@@ -8,6 +8,8 @@
 #include <janus/detail/foreign/stand_in.hpp>
 #include <janus/values/print.hpp>
 
+#include "activation/grain_host.hpp"
+#include "activation/types/schemas.hpp"
 #include "seams/forked.hpp"
 #include "sim/rehearsal/stored_grain.hpp"
 
@@ -94,6 +96,9 @@ std::string result_of(ForkedResult child)
 int serve_steps(int socket, SimSettings const& settings, Options const& options,
                 std::vector<ProgramJob> const& jobs)
 try {
+    for (GrainType const* const type : program_grain_types()) {
+        state_types_of(*type); // Otherwise each step would parse the schemas again.
+    }
     // An empty frame says that this process is ready for a request.
     while (send_frame(socket, "")) {
         std::optional<std::string> const frame = receive_frame(socket);

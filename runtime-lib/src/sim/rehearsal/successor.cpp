@@ -54,6 +54,7 @@ public:
     void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
     {
         ListResult found{StoreStatus::done};
+        limit = node_.shows_due_rows() ? limit : 0;
         for (auto next = due_rows_.lower_bound({from, StoreKey()});
              next != due_rows_.end() && next->first <= until && found.keys.size() < limit; ++next) {
             found.keys.push_back(next->second);

@@ -40,6 +40,8 @@ protected:
 
     /// Receives the first line of a warning or an error that was logged in a grain's turn.
     virtual void on_warning(StoredGrain const& grain, std::string_view line) = 0;
+    /// Returns whether the node's scan finds the rows that have overdue work.
+    virtual bool shows_due_rows() const { return true; }
     virtual void on_written(StoreKey const& /*row*/) {}
 
 private:
