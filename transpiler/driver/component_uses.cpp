@@ -136,7 +136,8 @@ private:
 
     void add_type(semantics::TypeRef type, source::Span span)
     {
-        if (!type || !seen_types_.insert({span.file, type}).second) {
+        if (!type || (!type->structure && !type->variants && type->arguments.empty()) ||
+            !seen_types_.insert({span.file, type}).second) {
             return;
         }
         if (type->structure) {

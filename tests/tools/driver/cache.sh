@@ -64,6 +64,7 @@ expect_code 2 "'much' is not a valid size"
 mkdir tools
 printf '#!/bin/sh\nrm -rf "%s"\nexit 1\n' "$work/cache" >tools/ld.mold
 chmod +x tools/ld.mold
+cp tools/ld.mold tools/ld.lld
 echo 'println("all the same")' >alone.jan
 COMPILER_PATH=$work/tools PATH=$work/tools:$PATH run run alone.jan
 expect_code 0 'built without the cache'

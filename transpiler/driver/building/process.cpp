@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -27,6 +28,21 @@ std::vector<char*> argument_pointers(std::vector<std::string> const& words)
     return pointers;
 }
 
+/// Returns the environment for a tool. A compiler takes fewer page faults if glibc's malloc asks
+/// for huge pages. Other C libraries ignore the variable, and the user's own value is kept.
+std::vector<std::string> tool_environment()
+{
+    std::vector<std::string> variables;
+    for (char** variable = environ; *variable != nullptr; ++variable) {
+        variables.emplace_back(*variable);
+    }
+    if (std::getenv("GLIBC_TUNABLES") == nullptr) {
+        variables.emplace_back(
+            "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216");
+    }
+    return variables;
+}
+
 } // namespace
 
 ChildProcess::ChildProcess(std::vector<std::string> const& command,
@@ -47,9 +63,10 @@ ChildProcess::ChildProcess(std::vector<std::string> const& command,
     posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
     posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
     std::vector<char*> arguments = argument_pointers(command);
+    std::vector<std::string> const variables = tool_environment();
     pid_t pid = -1;
     if (::posix_spawnp(&pid, command.front().c_str(), &actions, nullptr, arguments.data(),
-                       environ) == 0) {
+                       argument_pointers(variables).data()) == 0) {
         pid_ = pid;
     }
     posix_spawn_file_actions_destroy(&actions);

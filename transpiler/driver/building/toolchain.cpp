@@ -81,9 +81,17 @@ std::vector<std::string> flags_of(BuildMode mode)
     return {"-O0", "-g1", "-fPIC"}; // the precompiled code goes into a shared library
 }
 
-std::vector<std::string> fast_link_flags(platform::ObjectFormat format)
+std::vector<std::string> fast_link_flags(Toolchain const& toolchain)
 {
-    for (platform::FastLinker const& linker : platform::fast_linkers(format)) {
+    std::vector<platform::FastLinker> linkers = platform::fast_linkers(toolchain.format);
+    // lld links a quick build in less CPU time than mold, but cannot use the LTO plug-in of g++.
+    if (toolchain.mode == BuildMode::quick && toolchain.is_clang) {
+        auto const lld = std::ranges::find(linkers, "ld.lld", &platform::FastLinker::program);
+        if (lld != linkers.end()) {
+            std::rotate(linkers.begin(), lld, lld + 1);
+        }
+    }
+    for (platform::FastLinker const& linker : linkers) {
         if (!find_programs(linker.program).empty()) {
             return linker.flags;
         }
@@ -304,8 +312,8 @@ std::variant<Toolchain, ToolchainError> read_toolchain(BuildMode mode, BuildCach
     if (reader.toolchain.warning_flags.empty()) {
         reader.toolchain.warning_flags = {"-w"};
     }
-    reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain.format);
     identify(reader.toolchain, cache);
+    reader.toolchain.fast_link_flags = fast_link_flags(reader.toolchain);
     return std::move(reader.toolchain);
 }
 
