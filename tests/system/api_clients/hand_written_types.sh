@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # hand_written_types.sh CXX OPTION...: the C++ compiler rejects a hand-written grain through which a
-# client could forge a caller, or get a secret or a reference.
+# client could forge a caller, or get a secret or a reference. It also rejects `json_decode` of a
+# type with a part that has no form in JSON.
 set -u
 errors=$("$@" -std=c++20 -DJANUS_HAS_API -fsyntax-only -w -x c++ - 2>&1 <<'CPP'
 #include <janus/api.hpp>
@@ -53,10 +54,14 @@ template <> struct janus::actor_traits<Room> {
                                                                    "Msg.Read", "Msg.Refer"};
 };
 template struct janus::api_table<Room>;
+
+auto const pids = janus::json_decode<janus::List<Holder<janus::Pid>>>("[]");
+auto const results = janus::json_decode<janus::HashMap<int, janus::Result<int>>>("{}");
+auto const allowed = janus::json_decode<std::tuple<Login, janus::AskError, janus::JsonValue>>("");
 CPP
 )
 for wanted in '2 could pose as any caller' '1 must not have a secret field' \
-    '1 must not have a reference'; do
+    '1 must not have a reference' '2 cannot be read from JSON'; do
     if [[ $(grep -c "error.*${wanted#* }" <<<"$errors") != "${wanted%% *}" ]]; then
         printf 'expected: %s\n%s\n' "$wanted" "$errors"
         exit 1
