@@ -83,7 +83,7 @@ void RemoteCalls::on_node_lost()
     incoming_.clear();
     frames_.fail_all();
     for (auto& [number, outgoing] : std::exchange(outgoing_, {})) {
-        outgoing.call.fail(AskError{AskError::NodeLost{}});
+        outgoing.call.release(AskError{AskError::NodeLost{}});
     }
 }
 

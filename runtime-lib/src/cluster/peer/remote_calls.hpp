@@ -51,7 +51,7 @@ public:
     void clear_awaited() noexcept { is_awaited_ = false; }
     /// Call it about once a second.
     void check_deadlines();
-    /// Fails the calls from this node with `NodeLost`, and forgets those from the other node.
+    /// Releases the calls from this node with `NodeLost`, and forgets those from the other node.
     void on_node_lost();
 
 private:

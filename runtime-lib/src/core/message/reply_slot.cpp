@@ -124,6 +124,7 @@ void drop_sender(ReplySlot& slot) noexcept
             reason = ends_as_told(this_thread().cell) ? AskError{AskError::Cancelled{}}
                                                       : AskError{AskError::ActorCrashed{}};
         }
+        slot.is_unused = true;
         slot.operations->fail(slot, std::move(reason));
     }
     drop_owner(slot);

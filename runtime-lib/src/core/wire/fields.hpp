@@ -17,5 +17,7 @@ inline constexpr std::string_view padding = "#7";      // never read; see `bytes
 inline constexpr std::string_view span = "#8";
 inline constexpr std::string_view layout = "#9";      // see `append_value_layout`
 inline constexpr std::string_view error_hint = "#10"; // the AskErrorHint of `error`
+// The error only says why the node has dropped its copies of the `Reply`. Others may still reply.
+inline constexpr std::string_view unused = "#11";
 
 } // namespace janus::detail::wire_field

@@ -1,5 +1,6 @@
 #include "wire/remote_call.hpp"
 
+#include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
 
 #include "wire/error_hint.hpp"
@@ -18,7 +19,13 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
         if (bool* const hint = hint_of(*error)) {
             reader.read(wire_field::error_hint, *hint);
         }
-        fail(*std::move(error));
+        bool is_unused = false;
+        reader.read(wire_field::unused, is_unused);
+        if (is_unused) {
+            release(*error);
+        } else {
+            fail(*std::move(error));
+        }
         return true;
     }
     // The slot may already have been completed through another copy of the `Reply`.
@@ -35,6 +42,13 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
     }
     reader.drop_calls(AskError{AskError::NoReply{}});
     return !reader.failed();
+}
+
+void RemoteCall::release(AskError const& reason) noexcept
+{
+    AskError const* const outer = std::exchange(current().drop_reason, &reason);
+    drop_sender(*std::exchange(slot_, nullptr));
+    current().drop_reason = outer;
 }
 
 } // namespace janus::detail

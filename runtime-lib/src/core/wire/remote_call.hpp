@@ -44,17 +44,20 @@ public:
 
     // Returns the number by which the other node refers to this call.
     std::uint64_t number() const noexcept { return number_; }
-    ReplySlot const* slot() const noexcept { return slot_; }
+    ReplySlot* slot() const noexcept { return slot_; }
     // Returns whether the caller has stopped waiting.
     bool is_abandoned() const noexcept { return slot_->is_abandoned(); }
 
     // Decodes the reply that the other node sent, and passes it to the caller. If the bytes are
     // invalid, returns false and fails the call with `NoReply`.
     bool reply(std::string_view bytes, ReferenceTable& table);
-    // Fails the call, for example because the other node is lost.
-    void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
+    // Drops the other node's copy of the `Reply`, for example because that node is lost. The caller
+    // gets the error only if that copy was the last. The object is empty afterwards.
+    void release(AskError const& reason) noexcept;
 
 private:
+    void fail(AskError error) { slot_->operations->fail(*slot_, std::move(error)); }
+
     std::uint64_t number_;
     ReplySlot* slot_; // null in a moved-from object
     ReplyWireType const* type_;

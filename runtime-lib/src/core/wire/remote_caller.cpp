@@ -14,16 +14,20 @@ namespace janus::detail {
 
 namespace {
 
-EncodedReply encode_error(AskError const& error, ReferenceTable& table)
+EncodedReply encode_error(AskError const& error, bool is_unused, ReferenceTable& table)
 {
     ValueWriter writer(table);
     writer.write(wire_field::error, error);
     if (bool const* const hint = hint_of(error); hint != nullptr && *hint) {
         writer.write(wire_field::error_hint, *hint);
     }
+    if (is_unused) {
+        writer.write(wire_field::unused, is_unused);
+    }
+    writer.finish();
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
-        return encode_error(AskError{AskError::NoReply{}}, table);
+        return encode_error(AskError{AskError::NoReply{}}, is_unused, table);
     }
     return {writer.take_bytes(), {}};
 }
@@ -33,14 +37,14 @@ EncodedReply encode_reply(ReplySlot const& slot, ReplyWireType const& type, Refe
     AskError const* error = nullptr;
     void const* const value = type.inspect(slot, error);
     if (value == nullptr) {
-        return encode_error(*error, table);
+        return encode_error(*error, slot.is_unused, table);
     }
     ValueWriter writer(table);
     writer.field(wire_field::content, const_cast<void*>(value), *type.content);
     writer.finish();
     if (writer.failed()) {
         table.report_unsent_reply(writer.reason());
-        return encode_error(AskError{AskError::NoReply{}}, table);
+        return encode_error(AskError{AskError::NoReply{}}, false, table);
     }
     return {writer.take_bytes(), writer.take_calls()};
 }
@@ -82,7 +86,7 @@ ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, Ref
 
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table)
 {
-    table.send_reply(call, encode_error(error, table));
+    table.send_reply(call, encode_error(error, true, table));
 }
 
 } // namespace janus::detail

@@ -14,7 +14,7 @@ class ReferenceTable;
 // Returns a new slot with one sender reference. The request's handler may add an owner reference.
 ReplySlot* open_remote_caller(std::uint64_t call, ReplyWireType const& type, ReferenceTable& table);
 
-// Fails a call for which no slot was opened.
+// Releases a call for which no slot was opened. It fails unless its `Reply` has other copies.
 void send_error(std::uint64_t call, AskError const& error, ReferenceTable& table);
 
 } // namespace janus::detail

@@ -55,7 +55,7 @@ public:
     void lose_other()
     {
         for (auto& [number, call] : std::exchange(calls, {})) {
-            call.fail(janus::AskError{janus::AskError::NodeLost{}});
+            call.release(janus::AskError{janus::AskError::NodeLost{}});
         }
     }
 

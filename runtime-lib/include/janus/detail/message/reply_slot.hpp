@@ -73,6 +73,7 @@ struct ReplySlot : Pooled {
     bool is_probe = false;
     bool is_post = false; // the request stands for a durable message, which an error would refuse
     bool is_sender_stalled = false; // that message's sender waits for it; see `pauses_for`
+    bool is_unused = false;         // the slot has failed because its last sending copy was dropped
 
     bool has_reply() const noexcept { return state.load(std::memory_order_acquire) == answered; }
     // Returns whether the waiting end no longer wants the reply.
