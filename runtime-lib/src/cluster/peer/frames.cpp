@@ -1,5 +1,7 @@
 #include "peer/frames.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "message/node_directory.hpp"
@@ -31,6 +33,26 @@ std::string framed(FrameKind kind, std::string_view content)
     return frame;
 }
 
+ExitReason shortened_for_frame(ExitReason reason)
+{
+    // A frame has at most one reason and two keys of grains, which have the same limit.
+    constexpr std::size_t max_reason_bytes = max_grain_key_bytes;
+    static_assert(max_reason_bytes + 2 * max_grain_key_bytes < FrameReader::max_member_frame);
+    auto* const error = get_if<ExitReason::error>(&reason.value);
+    auto* const panicked = get_if<ExitReason::panic>(&reason.value);
+    String* const text = error != nullptr      ? &error->item0
+                         : panicked != nullptr ? &panicked->item0
+                                               : nullptr;
+    if (text != nullptr && text->view().size() > max_reason_bytes) {
+        std::size_t end = max_reason_bytes;
+        while (end > 0 && (text->view()[end] & 0xC0) == 0x80) { // inside a character of UTF-8
+            --end;
+        }
+        *text = String(text->view().substr(0, end));
+    }
+    return reason;
+}
+
 void append_message(std::string& frames, std::string_view head, std::string_view content)
 {
     std::string length;
@@ -54,6 +76,13 @@ bool FrameReader::is_ready() const noexcept
     std::string_view const rest = std::string_view(bytes_).substr(read_);
     return rest.size() >= length_size &&
            (length_at(rest) > largest_ || length_at(rest) <= rest.size() - length_size);
+}
+
+std::size_t FrameReader::missing_bytes() const noexcept
+{
+    std::string_view const rest = std::string_view(bytes_).substr(read_);
+    std::size_t const size = rest.size() < length_size ? 0 : length_size + length_at(rest);
+    return size - std::min(size, rest.size());
 }
 
 std::optional<Frame> FrameReader::next()

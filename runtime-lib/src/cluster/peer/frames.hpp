@@ -313,6 +313,9 @@ struct ProbeFrame {
     }
 };
 
+// Cuts off the text of an exit reason that would make its frame too large.
+ExitReason shortened_for_frame(ExitReason reason);
+
 // `head` is an encoded MessageHead, or is empty to repeat the head of the previous message.
 void append_message(std::string& frames, std::string_view head, std::string_view content);
 std::string framed(FrameKind kind, std::string_view content);
@@ -360,6 +363,8 @@ public:
     // Returns whether `next` needs no more bytes to return a frame or to fail.
     bool is_ready() const noexcept;
     std::size_t unread_bytes() const noexcept { return bytes_.size() - read_; }
+    // Returns how many bytes of the next frame have yet to arrive, or 0 if its length is not known.
+    std::size_t missing_bytes() const noexcept;
     // Returns whether a frame had an invalid length, which makes the rest of the stream unreadable.
     bool failed() const noexcept { return failed_; }
 

@@ -77,13 +77,21 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
 {
     EncodedMessage message = encode_message(*envelope, context_.references);
     if (message.type == nullptr) {
-        PayloadOperations const& payload = *envelope->operations;
-        context_.runtime.warn(
-            fmt::format("{} cannot leave this node: {}",
-                        message_text(payload.type_name, payload.case_name(envelope->payload())),
-                        message.reason));
-        return drop_silently(envelope, AskError{AskError::Unhandled{}});
+        return refuse(envelope, message.reason);
     }
+    MessageHead head{.is_transferred = options.is_transferred, .is_admitted = options.is_admitted};
+    ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
+    if (request != nullptr) {
+        head.callers = export_callers(*request, context_.references);
+        head.is_admitted = is_admitted_mark(*request);
+    }
+    std::string frame = frame_unless_head_repeats(to, message, std::move(head));
+    if (frame.size() > FrameReader::max_member_frame) {
+        forget_head();
+        message.calls.clear(); // the envelope must hold the last copy of each `Reply`
+        return refuse(envelope, "is larger than 65 MiB with the keys of its receiver and callers");
+    }
+
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
         sim_observer->departs(
             {context_.self, context_.node, to, *envelope, message.bytes, options.is_transferred});
@@ -93,36 +101,48 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
         ++sampled_turn->remote_messages;
     }
     calls_.add(std::move(message.calls));
-    List<ChainedCaller> callers;
-    ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
         watch_for_abandonment(*request);
-        callers = export_callers(*request, context_.references);
-        options.is_admitted = is_admitted_mark(*request);
     }
-
-    bool const is_bulk = queue_.needs_bulk_lane(to, message.bytes.size());
-    if (!is_bulk && to == last_.to && message.type == last_.type && callers == last_.head.callers &&
-        options.is_transferred == last_.head.is_transferred &&
-        options.is_admitted == last_.head.is_admitted) {
+    if (frame.empty()) {
         queue_.reliable().send_message({}, message.bytes);
         if (request == nullptr && context_.runtime.should_inject(bugs::delivers_twice)) {
             queue_.reliable().send_message({}, message.bytes);
         }
     } else {
-        last_ = {to,
-                 message.type,
-                 {context_.references.name_of(to), wire_names_of(*message.type),
-                  message.type->revision, std::move(callers), options.is_transferred,
-                  options.is_admitted}};
-        std::string frame;
-        append_message(frame, encode_for_frame(FrameKind::message, last_.head), message.bytes);
         if (queue_.needs_bulk_lane(to, frame.size())) {
             forget_head();
         }
         queue_.send_to(to, std::move(frame));
     }
     drop_silently(envelope, AskError{AskError::NoReply{}});
+}
+
+std::string MessageSender::frame_unless_head_repeats(Address to, EncodedMessage const& message,
+                                                     MessageHead&& head)
+{
+    std::string frame;
+    if (!queue_.needs_bulk_lane(to, message.bytes.size()) && to == last_.to &&
+        message.type == last_.type && head.callers == last_.head.callers &&
+        head.is_transferred == last_.head.is_transferred &&
+        head.is_admitted == last_.head.is_admitted) {
+        return frame;
+    }
+    head.to = context_.references.name_of(to);
+    head.type = wire_names_of(*message.type);
+    head.revision = message.type->revision;
+    last_ = {to, message.type, std::move(head)};
+    append_message(frame, encode_for_frame(FrameKind::message, last_.head), message.bytes);
+    return frame;
+}
+
+void MessageSender::refuse(Envelope* envelope, std::string_view reason) const
+{
+    PayloadOperations const& payload = *envelope->operations;
+    context_.runtime.warn(fmt::format(
+        "{} cannot leave this node: {}",
+        message_text(payload.type_name, payload.case_name(envelope->payload())), reason));
+    drop_silently(envelope, AskError{AskError::Unhandled{}});
 }
 
 // The caller abandons the request and then reads `handler`. The opposite order here ensures that at

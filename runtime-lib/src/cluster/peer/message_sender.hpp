@@ -63,6 +63,11 @@ private:
     bool try_drop_expired(HeldAsks::Ask& ask) const;
     void send_unless_expired(std::vector<HeldAsks::Ask> asks);
     void encode_and_queue(Address to, Envelope* envelope, DeliveryOptions options);
+    // Completes the head, and returns the message's frame. Returns an empty string instead if the
+    // message can be sent without a head.
+    std::string frame_unless_head_repeats(Address to, EncodedMessage const& message,
+                                          MessageHead&& head);
+    void refuse(Envelope* envelope, std::string_view reason) const;
     void watch_for_abandonment(ReplySlot& request);
 
     PeerContext const& context_;

@@ -1,5 +1,6 @@
 #include "peer/peer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -77,6 +78,7 @@ void Peer::lost()
     link_.close();
     std::exchange(queue_, {}); // unlike an assignment, this also frees the buffers
     std::exchange(pieces_, {});
+    skipped_bytes_ = 0;
     sender_.on_node_lost();
     calls_.on_node_lost();
     monitors_.on_node_lost();
@@ -267,6 +269,10 @@ void Peer::on_frame(Frame const& frame)
 
 void Peer::on_piece(std::string_view piece)
 {
+    if (skipped_bytes_ != 0) {
+        skipped_bytes_ -= std::min(skipped_bytes_, piece.size());
+        return;
+    }
     pieces_.allow(FrameReader::max_member_frame);
     pieces_.add(piece);
     if (!pieces_.is_ready()) {
@@ -276,6 +282,7 @@ void Peer::on_piece(std::string_view piece)
         on_frame(*whole);
     } else {
         context_.reject(Rejected::frame, "a damaged frame");
+        skipped_bytes_ = pieces_.missing_bytes(); // they must not be read as further frames
     }
     std::exchange(pieces_, {}); // also frees the buffer
 }

@@ -92,7 +92,8 @@ private:
     std::uint32_t const former_generation_; // of the cell; restored when the peer is destroyed
     SendQueue queue_;
     Link link_{context_, queue_.reliable()};
-    FrameReader pieces_; // reassembles the other node's large frames
+    FrameReader pieces_;            // reassembles the other node's large frames
+    std::size_t skipped_bytes_ = 0; // the pieces still to come of a frame that was refused
     RemoteCalls calls_{context_, queue_};
     RemoteMonitors monitors_{context_, queue_};
     RemoteLiveness liveness_;

@@ -92,6 +92,9 @@ void Peers::call_framed(NodeId node, std::string frame, std::function<void(Frame
 
 void Peers::tell(Address grain, GrainControl control)
 {
+    if (control.reason) {
+        control.reason = shortened_for_frame(*control.reason);
+    }
     handle_of(*grain.cell).post([grain, control = std::move(control)](Peer& peer) mutable {
         ControlFrame const frame{peer.context().references.name_of(grain), std::move(control)};
         peer.send_frame(grain, to_frame(frame));

@@ -48,8 +48,8 @@ public:
     {
         bool const follows_messages = what == ChildCommandFrame::stop && progress_->has_started;
         Address const receiver = follows_messages ? progress_->actor : BulkLane::features;
-        ChildCommandFrame const frame{what, progress_->number, progress_->child, std::move(reason),
-                                      time_left};
+        ChildCommandFrame const frame{what, progress_->number, progress_->child,
+                                      shortened_for_frame(std::move(reason)), time_left};
         host_.post([receiver, frame](Peer& peer) { peer.send_frame(receiver, to_frame(frame)); });
     }
 

@@ -3,6 +3,7 @@
 // so delivery consults the directory when a cell's generation does not match. Any thread may use
 // it.
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -70,6 +71,9 @@ struct GrainControl {
 
     std::uint64_t from = 0; // the sending node, which the receiver fills in
 };
+
+// The limit on an encoded key, which lets the keys in every frame between nodes fit into it.
+inline constexpr std::size_t max_grain_key_bytes = std::size_t{16} << 20;
 
 // Identifies a grain across nodes.
 struct GrainName {

@@ -112,6 +112,9 @@ std::vector<GrainType const*> GrainHost::types() const
 
 Address GrainHost::find(std::string_view type, std::string key, Protocols const& protocols)
 {
+    if (key.size() > max_grain_key_bytes) {
+        return {};
+    }
     bool is_foreign = routes != nullptr;
     bool const is_for_runtime = protocols.size() == 1 && protocols[0]->is_for_runtime;
     for (GrainType const* const known : types()) {
@@ -468,6 +471,10 @@ std::size_t store_shard_of(GrainHost& host, std::string_view key)
 // from an earlier activation does. A send then takes the slow path, where its sender can be paused.
 Address find_grain(Runtime& runtime, GrainType const& type, std::string key)
 {
+    if (key.size() > max_grain_key_bytes) [[unlikely]] {
+        panic("P004", fmt::format("the key of a grain of the type {} is larger than 16 MiB",
+                                  shown_name(type.name)));
+    }
     Address found = host_of(runtime).find(type, std::move(key));
     if (runtime.congested_store.load(std::memory_order_acquire) != nullptr &&
         found.cell->phase.load(std::memory_order_relaxed) == Phase::inactive) {

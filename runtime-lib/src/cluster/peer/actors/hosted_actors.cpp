@@ -174,7 +174,7 @@ void HostedActors::on_child_signal(Signal const& signal)
         report(
             {ActorReportFrame::started, starts.front(), context_.references.name_of(signal.from)});
     } else {
-        report({ActorReportFrame::exited, starts.front(), {}, signal.reason});
+        report({ActorReportFrame::exited, starts.front(), {}, shortened_for_frame(signal.reason)});
         starts.pop_front();
         found->second.has_crashed = signal.reason.is_abnormal();
     }

@@ -49,7 +49,7 @@ void RemoteMonitors::send_frame(SignalFrame::What what, Signal const& signal, st
         frame.from = context_.references.name_of(signal.from);
     }
     frame.monitor = monitor;
-    frame.reason = signal.reason;
+    frame.reason = shortened_for_frame(signal.reason);
     // The notification of an actor's end must not overtake its last reply.
     queue_.send_after_replies(signal.to, to_frame(frame));
 }
