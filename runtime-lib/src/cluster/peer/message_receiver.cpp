@@ -89,7 +89,7 @@ void MessageReceiver::refuse_for_ended_actor(std::string_view content)
     if (!last_.has_reported_end && last_.head.to.node == context_.self &&
         has_ended_for_good(context_.references.import_actor(last_.head.to, {}))) {
         last_.has_reported_end = true;
-        queue_.send(EndedFrame{last_.head.to});
+        queue_.send_after_all(BulkLane::unordered, to_frame(EndedFrame{last_.head.to}));
     }
     refuse_message(content, AskError{AskError::ActorDead{}}, context_.references);
 }

@@ -212,11 +212,11 @@ void Peer::send_frame(Address receiver, std::string frame)
     }
 }
 
-void Peer::send_frame_after_all(std::string frame)
+void Peer::send_frame_after_all(Address receiver, std::string frame)
 {
     if (is_member()) {
         sender_.send_all_held_asks();
-        queue_.send_after_all(std::move(frame));
+        queue_.send_after_all(receiver, std::move(frame));
     }
 }
 
@@ -309,7 +309,7 @@ void Peer::add_own_frames(FrameTable& table)
         if (Address const actor = references.import_actor(frame.actor, {}); actor.cell != nullptr) {
             references.report_end_of(actor);
         } else {
-            peer.queue_.send(EndedFrame{frame.actor});
+            peer.queue_.send_after_all(BulkLane::unordered, to_frame(EndedFrame{frame.actor}));
         }
     });
     table.add<EndedFrame>([](Peer& peer, EndedFrame const& frame) {

@@ -48,7 +48,7 @@ public:
     /// Sends a frame after all earlier frames for the same receiver.
     void send_frame(Address receiver, std::string frame);
     /// Sends a frame after all earlier messages and frames, whatever their receivers.
-    void send_frame_after_all(std::string frame);
+    void send_frame_after_all(Address receiver, std::string frame);
     void send_reply(std::uint64_t call, EncodedReply reply);
     Link& link() noexcept { return link_; }
     SendQueue& queue() noexcept { return queue_; }

@@ -73,7 +73,7 @@ void PeerReferences::send_ended(Address actor) const
     EndedFrame const frame{{peers_.self(), actor.number, actor.generation, {}, {}}};
     handle_.post([frame](Peer& peer) {
         if (peer.is_member()) {
-            peer.queue().send(frame);
+            peer.queue().send_after_all(BulkLane::unordered, to_frame(frame));
         }
     });
 }

@@ -97,7 +97,11 @@ void Peers::tell(Address grain, GrainControl control)
     }
     handle_of(*grain.cell).post([grain, control = std::move(control)](Peer& peer) mutable {
         ControlFrame const frame{peer.context().references.name_of(grain), std::move(control)};
-        peer.send_frame(grain, to_frame(frame));
+        if (frame.control.kind == GrainControl::ended) {
+            peer.send_frame_after_all(grain, to_frame(frame));
+        } else {
+            peer.send_frame(grain, to_frame(frame));
+        }
     });
 }
 

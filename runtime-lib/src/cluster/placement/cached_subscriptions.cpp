@@ -64,7 +64,7 @@ void CachedSubscriptions::on_revoke(Peer& host)
     });
     PeerHandle const& handle = placement_.peers.directory().of(host.context().cell).handle;
     handle.post([frame = to_frame(released)](Peer& peer) mutable {
-        peer.send_frame_after_all(std::move(frame));
+        peer.send_frame_after_all(BulkLane::features, std::move(frame));
     });
 }
 

@@ -218,10 +218,13 @@ void HostedActors::discard(Child const& child) const
                       ExitReason{ExitReason::shutdown{}});
 }
 
-// The report of an exit must not overtake the actor's last reply.
 void HostedActors::report(ActorReportFrame const& frame)
 {
-    queue_.send_after_replies(BulkLane::features, to_frame(frame));
+    if (frame.what == ActorReportFrame::exited) {
+        queue_.send_after_all(BulkLane::features, to_frame(frame));
+    } else {
+        queue_.send_to(BulkLane::features, to_frame(frame));
+    }
 }
 
 void HostedActors::set_delays_drain(bool delays)

@@ -50,8 +50,13 @@ void RemoteMonitors::send_frame(SignalFrame::What what, Signal const& signal, st
     }
     frame.monitor = monitor;
     frame.reason = shortened_for_frame(signal.reason);
-    // The notification of an actor's end must not overtake its last reply.
-    queue_.send_after_replies(signal.to, to_frame(frame));
+    // A request to stop must not overtake the reply that its receiver is waiting for.
+    using What = SignalFrame::What;
+    if (what == What::down || what == What::exit || what == What::stop) {
+        queue_.send_after_all(signal.to, to_frame(frame));
+    } else {
+        queue_.send_to(signal.to, to_frame(frame));
+    }
 }
 
 void RemoteMonitors::send_down(Signal const& signal)
@@ -65,11 +70,12 @@ void RemoteMonitors::send_down(Signal const& signal)
 // Notifies a remote watcher or linked actor that the local actor no longer exists.
 void RemoteMonitors::send_noproc(SignalFrame::What what, SignalFrame const& request)
 {
-    queue_.send(SignalFrame{.what = static_cast<std::uint8_t>(what),
+    SignalFrame const frame{.what = static_cast<std::uint8_t>(what),
                             .to = request.from,
                             .from = request.to,
                             .monitor = request.monitor,
-                            .reason = ExitReason{ExitReason::noproc{}}});
+                            .reason = ExitReason{ExitReason::noproc{}}};
+    queue_.send_after_all(context_.import_remote(request.from), to_frame(frame));
 }
 
 // -- from the other node

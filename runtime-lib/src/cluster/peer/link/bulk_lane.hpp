@@ -20,8 +20,8 @@ struct SendPosition {
 
 class BulkLane {
 public:
-    // The receiver under which replies are queued, because their real receiver is unknown.
-    static constexpr Address caller{};
+    // The receiver under which replies are queued, and other frames that any frame may overtake.
+    static constexpr Address unordered{};
     // The receiver under which the frames of `Peers::send` are queued. No actor has generation 0.
     static constexpr Address features{nullptr, 0, 1};
 

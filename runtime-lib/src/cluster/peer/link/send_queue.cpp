@@ -16,15 +16,15 @@ void SendQueue::send_to(Address receiver, std::string frame)
 void SendQueue::send_reply(std::string frame)
 {
     if (frame.size() > ClusterThresholds::bulk_piece_bytes()) {
-        bulk_.add(BulkLane::caller, std::move(frame));
+        bulk_.add(BulkLane::unordered, std::move(frame));
     } else {
         reliable_.send_framed(frame);
     }
 }
 
-void SendQueue::send_after_replies(Address receiver, std::string frame)
+void SendQueue::send_after_all(Address receiver, std::string frame)
 {
-    if (bulk_.holds(BulkLane::caller)) {
+    if (bulk_.size() != 0) {
         bulk_.add(receiver, std::move(frame));
     } else {
         send_to(receiver, std::move(frame));

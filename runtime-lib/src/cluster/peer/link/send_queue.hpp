@@ -21,10 +21,9 @@ public:
     void send_to(Address receiver, std::string frame);
     /// Queues a reply. Replies have no order among themselves.
     void send_reply(std::string frame);
-    /// Queues a frame that must overtake no other frame.
-    void send_after_all(std::string frame) { bulk_.add(BulkLane::features, std::move(frame)); }
-    /// Works like `send_to`, but also keeps the frame from overtaking any reply.
-    void send_after_replies(Address receiver, std::string frame);
+    /// Works like `send_to`, but the frame overtakes no other frame. Every report of an actor's end
+    /// needs that, because the actor's last messages and replies may have any receiver.
+    void send_after_all(Address receiver, std::string frame);
     /// Returns whether a frame of this size for `receiver` must pass through the bulk lane.
     bool needs_bulk_lane(Address receiver, std::size_t size) const
     {
