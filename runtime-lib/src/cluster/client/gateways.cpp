@@ -88,6 +88,7 @@ void Gateways::dial(NodeId node, std::string const& address, NodeConnection* con
     if (connection != nullptr) {
         given.stream = connection->release(std::bind_front(&post_bytes, link->peer, given.number));
     }
+    link->peer.peer->expect_joined();
     link->peer.post([address, moved = std::move(given)](Peer& peer) mutable {
         if (moved.stream != nullptr) {
             peer.link().adopt(std::move(moved));

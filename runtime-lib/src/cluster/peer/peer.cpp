@@ -55,8 +55,15 @@ Peer::Open Peer::open() const noexcept
 
 // -- membership
 
+bool Peer::may_reach(Address actor) const noexcept
+{
+    return !is_node_lost(actor) &&
+           (context_.serves_client() ? !context_.is_of_former_client(actor) : has_joined_.load());
+}
+
 void Peer::joined(std::string address)
 {
+    has_joined_.store(true);
     link_.open(std::move(address));
     if (is_member()) {
         heartbeat_.start(time_to_heartbeat(context_));

@@ -4,6 +4,7 @@
 // events to its parts, which docs/internals/links.md describes. Its turns never overlap, so only
 // the state that senders read needs a lock.
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -35,6 +36,11 @@ public:
     Backpressure& backpressure() noexcept { return backpressure_; }
     RemoteLiveness& liveness() noexcept { return liveness_; }
     bool is_link_down() const noexcept { return link_.is_reported_down(); }
+    /// Returns whether the actor's node is a member, as far as this node knows. Otherwise messages
+    /// to the actor are dropped. That includes a node that had ended before this node joined.
+    bool may_reach(Address actor) const noexcept;
+    /// Makes `may_reach` true at once, for a call of `joined` that is about to be posted.
+    void expect_joined() noexcept { has_joined_.store(true); }
 
     // -- only in the peer's turn. What is sent to a node that is not a member is dropped.
     /// See `Peers::joined`.
@@ -90,6 +96,7 @@ private:
 
     PeerContext const context_;
     std::uint32_t const former_generation_; // of the cell; restored when the peer is destroyed
+    std::atomic<bool> has_joined_{false};
     SendQueue queue_;
     Link link_{context_, queue_.reliable()};
     FrameReader pieces_;            // reassembles the other node's large frames

@@ -52,7 +52,9 @@ void Peers::begin_as(NodeId self)
 
 void Peers::joined(NodeId node, std::string const& address)
 {
-    directory_.of(node).handle.post([address](Peer& peer) { peer.joined(address); });
+    PeerHandle const& handle = directory_.of(node).handle;
+    handle.peer->expect_joined();
+    handle.post([address](Peer& peer) { peer.joined(address); });
 }
 
 void Peers::lost(NodeId node)
@@ -165,8 +167,7 @@ bool Peers::is_queue_full(Address actor) noexcept
 Delivery Peers::predict_try_send(Address actor) noexcept
 {
     Peer& peer = *handle_of(*actor.cell).peer;
-    if (is_node_lost(actor) || peer.context().is_of_former_client(actor) ||
-        peer.liveness().has_ended(actor)) {
+    if (!peer.may_reach(actor) || peer.liveness().has_ended(actor)) {
         return Delivery::dead;
     }
     bool const is_full =
@@ -182,7 +183,7 @@ bool Peers::is_full_on_its_host(Address grain) noexcept
 bool Peers::check_alive(Address actor) noexcept
 {
     PeerHandle const& handle = handle_of(*actor.cell);
-    if (is_node_lost(actor) || handle.peer->context().is_of_former_client(actor)) {
+    if (!handle.peer->may_reach(actor)) {
         return false;
     }
     RemoteLiveness::Status const status = handle.peer->liveness().watch(actor);
