@@ -144,6 +144,11 @@ struct ChainedCaller {
     ActorName actor = {};           // empty for a post
     bool is_post = false;           // the chain begins with the delivery of a post
     bool is_sender_stalled = false; // see PostDelivery
+    // The call through which the chain has left the caller's node: the node that received it, and
+    // its number. Both are 0 if that call is the message's own request.
+    std::uint64_t callee = 0;
+    std::uint64_t call = 0;
+    std::uint64_t reply = 0; // the call in this message that replies to the caller, or 0
 
     friend bool operator==(ChainedCaller const&, ChainedCaller const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -151,6 +156,9 @@ struct ChainedCaller {
         archive& stored_field("actor", actor, "#1");
         archive& stored_field("is_post", is_post, "#2");
         archive& stored_field("is_sender_stalled", is_sender_stalled, "#3");
+        archive& stored_field("callee", callee, "#4");
+        archive& stored_field("call", call, "#5");
+        archive& stored_field("reply", reply, "#6");
     }
 };
 

@@ -21,9 +21,8 @@ Duration deadline_of_call(ReplySlot const& slot)
 
 void IncomingCalls::open(std::uint64_t number, ReplySlot& slot)
 {
-    if (calls_.emplace(number, Call{share(slot)}).second) {
-        pending_replies_.fetch_add(1);
-    }
+    calls_.emplace(number, Call{share(slot)});
+    pending_replies_.fetch_add(1);
 }
 
 void IncomingCalls::cancel(std::uint64_t number)

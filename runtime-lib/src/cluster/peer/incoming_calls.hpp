@@ -66,7 +66,9 @@ private:
     void release(Batch& batch);
 
     std::atomic<std::size_t>& pending_replies_;
-    std::map<std::uint64_t, Call> calls_; // by the number that the other node has assigned
+    // By the number that the other node has assigned. The decoder relies on every slot being kept
+    // here, even if a hostile client repeats a number.
+    std::multimap<std::uint64_t, Call> calls_;
     // Two batches take the place of a queue, so that a reply needs no allocation. `newer_` collects
     // replies while `older_` waits for the acknowledgement of `older_end_`.
     Batch older_;

@@ -65,7 +65,7 @@ void MessageReceiver::on_message(std::string_view frame)
         ++sampled_turn->remote_messages;
         sampled_turn->add_receiver(to);
     }
-    deliver(message.envelope);
+    deliver(message);
 }
 
 bool MessageReceiver::on_head(std::string_view bytes)
@@ -94,8 +94,9 @@ void MessageReceiver::refuse_for_ended_actor(std::string_view content)
     refuse_message(content, AskError{AskError::ActorDead{}}, context_.references);
 }
 
-void MessageReceiver::deliver(Envelope* envelope)
+void MessageReceiver::deliver(DecodedMessage const& message)
 {
+    Envelope* const envelope = message.envelope;
     Address const to = last_.to;
     MessageHead const& head = last_.head;
     ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
@@ -104,7 +105,7 @@ void MessageReceiver::deliver(Envelope* envelope)
     }
     std::size_t const bytes = sizeof(Envelope) + envelope->weight * weight_unit;
     if (request != nullptr) {
-        import_callers(*request, head.callers, context_.references);
+        import_callers(*request, head.callers, message.calls, context_);
     }
     growth_ = std::max(growth_, Growth::grown);
     if (head.is_transferred && to.is_grain()) {

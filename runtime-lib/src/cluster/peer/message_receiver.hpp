@@ -8,6 +8,7 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "peer/flow_control/mailbox_reports.hpp"
+#include "wire/message_codec.hpp"
 
 namespace janus::detail {
 
@@ -37,7 +38,7 @@ private:
 
     bool on_head(std::string_view bytes);
     void refuse_for_ended_actor(std::string_view content);
-    void deliver(Envelope* envelope);
+    void deliver(DecodedMessage const& message);
 
     PeerContext const& context_;
     SendQueue& queue_;

@@ -82,7 +82,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     MessageHead head{.is_transferred = options.is_transferred, .is_admitted = options.is_admitted};
     ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
-        head.callers = export_callers(*request, context_.references);
+        head.callers = export_callers(*request, message.calls, context_.references);
         head.is_admitted = is_admitted_mark(*request);
     }
     std::string frame = frame_unless_head_repeats(to, message, std::move(head));

@@ -16,14 +16,28 @@ void RemoteCalls::add(std::vector<RemoteCall> calls)
 {
     for (RemoteCall& call : calls) {
         std::uint64_t const number = call.number();
+        LockGuard const guard(lock_);
         outgoing_.emplace_hint(outgoing_.end(), number, Outgoing{std::move(call)});
         is_awaited_ = true;
     }
 }
 
+RemoteCalls::OutgoingCalls::node_type RemoteCalls::take(std::uint64_t call)
+{
+    LockGuard const guard(lock_);
+    return outgoing_.extract(call);
+}
+
+SharedRequest RemoteCalls::find_open(std::uint64_t call) const
+{
+    LockGuard const guard(lock_);
+    auto const found = outgoing_.find(call);
+    return found != outgoing_.end() ? share(*found->second.call.slot()) : SharedRequest();
+}
+
 void RemoteCalls::on_reply(ReplyFrame const& frame)
 {
-    auto const found = outgoing_.extract(frame.call);
+    auto const found = take(frame.call);
     if (found.empty()) {
         context_.reject(Rejected::reply, "a reply to a call that is not pending");
     } else if (!found.mapped().call.reply(frame.content.view(), context_.references)) {
@@ -82,8 +96,8 @@ void RemoteCalls::on_node_lost()
     scan_.stop();
     incoming_.clear();
     frames_.fail_all();
-    for (auto& [number, outgoing] : std::exchange(outgoing_, {})) {
-        outgoing.call.release(AskError{AskError::NodeLost{}});
+    while (!outgoing_.empty()) {
+        take(outgoing_.begin()->first).mapped().call.release(AskError{AskError::NodeLost{}});
     }
 }
 

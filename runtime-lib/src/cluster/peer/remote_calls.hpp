@@ -13,6 +13,7 @@
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
+#include "seams/lock.hpp"
 #include "wire/remote_call.hpp"
 
 namespace janus::detail {
@@ -26,7 +27,9 @@ public:
     void add(std::vector<RemoteCall> calls);
     /// Forgets a call that the other node has ignored. The call stays open if its `Reply` has
     /// copies.
-    void withdraw(std::uint64_t call) { outgoing_.erase(call); }
+    void withdraw(std::uint64_t call) { take(call); }
+    /// Returns the slot of a call that has no reply yet, or null. Any thread may call it.
+    SharedRequest find_open(std::uint64_t call) const;
     void on_reply(ReplyFrame const& frame);
     /// Schedules a scan for calls whose callers have stopped waiting.
     void schedule_scan();
@@ -60,9 +63,14 @@ private:
         bool is_cancelled = false; // the other node has been notified
     };
 
+    using OutgoingCalls = std::map<std::uint64_t, Outgoing>; // by number
+
+    OutgoingCalls::node_type take(std::uint64_t call);
+
     PeerContext const& context_;
     SendQueue& queue_;
-    std::map<std::uint64_t, Outgoing> outgoing_; // by number
+    OutgoingCalls outgoing_;
+    mutable Lock lock_; // held by `find_open`, and while `outgoing_` gains or loses a call
     IncomingCalls incoming_;
     FrameCalls frames_{context_.cell};
     PeerTimer scan_;

@@ -1,6 +1,12 @@
 #include "peer/remote_chain.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include <janus/detail/message/actor_kind.hpp>
+
+#include "peer/peer.hpp"
+#include "peer/peers.hpp"
 
 namespace janus::detail {
 
@@ -8,53 +14,107 @@ namespace {
 
 constexpr std::int64_t max_chain_length = 64; // a longer cycle ends by a timeout
 
-// A caller in a received chain. `waiter` is set only on the caller's own node, because a request to
-// that caller ends up there.
+// A caller on another node.
 struct RemoteLink final : ReplySlot {
     static void destroy(ReplySlot* slot) noexcept { delete static_cast<RemoteLink*>(slot); }
     static constexpr ReplyOperations own_operations{nullptr, &destroy, false};
 
-    explicit RemoteLink(ActorName caller) : ReplySlot(own_operations), name(std::move(caller)) {}
-    ActorName const name;
+    explicit RemoteLink(ChainedCaller const& its_caller)
+        : ReplySlot(own_operations), caller(its_caller)
+    {
+        is_post = caller.is_post;
+        is_sender_stalled = caller.is_post && caller.is_sender_stalled;
+    }
+
+    ChainedCaller caller;
 };
+
+std::optional<ChainedCaller> caller_of(ReplySlot const& link, PeerReferences& table)
+{
+    if (link.operations == &RemoteLink::own_operations) {
+        return static_cast<RemoteLink const&>(link).caller;
+    }
+    if (link.is_post) {
+        return ChainedCaller{.is_post = true, .is_sender_stalled = link.is_sender_stalled};
+    }
+    if (link.waiter == nullptr || link.waiter->kind.load()->protocols == nullptr) {
+        return std::nullopt;
+    }
+    Address const actor = address_of(*link.waiter);
+    if (actor.generation != link.waiter_generation) {
+        return std::nullopt;
+    }
+    ChainedCaller caller{table.name_of(actor)};
+    caller.actor.node = table.this_node();
+    return caller;
+}
+
+// Returns the request through which the chain of a caller on this node has left, if it is open.
+SharedRequest find_departed_request(ChainedCaller const& caller, PeerContext const& context)
+{
+    Peers& peers = context.peers;
+    PeerDirectory::Entry const* callee = nullptr;
+    if (!is_client_id(caller.callee)) {
+        callee = peers.directory().find(caller.callee);
+    } else if (Cell const* const cell = peers.clients().find_actor(caller.callee, 0, false).cell) {
+        callee = &peers.directory().of(*cell);
+    }
+    return callee != nullptr ? callee->handle.peer->calls().find_open(caller.call)
+                             : SharedRequest();
+}
 
 } // namespace
 
-List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table)
+List<ChainedCaller> export_callers(ReplySlot const& request, std::span<RemoteCall const> calls,
+                                   PeerReferences& table)
 {
     List<ChainedCaller> callers;
+    std::uint64_t reply = 0;
     for (ReplySlot const* link = &request;
          link != nullptr && !link->has_reply() && callers.len() < max_chain_length;
          link = link->parent) {
-        if (link->operations == &RemoteLink::own_operations) {
-            callers.push({static_cast<RemoteLink const*>(link)->name, link->is_post,
-                          link->is_sender_stalled});
-        } else if (link->is_post) {
-            callers.push({.is_post = true, .is_sender_stalled = link->is_sender_stalled});
-        } else if (link->waiter != nullptr && link->waiter->kind.load()->protocols != nullptr) {
-            if (Address const caller = address_of(*link->waiter);
-                caller.generation == link->waiter_generation) {
-                ActorName name = table.name_of(caller);
-                name.node = table.this_node();
-                callers.push({std::move(name)});
-            }
+        if (auto const call = std::ranges::find(calls, link, &RemoteCall::slot);
+            link != &request && call != calls.end()) {
+            reply = call->number();
+        }
+        if (std::optional<ChainedCaller> caller = caller_of(*link, table)) {
+            caller->reply = std::exchange(reply, 0);
+            callers.push(*std::move(caller));
         }
     }
     return callers;
 }
 
-void import_callers(ReplySlot& request, List<ChainedCaller> const& callers, ReferenceTable& table)
+// The chain is built from its oldest caller on.
+void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
+                    std::span<ValueReader::Call const> calls, PeerContext const& context)
 {
-    for (std::int64_t i = std::min(callers.len(), max_chain_length); i-- > 0;) {
-        auto* const link = new RemoteLink(callers[i].actor);
-        link->is_post = callers[i].is_post;
-        link->is_sender_stalled = link->is_post && callers[i].is_sender_stalled;
-        if (!link->is_post && link->name.node == table.this_node()) {
-            Address const caller = table.import_actor(link->name, {});
-            link->waiter = caller.cell;
-            link->waiter_generation = caller.generation;
+    auto const own_call = std::ranges::find(calls, &request, &ValueReader::Call::slot);
+    JANUS_ASSERT(request.parent == nullptr && own_call != calls.end());
+    auto const add_reply_to = [&](ChainedCaller const& caller) {
+        auto const call = std::ranges::find(calls, caller.reply, &ValueReader::Call::number);
+        // A slot that has a parent is in the chain already, and must not make it a loop.
+        if (request.parent != nullptr && call != calls.end() && call->slot != nullptr &&
+            call->slot->parent == nullptr) {
+            call->slot->parent = std::exchange(request.parent, share(*call->slot).release());
+        }
+    };
+    std::int64_t count = 0;
+    for (; count < std::min(callers.len(), max_chain_length); ++count) {
+        if (callers[count].actor.node == context.self) {
+            request.parent = find_departed_request(callers[count], context).release();
+            add_reply_to(callers[count]);
+            break;
+        }
+    }
+    while (count-- > 0) {
+        auto* const link = new RemoteLink(callers[count]);
+        if (link->caller.call == 0) {
+            link->caller.callee = context.self;
+            link->caller.call = own_call->number;
         }
         link->parent = std::exchange(request.parent, link);
+        add_reply_to(callers[count]);
     }
 }
 

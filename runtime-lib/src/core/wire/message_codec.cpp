@@ -167,7 +167,7 @@ DecodedMessage decode_message(std::string_view bytes, WireMessage const& type,
     }
     // Fail the calls whose `Reply` is in a field that this program does not know.
     reader.drop_calls(AskError{AskError::NoReply{}});
-    return {envelope, {}};
+    return {envelope, {}, reader.take_calls()};
 }
 
 void refuse_message(std::string_view bytes, AskError const& error, ReferenceTable& table)

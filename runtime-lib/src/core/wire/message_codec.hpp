@@ -14,6 +14,7 @@
 #include <janus/values/ask_error.hpp>
 
 #include "wire/remote_call.hpp"
+#include "wire/value_reader.hpp"
 
 namespace janus::detail {
 
@@ -42,6 +43,7 @@ void append_sender_span(std::string& message, SpanContext const& sender);
 struct DecodedMessage {
     Envelope* envelope = nullptr; // ready to be posted; null if the message was refused
     std::string reason;           // why the message was refused
+    std::vector<ValueReader::Call> calls = {};
 };
 
 // If the message is refused, its calls are failed with `Unhandled`.

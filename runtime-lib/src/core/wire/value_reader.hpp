@@ -54,6 +54,7 @@ public:
     // Fails the calls for which no `Reply` was read.
     void drop_calls(AskError const& error);
     std::vector<Call> const& calls() const { return calls_; }
+    std::vector<Call> take_calls() { return std::move(calls_); }
     // Returns the call's slot with a new sender reference, or null if there is no such call or it
     // expects a different type.
     ReplySlot* open_call(std::size_t place, ReplyWireType const& type);
