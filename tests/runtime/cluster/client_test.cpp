@@ -359,11 +359,11 @@ TEST_CASE("what a client cannot do fails with the reason", "[cluster]")
 TEST_CASE("a node drops a client that sends anything outside the allow-list", "[cluster]")
 {
     WithClients sim(1);
-    std::set<FrameKind> const allowed{FrameKind::reply,           FrameKind::cancel,
-                                      FrameKind::watch,           FrameKind::ended,
-                                      FrameKind::piece,           FrameKind::message,
-                                      FrameKind::client_locate,   FrameKind::client_release,
-                                      FrameKind::client_describe, FrameKind::client_find};
+    std::set<FrameKind> const allowed{
+        FrameKind::reply,         FrameKind::cancel,         FrameKind::watch,
+        FrameKind::ended,         FrameKind::piece,          FrameKind::message,
+        FrameKind::client_locate, FrameKind::client_release, FrameKind::client_describe,
+        FrameKind::client_find,   FrameKind::withdrawal};
     std::vector<std::string> frames;
     // The range includes kinds that do not exist yet.
     for (auto kind = static_cast<int>(FrameKind::message); kind < 40; ++kind) {

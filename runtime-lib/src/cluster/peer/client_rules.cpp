@@ -32,6 +32,7 @@ bool may_client_send(PeerContext const& context, Frame const& frame)
     case FrameKind::message:
     case FrameKind::reply:
     case FrameKind::cancel:
+    case FrameKind::withdrawal:
     case FrameKind::watch:
     case FrameKind::ended:
     case FrameKind::client_locate:
@@ -78,6 +79,7 @@ void enforce_client_limits(Peer& peer)
     } else if (peer.link().unread_bytes() > max_client_bytes) {
         drop_client(context, "more than 128 MiB without waiting for acknowledgements");
     } else if (context.references.open_requests() + open.watched +
+                   peer.calls().withdrawals().received_count() +
                    peer.backpressure().full_mailbox_count() >
                max_entries) {
         drop_client(context, "too many calls, monitors and reports that stay open");

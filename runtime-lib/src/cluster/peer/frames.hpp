@@ -63,6 +63,7 @@ enum class FrameKind : std::uint8_t {
     release_cached,
     client_find, // this kind and the next are in client/client_frames.hpp
     client_found,
+    withdrawal,
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -167,8 +168,9 @@ struct MessageHead {
     String type; // see `wire_names_of`
     std::uint32_t revision = 0;
     List<ChainedCaller> callers;
-    bool is_transferred = false; // from the mailbox of a migrating grain
-    bool is_admitted = false;    // `try_send` has accepted the message, so it must not be refused
+    bool is_transferred = false;  // from the mailbox of a migrating grain
+    bool is_admitted = false;     // `try_send` has accepted the message, so it must not be refused
+    std::uint64_t withdrawal = 0; // the message's number if it can be withdrawn; see Withdrawals
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -178,6 +180,7 @@ struct MessageHead {
         archive& boost::serialization::make_nvp("callers", callers);
         archive& boost::serialization::make_nvp("transferred", is_transferred);
         archive& boost::serialization::make_nvp("admitted", is_admitted);
+        archive& boost::serialization::make_nvp("withdrawal", withdrawal);
     }
 };
 
@@ -203,6 +206,20 @@ struct CancelFrame {
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("call", call);
+    }
+};
+
+// Reports that a timer's message has been withdrawn, or that it no longer can be.
+struct WithdrawalFrame {
+    static constexpr FrameKind kind = FrameKind::withdrawal;
+
+    std::uint64_t message = 0; // see `MessageHead::withdrawal`
+    bool is_withdrawn = false;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("message", message);
+        archive& boost::serialization::make_nvp("is_withdrawn", is_withdrawn);
     }
 };
 

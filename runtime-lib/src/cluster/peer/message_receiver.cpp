@@ -106,6 +106,8 @@ void MessageReceiver::deliver(DecodedMessage const& message)
     std::size_t const bytes = sizeof(Envelope) + envelope->weight * weight_unit;
     if (request != nullptr) {
         import_callers(*request, head.callers, message.calls, context_);
+    } else if (head.withdrawal != 0) {
+        withdrawals_.add_received(head.withdrawal, *envelope);
     }
     growth_ = std::max(growth_, Growth::grown);
     if (head.is_transferred && to.is_grain()) {

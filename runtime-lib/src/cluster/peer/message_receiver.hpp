@@ -8,14 +8,16 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "peer/flow_control/mailbox_reports.hpp"
+#include "peer/withdrawals.hpp"
 #include "wire/message_codec.hpp"
 
 namespace janus::detail {
 
 class MessageReceiver {
 public:
-    MessageReceiver(PeerContext const& context, SendQueue& queue, MailboxReports& reports)
-        : context_(context), queue_(queue), reports_(reports)
+    MessageReceiver(PeerContext const& context, SendQueue& queue, MailboxReports& reports,
+                    Withdrawals& withdrawals)
+        : context_(context), queue_(queue), reports_(reports), withdrawals_(withdrawals)
     {}
 
     /// Handles the content of a message frame.
@@ -43,6 +45,7 @@ private:
     PeerContext const& context_;
     SendQueue& queue_;
     MailboxReports& reports_;
+    Withdrawals& withdrawals_;
     LastHead last_;
     // What the messages since the last `check_mailbox` have done to the receiver's mailbox.
     enum class Growth : std::uint8_t { none, grown, overfilled } growth_ = Growth::none;

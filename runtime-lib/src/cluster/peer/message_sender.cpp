@@ -84,7 +84,10 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     if (request != nullptr) {
         head.callers = export_callers(*request, message.calls, context_.references);
         head.is_admitted = is_admitted_mark(*request);
+        head.withdrawal =
+            Withdrawals::is_withdrawable(*request) ? context_.references.new_call() : 0;
     }
+    std::uint64_t const withdrawal = head.withdrawal;
     std::string frame = frame_unless_head_repeats(to, message, std::move(head));
     if (frame.size() > FrameReader::max_member_frame) {
         forget_head();
@@ -115,6 +118,9 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
         }
         queue_.send_to(to, std::move(frame));
     }
+    if (withdrawal != 0) {
+        calls_.withdrawals().add_sent(withdrawal, to, *request);
+    }
     drop_silently(envelope, AskError{AskError::NoReply{}});
 }
 
@@ -125,7 +131,7 @@ std::string MessageSender::frame_unless_head_repeats(Address to, EncodedMessage 
     if (!queue_.needs_bulk_lane(to, message.bytes.size()) && to == last_.to &&
         message.type == last_.type && head.callers == last_.head.callers &&
         head.is_transferred == last_.head.is_transferred &&
-        head.is_admitted == last_.head.is_admitted) {
+        head.is_admitted == last_.head.is_admitted && head.withdrawal == last_.head.withdrawal) {
         return frame;
     }
     head.to = context_.references.name_of(to);

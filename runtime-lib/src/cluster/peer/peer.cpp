@@ -139,7 +139,8 @@ bool Peer::has_work() noexcept
 {
     return link_.has_work() || queue_.can_feed() ||
            backpressure_.is_outdated(sender_.pending_bytes()) || reports_.has_work() ||
-           calls_.is_scan_due() || calls_.frames().has_work() || heartbeat_.has_fired();
+           calls_.is_scan_due() || calls_.frames().has_work() || calls_.withdrawals().has_work() ||
+           heartbeat_.has_fired();
 }
 
 Turn Peer::work()
@@ -163,6 +164,7 @@ Turn Peer::work()
     }
     link_.redial_if_due();
     calls_.cancel_abandoned();
+    calls_.withdrawals().scan_if_due();
     calls_.frames().expire();
     reports_.report_capacity();
     if (queue_.feed()) {
@@ -299,6 +301,9 @@ void Peer::add_own_frames(FrameTable& table)
     table.add<ReplyFrame>([](Peer& peer, ReplyFrame const& frame) { peer.calls_.on_reply(frame); });
     table.add<CancelFrame>(
         [](Peer& peer, CancelFrame const& frame) { peer.calls_.incoming().cancel(frame.call); });
+    table.add<WithdrawalFrame>([](Peer& peer, WithdrawalFrame const& frame) {
+        peer.calls_.withdrawals().on_frame(frame);
+    });
     table.add<SignalFrame>(
         [](Peer& peer, SignalFrame const& frame) { peer.monitors_.on_signal(frame); });
     table.add<MailboxFrame>(

@@ -109,7 +109,7 @@ private:
     Backpressure backpressure_{context_};
     MailboxReports reports_{context_, queue_};
     MessageSender sender_{context_, queue_, calls_, link_};
-    MessageReceiver receiver_{context_, queue_, reports_};
+    MessageReceiver receiver_{context_, queue_, reports_, calls_.withdrawals()};
     PeerTimer heartbeat_{context_.cell};
     Pacing pacing_;
 };

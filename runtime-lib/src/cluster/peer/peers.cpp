@@ -198,7 +198,10 @@ bool Peers::check_alive(Address actor) noexcept
 
 void Peers::request_abandoned(Cell& peer) noexcept
 {
-    handle_of(peer).post([](Peer& target) { target.calls().schedule_scan(); });
+    handle_of(peer).post([](Peer& target) {
+        target.calls().schedule_scan();
+        target.calls().withdrawals().request_scan();
+    });
 }
 
 void Peers::local_actor_ended(Address actor) noexcept

@@ -88,6 +88,7 @@ void RemoteCalls::release_acked_replies()
 void RemoteCalls::check_deadlines()
 {
     schedule_scan();
+    withdrawals_.sweep();
     incoming_.expire(milliseconds(context_.runtime.elapsed_milliseconds()));
 }
 
@@ -96,6 +97,7 @@ void RemoteCalls::on_node_lost()
     scan_.stop();
     incoming_.clear();
     frames_.fail_all();
+    withdrawals_.on_node_lost();
     while (!outgoing_.empty()) {
         take(outgoing_.begin()->first).mapped().call.release(AskError{AskError::NodeLost{}});
     }

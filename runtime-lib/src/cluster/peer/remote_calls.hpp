@@ -13,6 +13,7 @@
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
 #include "peer/peer_timer.hpp"
+#include "peer/withdrawals.hpp"
 #include "seams/lock.hpp"
 #include "wire/remote_call.hpp"
 
@@ -47,6 +48,9 @@ public:
     /// Stops counting the replies that the other node has acknowledged.
     void release_acked_replies();
 
+    /// Returns the one-way messages in both directions that can be withdrawn.
+    Withdrawals& withdrawals() noexcept { return withdrawals_; }
+
     /// Returns whether a call or a reply has been queued since the last `clear_awaited`. A caller
     /// waits for such a frame, so its write should not be delayed.
     bool is_awaited() const noexcept { return is_awaited_; }
@@ -73,6 +77,7 @@ private:
     mutable Lock lock_; // held by `find_open`, and while `outgoing_` gains or loses a call
     IncomingCalls incoming_;
     FrameCalls frames_{context_.cell};
+    Withdrawals withdrawals_{context_, queue_};
     PeerTimer scan_;
     bool is_awaited_ = false;
 };

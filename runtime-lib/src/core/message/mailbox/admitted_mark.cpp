@@ -10,16 +10,28 @@ namespace {
 
 constexpr ReplyOperations admitted_operations{[](ReplySlot&, AskError) {},
                                               [](ReplySlot* slot) noexcept { delete slot; }, false};
+constexpr ReplyOperations withdrawal_operations = admitted_operations; // differs by its address
+
+ReplySlot& add_mark(Envelope& envelope, ReplyOperations const& operations)
+{
+    auto* const mark = new ReplySlot(operations);
+    mark->trace = remove_trace_mark(envelope);
+    mark->deadline = TimerWheel::never;
+    mark->state.store(ReplySlot::answered, std::memory_order_relaxed);
+    envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
+    return *mark;
+}
 
 } // namespace
 
 void add_admitted_mark(Envelope& envelope)
 {
-    auto* const mark = new ReplySlot(admitted_operations);
-    mark->trace = remove_trace_mark(envelope);
-    mark->deadline = TimerWheel::never;
-    mark->state.store(ReplySlot::answered, std::memory_order_relaxed);
-    envelope.slot = reinterpret_cast<std::uintptr_t>(mark);
+    add_mark(envelope, admitted_operations);
+}
+
+ReplySlot& add_withdrawal_mark(Envelope& envelope)
+{
+    return add_mark(envelope, withdrawal_operations);
 }
 
 void remove_admitted_mark(Envelope& envelope) noexcept

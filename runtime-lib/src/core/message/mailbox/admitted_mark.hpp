@@ -14,4 +14,8 @@ void add_admitted_mark(Envelope& envelope);
 void remove_admitted_mark(Envelope& envelope) noexcept;
 bool is_admitted_mark(ReplySlot const& slot) noexcept;
 
+/// Gives a timer's message from another node a mark of another kind, and returns that mark.
+/// Abandoning the mark withdraws the message.
+ReplySlot& add_withdrawal_mark(Envelope& envelope);
+
 } // namespace janus::detail
