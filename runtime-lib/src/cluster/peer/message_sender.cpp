@@ -33,6 +33,9 @@ void MessageSender::send(Address to, Envelope* envelope, DeliveryOptions options
 void MessageSender::update()
 {
     load_.update();
+    if (has_unacked_sends() && queue_.is_acked(end_of_last_send_)) {
+        has_unacked_sends_.store(false, std::memory_order_relaxed);
+    }
     if (!held_.is_empty() && can_send()) {
         send_unless_expired(held_.take_all());
     }
@@ -41,6 +44,7 @@ void MessageSender::update()
 void MessageSender::on_node_lost()
 {
     held_ = {};
+    has_unacked_sends_.store(false, std::memory_order_relaxed);
     load_.reset();
     forget_head();
 }
@@ -117,6 +121,10 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
             forget_head();
         }
         queue_.send_to(to, std::move(frame));
+    }
+    if (!is_ask(*envelope)) {
+        end_of_last_send_ = queue_.end();
+        has_unacked_sends_.store(true, std::memory_order_relaxed);
     }
     if (withdrawal != 0) {
         calls_.withdrawals().add_sent(withdrawal, to, *request);

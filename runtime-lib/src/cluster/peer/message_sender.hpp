@@ -2,6 +2,7 @@
 // MessageSender encodes the messages for one other node and queues them. It refuses the asks that
 // would be late, and holds asks back while the link cannot send. Use it only in the peer's turn.
 
+#include <atomic>
 #include <cstdint>
 
 #include <janus/detail/message/envelope.hpp>
@@ -47,6 +48,8 @@ public:
     void on_node_lost();
     /// Returns the bytes that are held, queued or unacknowledged.
     std::size_t pending_bytes() const noexcept { return queue_.unacked_bytes() + held_.bytes(); }
+    /// Returns whether a one-way message is unacknowledged. Any thread may call it.
+    bool has_unacked_sends() const noexcept { return has_unacked_sends_.load(); }
     /// Makes the next message carry its head. Call it after the bulk lane has been fed, because a
     /// message from that lane replaces the head that the other node remembers.
     void forget_head() { last_ = {}; }
@@ -77,6 +80,8 @@ private:
     LinkLoad load_{context_, queue_.reliable()};
     HeldAsks held_;
     LastHead last_;
+    SendPosition end_of_last_send_;
+    std::atomic<bool> has_unacked_sends_{false};
 };
 
 } // namespace janus::detail

@@ -36,6 +36,11 @@ public:
     Backpressure& backpressure() noexcept { return backpressure_; }
     RemoteLiveness& liveness() noexcept { return liveness_; }
     bool is_link_down() const noexcept { return link_.is_reported_down(); }
+    /// Returns whether a message waits for the peer's turn, or a one-way message is unacknowledged.
+    bool has_undelivered_messages() const noexcept
+    {
+        return context_.cell.backlog.load() != 0 || sender_.has_unacked_sends();
+    }
     /// Returns whether the actor's node is a member, as far as this node knows. Otherwise messages
     /// to the actor are dropped. That includes a node that had ended before this node joined.
     bool may_reach(Address actor) const noexcept;

@@ -59,9 +59,14 @@ public:
     HostedGrains hosted;
     /// Counts the migrations of which this node is the source or the target.
     WorkCounter migrations;
+    /// Counts the routes whose messages wait for a host on another node, while this node drains.
+    WorkCounter undelivered;
     /// Limits the location cache to about 50 MB. Only simulations may change it.
     std::int64_t max_cached_locations = 262'144;
     std::atomic<bool> is_draining{false};
+    /// Set once the program's actors have stopped. Routes then forward even to full mailboxes,
+    /// because there are no senders left to slow down, and their messages must leave this node.
+    std::atomic<bool> ignores_backpressure{false};
     /// Set at the end of a drain. From then on no other node may send to a grain on this one.
     std::atomic<bool> is_leaving{false};
 

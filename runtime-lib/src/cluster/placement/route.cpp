@@ -100,9 +100,16 @@ GrainRoute::Place Route::locate(bool is_wanted)
     std::optional<Place> place;
     while (!place) {
         if (is_lost() && !try_reset()) {
-            return Place::unknown;
+            place = Place::unknown;
+            break;
         }
         place = std::visit([this](auto& state) { return this->advance(state); }, state_);
+    }
+    if (place != Place::unknown || !context_.placement.is_draining || hosting() != nullptr ||
+        !has_message(context_.cell())) {
+        undelivered_.reset();
+    } else if (!undelivered_) {
+        undelivered_.emplace(context_.placement.undelivered);
     }
     if (place == Place::here) {
         active_hosting().before_activation();

@@ -90,6 +90,7 @@ private:
     State state_;
     std::unique_ptr<CachedLocation> resumed_from_; // kept until the first turn; see ResumeTimer
     Duration resumed_at_;
+    std::optional<WorkCounter::Token> undelivered_;
 };
 
 /// Runs `work(route)` in the grain's turn. It may be called on any thread.

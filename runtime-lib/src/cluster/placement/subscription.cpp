@@ -56,7 +56,7 @@ bool Subscription::forward(RouteContext& context)
         context.reply_to_host_queries(id_.node);
         forward_commands(context);
     }
-    if (!forward_mailbox(context.cell(), host_)) {
+    if (!forward_mailbox(context.cell(), host_, context.placement.ignores_backpressure)) {
         return false;
     }
     if (pending != nullptr) {
@@ -87,10 +87,10 @@ void Subscription::forward_commands(RouteContext& context) const
     }
 }
 
-bool forward_mailbox(Cell& cell, Address host)
+bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure)
 {
     while (has_message(cell)) {
-        if (!has_capacity(host)) {
+        if (!ignores_backpressure && !has_capacity(host)) {
             cell.runtime->add_waiting_sender(*host.cell, cell);
             if (!has_capacity(host)) {
                 return false;

@@ -43,7 +43,7 @@ private:
 
 /// Forwards the messages of a grain's cell to the grain's address on another node. Returns false if
 /// some must wait, in which case the cell is woken when they can follow.
-bool forward_mailbox(Cell& cell, Address host);
+bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure = false);
 
 /// Notifies the local monitors and links of an activation that has ended while they had no contact
 /// with a host. `epoch` and `recent_end` come from the new host; see `Hosting::recent_end`.

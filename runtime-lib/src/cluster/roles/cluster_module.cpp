@@ -56,6 +56,10 @@ public:
         if (stage == NodeStage::ready) {
             was_empty_ = member_.has_drained(); // a grain may still arrive later
         } else if (stage == NodeStage::delivery) {
+            if (draining_id_) {
+                member_.placement().ignores_backpressure = true;
+                host_of(runtime_).wake_all();
+            }
             // The actors' last messages may still be waiting for a lookup.
             node_.wait_until(
                 [this] { return runtime_.is_idle() && (member_.has_drained() || !was_empty_); },
@@ -130,11 +134,30 @@ private:
         close_grains(host_of(runtime_));
     }
 
+    // Returns false, and logs an error, if messages for other nodes are left when --drain is over.
+    bool deliver_last_messages()
+    {
+        node_.wait_until([this] { return runtime_.is_idle(); }, last_messages_time);
+        bool is_delivered = false;
+        // A message passes from its route to a peer, so the routes are checked first.
+        node_.wait_until(
+            [&] {
+                return is_delivered = member_.placement().undelivered.count() == 0 &&
+                                      !member_.peers().has_undelivered_messages();
+            },
+            node_.drain_time_left() - min_leaving_time);
+        if (!is_delivered) {
+            runtime_.log().write(LogLevel::error,
+                                 "cluster: --drain is over, and some messages have not reached "
+                                 "the nodes of their receivers; they are lost. Increase --drain");
+        }
+        return is_delivered;
+    }
+
     // Returns false, and logs why, if work may have been lost.
     bool leave()
     {
-        node_.wait_until([this] { return runtime_.is_idle(); }, last_messages_time);
-
+        bool const is_delivered = deliver_last_messages();
         bool const was_evicted = member_.member_id() != *draining_id_;
         if (was_evicted) {
             runtime_.log().write(LogLevel::error,
@@ -151,7 +174,7 @@ private:
                 "cluster: --drain is over, and the store has not recorded that this "
                 "node has left; its grains are unavailable until it is evicted");
         }
-        return has_left && !was_evicted;
+        return is_delivered && has_left && !was_evicted;
     }
 
     Node& node_;
