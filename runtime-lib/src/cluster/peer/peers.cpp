@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "peer/peer.hpp"
+#include "peer/remote_chain.hpp"
 
 namespace janus::detail {
 
@@ -204,6 +205,11 @@ bool Peers::check_alive(Address actor) noexcept
     }
     // The statuses are cleared when the node is lost, which may have happened in the meantime.
     return status != RemoteLiveness::Status::ended && !is_node_lost(actor);
+}
+
+bool Peers::waits_for(Address actor, ReplySlot const& request) noexcept
+{
+    return is_remote_caller(actor, request, *this);
 }
 
 void Peers::request_abandoned(Cell& peer) noexcept

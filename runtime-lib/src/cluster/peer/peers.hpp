@@ -136,6 +136,7 @@ private:
     Delivery predict_try_send(Address actor) noexcept override;
     bool is_full_on_its_host(Address grain) noexcept override;
     bool check_alive(Address actor) noexcept override;
+    bool waits_for(Address actor, ReplySlot const& request) noexcept override;
     void request_abandoned(Cell& peer) noexcept override;
     void local_actor_ended(Address actor) noexcept override;
 

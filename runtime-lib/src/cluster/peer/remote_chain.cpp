@@ -118,4 +118,27 @@ void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
     }
 }
 
+bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers)
+{
+    auto const is_named = [&](ActorName const& name) {
+        GrainDirectory* const grains = peers.runtime().grains; // null late in the shutdown
+        if (!actor.is_grain()) {
+            return name.number == actor.number && name.node == peers.home_of(actor);
+        }
+        if (name.type.is_empty() || grains == nullptr) {
+            return false;
+        }
+        GrainName const grain = grains->name_of(actor.generation);
+        return name.type.view() == grain.type && name.key.view() == grain.key;
+    };
+    for (ReplySlot const* link = &request; link != nullptr && !link->has_reply();
+         link = link->parent) {
+        if (link->operations == &RemoteLink::own_operations &&
+            is_named(static_cast<RemoteLink const*>(link)->caller.actor)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 } // namespace janus::detail

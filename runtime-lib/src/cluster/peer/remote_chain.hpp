@@ -23,5 +23,7 @@ List<ChainedCaller> export_callers(ReplySlot const& request, std::span<RemoteCal
 /// turn.
 void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
                     std::span<ValueReader::Call const> calls, PeerContext const& context);
+/// See `RemoteActors::waits_for`.
+bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers);
 
 } // namespace janus::detail

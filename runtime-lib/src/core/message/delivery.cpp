@@ -16,6 +16,7 @@
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/admitted_mark.hpp"
 #include "message/mailbox/backpressure.hpp"
+#include "message/mailbox/delay_predictor.hpp"
 #include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
@@ -113,6 +114,7 @@ thread_local constinit LongSends long_sends;
 Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
 {
     Delivery outcome = Delivery::delivered;
+    bool const is_request = is_ask(*envelope);
     ActorKind const& kind = *cell.kind.load(std::memory_order_relaxed);
     std::uintptr_t word = cell.inbox.load(std::memory_order_acquire);
     for (;;) {
@@ -151,6 +153,8 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
     }
     if ((word & receiving) != 0) {
         make_ready(cell);
+    } else if (is_request && must_note_request(cell)) {
+        note_request(cell);
     }
     return outcome;
 }
@@ -354,6 +358,12 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     return Delivery::delivered;
 }
 
+[[gnu::noinline]] Delivery note_delivered_request(Cell& cell) noexcept
+{
+    note_request(cell);
+    return Delivery::delivered;
+}
+
 [[gnu::noinline]] bool ready_in_loop(Cell& cell, Address& full) noexcept
 {
     make_ready(cell);
@@ -366,6 +376,9 @@ bool ends_loop(Cell* sender, Address& full) noexcept
     switch (deliver_fast(to, envelope, request)) {
     case FastPath::delivered:
     case FastPath::delivered_to_few:
+        if (request != nullptr && must_note_request(*to.cell)) [[unlikely]] {
+            return note_delivered_request(*to.cell);
+        }
         return Delivery::delivered;
     case FastPath::delivered_to_parked:
         return ready_delivered(*to.cell);

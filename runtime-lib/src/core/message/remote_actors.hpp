@@ -7,6 +7,8 @@
 
 namespace janus::detail {
 
+struct ReplySlot;
+
 class RemoteActors {
 public:
     /// Returns whether a `send` to the actor may continue without a pause.
@@ -21,6 +23,9 @@ public:
     /// Returns false if the actor is known to have ended. Otherwise, ensures that its node will
     /// report the actor's end.
     virtual bool check_alive(Address actor) noexcept = 0;
+    /// Returns whether the actor is among the request's callers on other nodes. `actor` may also be
+    /// a grain's address on this node.
+    virtual bool waits_for(Address actor, ReplySlot const& request) noexcept = 0;
     /// Called when a request that was forwarded through this peer is abandoned.
     virtual void request_abandoned(Cell& peer) noexcept = 0;
     /// Called at least once after an actor of this node has closed its mailbox for good.

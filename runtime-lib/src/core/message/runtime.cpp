@@ -263,9 +263,14 @@ void Runtime::add_waiting_sender(Cell& target, Cell& sender)
 
 bool Runtime::is_waiting_sender(Cell const& target, Cell const& sender) noexcept
 {
+    return awaited_by(sender) == &target;
+}
+
+Cell* Runtime::awaited_by(Cell const& sender) noexcept
+{
     LockGuard guard(waiting_senders_lock_);
     auto const last = last_waited_for_.find(&sender);
-    return last != last_waited_for_.end() && last->second == &target;
+    return last != last_waited_for_.end() ? last->second : nullptr;
 }
 
 bool Runtime::has_waiting_sender(Cell& target, Cell const& sender) noexcept

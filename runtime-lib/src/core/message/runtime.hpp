@@ -90,6 +90,8 @@ public:
     // -- senders that wait for capacity in a mailbox
     void add_waiting_sender(Cell& target, Cell& sender);
     bool is_waiting_sender(Cell const& target, Cell const& sender) noexcept;
+    /// Returns the cell for whose capacity the sender is waiting, or null.
+    Cell* awaited_by(Cell const& sender) noexcept;
     /// Works like `is_waiting_sender` for a sender with several targets, but takes linear time.
     bool has_waiting_sender(Cell& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
@@ -226,7 +228,7 @@ private:
 
     Lock waiting_senders_lock_;
     std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_; // by target
-    std::unordered_map<Cell const*, Cell const*> last_waited_for_;  // by sender
+    std::unordered_map<Cell const*, Cell*> last_waited_for_;        // by sender
 
     Lock idle_lock_;
     std::vector<Cell*> idle_waiters_;

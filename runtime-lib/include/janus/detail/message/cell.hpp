@@ -81,10 +81,12 @@ enum class Phase : std::uint8_t {
 // first. The cell of a `peer` forwards to all actors of another node.
 enum class Owner : std::uint8_t { none, function, supervisor, grain, peer };
 
-// Flags that relate a cell to `cluster.idle()`.
+// Flags that relate a cell to `cluster.idle()`, and to its pauses for a full mailbox.
 enum Idleness : std::uint8_t {
     in_background = 1, // `cluster.idle()` does not wait for this cell
-    idle_reached = 2   // this cell called `cluster.idle()`, and the node has become idle
+    idle_reached = 2,  // this cell called `cluster.idle()`, and the node has become idle
+    may_be_paused = 4, // a request must wake this cell, because it may end the pause
+    was_asked = 8      // a request has had to wait in this cell's mailbox
 };
 
 // The cache line that senders touch. The fields that the actor changes for every message are on the

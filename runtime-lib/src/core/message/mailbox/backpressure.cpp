@@ -51,6 +51,49 @@ Address if_full(Address to) noexcept
     return is_full ? to : Address{};
 }
 
+// Returns whether the sender's mailbox holds a request for which `caller` waits. Call it in the
+// sender's turn.
+bool holds_request_of(Cell const& sender, Address caller) noexcept
+{
+    RemoteActors* const remote = sender.runtime->remote_actors;
+    auto const has_request = [&](Envelope const* envelope, Envelope const* end) {
+        for (; envelope != end; envelope = envelope->next) {
+            ReplySlot const* const request = request_slot(envelope->slot);
+            if (request != nullptr && request->operations->is_request && !request->is_abandoned() &&
+                (closes_cycle(*request, caller) ||
+                 (remote != nullptr && remote->waits_for(caller, *request)))) {
+                return true;
+            }
+        }
+        return false;
+    };
+    // Other senders remove envelopes from the inbox of a mailbox that drops its oldest messages.
+    bool const owns_inbox =
+        sender.kind.load(std::memory_order_relaxed)->limits.policy != MailboxPolicy::drop_oldest;
+    return has_request(sender.queue, nullptr) ||
+           (owns_inbox && has_request(newest(sender.inbox.load()), sender.in_place));
+}
+
+// Returns whether the target cannot gain capacity before the sender has replied to a request. The
+// sender sets its flag and then reads its mailbox, and a caller does the opposite, so at least one
+// of them notices the other.
+bool owes_reply(Cell& sender, Address target) noexcept
+{
+    constexpr int max_stages = 16; // ends the search in a cycle of paused actors
+    if ((sender.idleness.fetch_or(may_be_paused) & was_asked) == 0) {
+        return false;
+    }
+    for (int stage = 0; stage < max_stages && target.cell != nullptr; ++stage) {
+        if (holds_request_of(sender, target)) {
+            return true;
+        }
+        Cell* const next =
+            is_elsewhere(target) ? nullptr : sender.runtime->awaited_by(*target.cell);
+        target = next != nullptr ? address_of(*next) : Address{};
+    }
+    return false;
+}
+
 } // namespace
 
 bool has_capacity(Address address, Level more) noexcept
@@ -105,7 +148,7 @@ bool pauses_for(Cell const* sender, Address target) noexcept
 
 bool capacity_or_wait(Cell& sender, Address target) noexcept
 {
-    if (has_capacity(target) || !pauses_for(&sender, target)) {
+    if (has_capacity(target) || !pauses_for(&sender, target) || owes_reply(sender, target)) {
         return true;
     }
     // Release our own senders only now. If they were released earlier, they could keep refilling
@@ -155,6 +198,14 @@ void pause_before_next_message(Address target) noexcept
     Cell* const sender = this_thread().cell;
     if (pauses_for(sender, target)) {
         sender->runtime->life().pause_before_next_message(*sender, target);
+    }
+}
+
+void note_request(Cell& cell) noexcept
+{
+    if ((cell.idleness.fetch_or(was_asked) & may_be_paused) != 0) {
+        cell.idleness.fetch_and(static_cast<std::uint8_t>(~may_be_paused));
+        wake(cell);
     }
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 // Backpressure makes senders wait while a mailbox is full. To prevent deadlock, an actor never
 // starts to wait while other senders wait for it. It first works off half of its mailbox and
-// releases them. An actor that sends to itself never waits.
+// releases them. An actor that sends to itself never waits. Nor does an actor wait for a receiver
+// that is waiting for its reply, directly or through other full mailboxes.
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -23,6 +24,13 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept;
 Address awaited_after_send(Address to, Delivery outcome) noexcept;
 // Called after a plain send has overfilled its target.
 void pause_before_next_message(Address target) noexcept;
+// Returns whether `note_request` must be called for a cell whose mailbox has just got a request.
+inline bool must_note_request(Cell const& cell) noexcept
+{
+    return (cell.idleness.load() & (was_asked | may_be_paused)) != was_asked;
+}
+// Wakes the cell if it has paused, so that it can check whether it pauses for the caller.
+void note_request(Cell& cell) noexcept;
 // Wakes the waiting senders if the target has capacity or is gone. Call it in the target's turn.
 void release_senders(Cell& target) noexcept;
 // Calls `release_senders` if any sender waits. A sender registers and then rechecks the level,
