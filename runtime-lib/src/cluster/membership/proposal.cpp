@@ -178,12 +178,17 @@ std::string Proposal::apply_to_join(Duration grace_period)
         }
     }
     if (awaited != nullptr) {
+        std::string const advice =
+            next_.settings.name.view() != context_.peers.cluster()
+                ? fmt::format("It belongs to the cluster '{}', so check --cluster",
+                              next_.settings.name.view())
+                : fmt::format("If you are sure that it is gone, run: janusc cluster evict {}",
+                              awaited->name.view());
         context_.log_once(
             LogLevel::info,
-            fmt::format("waiting to see whether node '{0}' still runs, for up to {1} s. If you are "
-                        "sure that it is gone, run: janusc cluster evict {0}",
+            fmt::format("waiting to see whether node '{}' still runs, for up to {} s. {}",
                         awaited->name.view(),
-                        Heartbeats::time_to_outlast(awaited->grace_period).seconds() + 1));
+                        Heartbeats::time_to_outlast(awaited->grace_period).seconds() + 1, advice));
         return {};
     }
     // Only one node may be joining at a time.

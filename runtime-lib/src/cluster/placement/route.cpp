@@ -289,7 +289,8 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
     case GrainControl::halt:
         return grain().halt();
     case GrainControl::stop:
-        return request_stop(address_of(context_.cell()), {});
+        return request_stop(address_of(context_.cell()),
+                            command.reason ? *command.reason : ExitReason{});
     case GrainControl::kill:
         return request_kill(address_of(context_.cell()));
     case GrainControl::hand_over:

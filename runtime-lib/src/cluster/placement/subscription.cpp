@@ -68,8 +68,10 @@ bool Subscription::forward(RouteContext& context)
             context.placement.peers.keep_until_acked(*host_.cell, std::move(host));
         }
     }
-    if (std::exchange(context.cell().cold_state->stop_requested, false)) {
-        context.send({id_.node}, {GrainControl::stop});
+    ColdState& cold_state = *context.cell().cold_state;
+    if (std::exchange(cold_state.stop_requested, false)) {
+        context.send({id_.node}, {.kind = GrainControl::stop,
+                                  .reason = std::exchange(cold_state.exit_reason, {})});
     }
     return true;
 }

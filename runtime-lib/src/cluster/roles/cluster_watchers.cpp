@@ -18,6 +18,9 @@ void ClusterWatchers::add(ActorRef<ClusterEvent> const& actor, MembershipView co
         if (member.status == Member::active) {
             actor.tell(ClusterEvent::Up{member.name});
         }
+        if (member.status == Member::active && member.is_draining) {
+            actor.tell(ClusterEvent::Draining{member.name});
+        }
     }
 }
 

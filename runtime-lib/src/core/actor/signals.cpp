@@ -34,7 +34,7 @@ bool is_running(Phase phase) noexcept
 Turn stop_by_request(Cell& cell, Signal& signal)
 {
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
-    if (!is_running(phase) && phase != Phase::draining) {
+    if (!is_running(phase) && phase != Phase::draining && phase != Phase::inactive) {
         return Turn::continues;
     }
     absorb(cell);
@@ -44,6 +44,9 @@ Turn stop_by_request(Cell& cell, Signal& signal)
         cold_state.exit_reason = signal.reason;
     } else if (phase != Phase::draining) { // an actor that stopped itself drains without a marker
         return Turn::continues;
+    }
+    if (phase == Phase::inactive) {
+        return Turn::continues; // the grain's route passes the reason on to its host
     }
     std::int64_t const due = now_milliseconds(cell) + cell.runtime->shutdown_milliseconds();
     disarm(cold_state.stop_limit);

@@ -54,7 +54,7 @@ struct GrainControl {
     std::uint64_t exchange = 0; // see ExchangeId; 0 for a command that needs no reply
     std::uint64_t node = 0;
     std::uint64_t epoch = 0;        // of the row, in `offer` and in a grant
-    Option<ExitReason> reason = {}; // in `ended` and in a grant; see Hosting::recent_end
+    Option<ExitReason> reason = {}; // in `ended`, `stop` and a grant; see Hosting::recent_end
     bool only_if_hosted = false;    // in `subscribe`: do not look the grain up
     bool activates = false;         // in `offer`: activate the grain even without a message
     bool is_target_too_old = false; // in the reply to `migrate`
