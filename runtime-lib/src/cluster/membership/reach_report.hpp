@@ -24,6 +24,7 @@ struct ReachGap {
                            [type](String const& one) { return one.view() == type; });
     }
 
+    friend bool operator==(ReachGap const&, ReachGap const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("shard", shard, "#1");
@@ -64,6 +65,7 @@ struct ReachReport {
         });
     }
 
+    friend bool operator==(ReachReport const&, ReachReport const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& stored_field("gaps", gaps, "#1");

@@ -71,7 +71,7 @@ void ReachMonitor::on_reports(Heartbeats const& heartbeats)
     auto const view = placement_.membership();
     {
         LockGuard const guard(lock_);
-        others_.clear();
+        std::map<NodeId, ReachReport> const former = std::exchange(others_, {});
         others_with_gaps_.clear();
         for (Member const& member : view->members) {
             ReachReport const* const reach = heartbeats.reach_of(member.id);
@@ -82,6 +82,7 @@ void ReachMonitor::on_reports(Heartbeats const& heartbeats)
                 }
             }
         }
+        is_table_outdated_ = is_table_outdated_ || others_ != former;
     }
     send_due_proofs();
     publish();
@@ -242,7 +243,7 @@ void ReachMonitor::log_readiness(bool is_active)
 void ReachMonitor::publish()
 {
     auto const view = placement_.membership();
-    auto const table = std::make_shared<ReachTable>();
+    std::shared_ptr<ReachTable> table;
     {
         LockGuard const guard(lock_);
         bool const is_new_member = self_ != placement_.peers.self();
@@ -251,7 +252,7 @@ void ReachMonitor::publish()
             part.may_own_rows = part.may_own_rows && !is_new_member;
             compare(part, *view);
         }
-        own_ = summarise();
+        ReachReport const former = std::exchange(own_, summarise());
         bool const is_outdone = has_better_member(*view);
         bool const is_useless =
             !parts_.empty() && std::ranges::none_of(parts_, &Part::was_ever_proven);
@@ -262,6 +263,12 @@ void ReachMonitor::publish()
         }
         readiness_problem_ = std::move(problem);
         log_readiness(view->is_active(self_));
+        if (!is_table_outdated_ && !is_new_member && own_ == former && is_outdone_ == is_outdone) {
+            return;
+        }
+        is_table_outdated_ = false;
+        is_outdone_ = is_outdone;
+        table = std::make_shared<ReachTable>();
         table->reports = others_;
         table->reports[self_] = own_;
         for (auto const& [id, report] : table->reports) {

@@ -75,6 +75,8 @@ private:
     ReachReport own_;
     std::map<NodeId, ReachReport> others_;
     std::vector<NodeId> others_with_gaps_;
+    bool is_outdone_ = false;       // another member is better; see `has_better_member`
+    bool is_table_outdated_ = true; // `others_` has changed since the last ReachTable
     bool has_logged_gaps_ = false;
     std::string readiness_problem_;
 };
