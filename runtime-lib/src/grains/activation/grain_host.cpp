@@ -202,9 +202,25 @@ std::string GrainHost::name_of_request(Envelope& call)
     return kind_for_request(call)->name_of_call(call);
 }
 
+// A full shard passes new names on to the next, so that keys with the same hash cannot exhaust it.
 Address GrainHost::find(GrainType const& type, std::string key)
 {
-    NameTable& shard = shards_[NameTable::shard_of(type, key)];
+    std::uint32_t const home = NameTable::shard_of(type, key);
+    for (std::uint32_t step = 0; step < NameTable::shards; ++step) {
+        NameTable& shard = shards_[(home + step) % NameTable::shards];
+        LockGuard const guard(shard.lock);
+        if (!shard.is_full()) [[likely]] {
+            return address_of_name(shard, shard.find(type, std::move(key)));
+        }
+        if (NameRecord* const known = shard.find_known(type, key)) {
+            return address_of_name(shard, *known);
+        }
+    }
+    report_once(LogLevel::error, "this process has used two billion different grains, so it shuts "
+                                 "down and must be started again");
+    runtime_.request_end();
+    runtime_.root_failed();
+    NameTable& shard = shards_[home];
     LockGuard const guard(shard.lock);
     return address_of_name(shard, shard.find(type, std::move(key)));
 }

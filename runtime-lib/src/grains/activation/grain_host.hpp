@@ -105,9 +105,15 @@ public:
     /// get or release a cell meanwhile. `visit` must not use the host.
     template <class Visit> auto inspect(GrainType const& type, std::string_view key, Visit visit)
     {
-        NameTable& shard = shards_[NameTable::shard_of(type, key)];
-        LockGuard const guard(shard.lock);
-        return visit(shard.find_in_memory(type, key));
+        std::uint32_t const home = NameTable::shard_of(type, key);
+        for (std::uint32_t step = 0;; ++step) {
+            NameTable& shard = shards_[(home + step) % NameTable::shards];
+            LockGuard const guard(shard.lock);
+            NameRecord const* const name = shard.find_in_memory(type, key);
+            if (name != nullptr || !shard.is_full() || step == NameTable::shards - 1) {
+                return visit(name);
+            }
+        }
     }
     std::int64_t cached_location_count() const noexcept { return counts_.cached_locations.load(); }
     /// Calls `visit` with a grain's record, without giving the grain a cell. `visit` must not use

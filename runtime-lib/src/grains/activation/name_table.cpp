@@ -22,16 +22,24 @@ std::uint32_t NameTable::shard_of(GrainType const& type, std::string_view key) n
     return (hash(key) * 31 + hash(type.name)) % shards;
 }
 
-NameRecord& NameTable::find(GrainType const& type, std::string key)
+NameRecord* NameTable::find_known(GrainType const& type, std::string_view key)
 {
     if (auto const known = by_identity_.find(Identity{type.name, key});
         known != by_identity_.end()) {
-        return **known;
+        return *known;
     }
     if (std::ranges::count(archived_types_, type.name, &GrainType::name) != 0) {
         if (auto archived = archive_.find(type.name, key)) {
-            return add(type, *std::move(archived));
+            return &add(type, *std::move(archived));
         }
+    }
+    return nullptr;
+}
+
+NameRecord& NameTable::find(GrainType const& type, std::string key)
+{
+    if (NameRecord* const known = find_known(type, key)) {
+        return *known;
     }
     if (next_generation_ % range == range - 1) {
         panic("P004", "this process has used two billion different grains and must be restarted");

@@ -61,6 +61,10 @@ public:
     NameTable(NameTable const&) = delete;
     NameTable& operator=(NameTable const&) = delete;
 
+    // Returns whether only the shard's reserve of generations is left. That never changes back.
+    bool is_full() const noexcept { return next_generation_ % range >= max_names; }
+    // Returns null if the shard has never had the grain.
+    NameRecord* find_known(GrainType const& type, std::string_view key);
     // Adds a record if there is none. Panics if the shard has run out of generations.
     NameRecord& find(GrainType const& type, std::string key);
     NameRecord& find(std::uint32_t generation);
@@ -79,6 +83,8 @@ public:
     auto const& records() const { return by_generation_; }
 
     Lock lock;
+    // The reserve of a million names lets a process end in order. Only tests change this limit.
+    static inline std::uint32_t max_names = grain_generation / shards / 32 * 31;
 
 private:
     // Each shard has a contiguous range of generations, so that it touches few pages of the
