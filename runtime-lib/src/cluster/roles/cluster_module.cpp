@@ -55,6 +55,11 @@ public:
     {
         if (stage == NodeStage::ready) {
             was_empty_ = member_.has_drained(); // a grain may still arrive later
+            // `begin_draining` leaves at most this time, so the drain has timed out.
+            if (draining_id_ && !was_empty_ && member_.has_grains() &&
+                node_.drain_time_left() <= node_.options().shutdown) {
+                node_.record_lost_work();
+            }
         } else if (stage == NodeStage::delivery) {
             if (draining_id_) {
                 member_.placement().ignores_backpressure = true;

@@ -89,7 +89,7 @@ bool owes_reply(Cell& sender, Address target) noexcept
         }
         Cell* const next =
             is_elsewhere(target) ? nullptr : sender.runtime->awaited_by(*target.cell);
-        target = next != nullptr ? address_of(*next) : Address{};
+        target = next != nullptr && !is_elsewhere({next}) ? address_of(*next) : Address{};
     }
     return false;
 }
