@@ -144,6 +144,33 @@ TEST_CASE("a frame that arrives slowly keeps its connection open", "[link]")
     CHECK(other.connections == 1);
 }
 
+TEST_CASE("the pieces of an oversized frame are not read as frames", "[link]")
+{
+    MuteMember other;
+    std::vector<std::string> texts;
+    other.sim.world.peers(0).frames().add<GreetingFrame>(
+        [&](Peer&, GreetingFrame const& frame) { texts.push_back(frame.text.to_std()); });
+    std::string const forged = to_frame(GreetingFrame{"forged"});
+    std::string const filler(FrameReader::max_member_frame / 64, 'x');
+    std::string length;
+    append_fixed(length, forged.size() + 64 * filler.size(), 4);
+    other.stream->write(framed(FrameKind::piece, length) + framed(FrameKind::piece, forged));
+    for (int i = 0; i < 64; ++i) {
+        other.stream->write(framed(FrameKind::piece, filler));
+    }
+    other.stream->write(framed(FrameKind::piece, to_frame(GreetingFrame{"genuine"})));
+    other.sim.pass(seconds(2));
+    CHECK(texts == std::vector<std::string>{"genuine"});
+}
+
+TEST_CASE("an exit reason is shortened so that its frame can be sent", "[link]")
+{
+    using janus::ExitReason;
+    std::string const text = std::string(max_grain_key_bytes - 1, 'x') + "\u00e9";
+    ExitReason const sent = shortened_for_frame(ExitReason{ExitReason::panic{janus::String(text)}});
+    CHECK(janus::as<ExitReason::panic>(sent).item0.view().size() == max_grain_key_bytes - 1);
+}
+
 TEST_CASE("the time for which a node is frozen does not count as silence", "[link]")
 {
     MuteMember other;

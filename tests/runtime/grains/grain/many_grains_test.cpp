@@ -100,4 +100,33 @@ TEST_CASE("names of inactive grains take bounded memory and survive a full disk"
     CHECK(table.records().size() <= janus::detail::GrainThresholds::max_inactive_names());
 }
 
+TEST_CASE("a full shard passes names on, and a process with only full shards ends in order",
+          "[grain]")
+{
+    using janus::detail::NameTable;
+    world_test::Cluster sim(1, 1);
+    janus::ActorSystem& system = sim.world.node(0);
+    auto const generation_of = [&](std::uint32_t key) {
+        return system.grain<Account>(janus::to_text(key)).address().generation;
+    };
+    std::uint32_t const limit = std::exchange(NameTable::max_names, 2);
+    std::vector<std::uint32_t> generations;
+    while (system.exit_code() == 0 && generations.size() < 1'000) {
+        generations.push_back(generation_of(static_cast<std::uint32_t>(generations.size())));
+    }
+    CHECK(generations.size() == 2 * NameTable::shards + 1);
+    CHECK(sim.log.has("must be started again"));
+    for (std::uint32_t key = 0; key < generations.size(); ++key) {
+        CHECK(generation_of(key) == generations[key]);
+    }
+    NameTable::max_names = limit;
+}
+
+TEST_CASE("a key that would not fit into a frame is refused", "[grain]")
+{
+    world_test::Cluster sim(1, 1);
+    janus::String const key(std::string(janus::detail::max_grain_key_bytes, 'x'));
+    CHECK_THROWS_AS(sim.world.node(0).grain<Account>(key), janus::Panic);
+}
+
 } // namespace many_grains
