@@ -4,6 +4,8 @@
 #include <functional>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include <janus/detail/grain/grain_body.hpp>
 #include <janus/grain.hpp>
 #include <janus/values/panic.hpp>

@@ -6,6 +6,7 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "message/mailbox/backpressure.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace janus::detail {
 
@@ -17,6 +18,13 @@ void BackpressureCheck::arrives(Crossing const& message, std::int64_t left)
     if (!grain.is_grain() || message.is_transferred || message.envelope.slot != 0 ||
         has_capacity(grain) || grain.cell->kind.load()->limits.policy != MailboxPolicy::suspend) {
         return;
+    }
+    // A node that stops hands over its last messages, whatever the mailboxes hold.
+    if (ClusterMember* const host = grain.cell->runtime->find<ClusterMember>()) {
+        auto const view = host->placement().membership();
+        if (Member const* const sender = view->find(message.from); sender && sender->is_draining) {
+            return;
+        }
     }
     auto const known = std::ranges::find_if(overfull_, [&](Overfull const& one) {
         return one.sender == message.from && one.grain.cell == grain.cell;
