@@ -204,7 +204,8 @@ TEST_CASE("an ask to an actor that already has its reply is no deadlock", "[clus
             Task<> pausing = pause_for(milliseconds(100));
             co_await pausing;
             janus::as<Relay>(message).reply.send(1);
-            co_await asking;
+            auto const ignored = co_await asking;
+            CHECK(ignored.is_error());
         };
         trio.handlers[2] = [&](RelayMsg&) -> Task<> {
             Task<> pausing = pause_for(milliseconds(500));
