@@ -124,16 +124,6 @@ void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
 
 // -- state
 
-bool Peers::has_undelivered_messages() const
-{
-    bool has_any = false;
-    directory_.for_each([&](PeerDirectory::Entry const& entry) {
-        has_any =
-            has_any || (!is_client_id(entry.node) && entry.handle.peer->has_undelivered_messages());
-    });
-    return has_any;
-}
-
 List<NodeId> Peers::disconnected() const
 {
     List<NodeId> nodes;

@@ -93,8 +93,6 @@ public:
     /// node. A reply counts from the arrival of its request, or of a message that contains its
     /// `Reply`, until that node has acknowledged it or the caller has stopped waiting.
     std::size_t pending_replies() const noexcept { return totals_.pending_replies.load(); }
-    /// Returns whether a one-way message to another member would be lost if this node ended now.
-    bool has_undelivered_messages() const;
     bool is_draining() const noexcept { return is_draining_.load(); }
     /// Returns whether children of other nodes' supervisors still need this node.
     bool has_hosted_children() const noexcept { return totals_.peers_with_children.load() != 0; }

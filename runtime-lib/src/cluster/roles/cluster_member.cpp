@@ -4,6 +4,7 @@
 
 #include "group/groups.hpp"
 #include "net/certificate_monitor.hpp"
+#include "peer/peer.hpp"
 #include "placement/activation_trials.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
@@ -89,6 +90,17 @@ void ClusterMember::begin_draining()
         membership_->begin_draining();
         drain_.start();
     });
+}
+
+// A message passes from its route to a peer, so the routes are checked first.
+bool ClusterMember::has_undelivered_messages()
+{
+    bool has_any = placement_.undelivered.count() != 0;
+    peers_.directory().for_each([&](PeerDirectory::Entry const& entry) {
+        has_any =
+            has_any || (!is_client_id(entry.node) && entry.handle.peer->has_undelivered_messages());
+    });
+    return has_any;
 }
 
 void ClusterMember::begin_leaving()

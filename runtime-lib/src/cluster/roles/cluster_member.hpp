@@ -40,6 +40,8 @@ public:
         return gateway_.has_drained() && drain_.is_complete() && !peers_.has_hosted_children() &&
                sessions_.may_leave();
     }
+    // Returns whether a message for another member would be lost if this node ended now.
+    bool has_undelivered_messages();
     void begin_leaving();
     // Stops the network and revokes the lease. Call it before the runtime's threads end.
     void disconnect();

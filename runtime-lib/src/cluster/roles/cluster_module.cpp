@@ -144,13 +144,8 @@ private:
     {
         node_.wait_until([this] { return runtime_.is_idle(); }, last_messages_time);
         bool is_delivered = false;
-        // A message passes from its route to a peer, so the routes are checked first.
-        node_.wait_until(
-            [&] {
-                return is_delivered = member_.placement().undelivered.count() == 0 &&
-                                      !member_.peers().has_undelivered_messages();
-            },
-            node_.drain_time_left() - min_leaving_time);
+        node_.wait_until([&] { return is_delivered = !member_.has_undelivered_messages(); },
+                         node_.drain_time_left() - min_leaving_time);
         if (!is_delivered) {
             runtime_.log().write(LogLevel::error,
                                  "cluster: --drain is over, and some messages have not reached "
