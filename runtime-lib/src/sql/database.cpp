@@ -11,7 +11,8 @@
 #include "sql/sql_scope.hpp"
 #include "sql/statement_rules.hpp"
 #include "sql/transaction.hpp"
-#include "store/store_call.hpp"
+#include "task/earlier_commits.hpp"
+#include "task/until.hpp"
 
 namespace janus {
 
@@ -20,18 +21,6 @@ using detail::SqlSession;
 using detail::SqlTransaction;
 
 namespace {
-
-// A database must not see state of a grain that may still be lost, and a view must show the
-// grain's earlier turns. The wait also throws Cancelled, before a statement can have an effect.
-auto until_earlier_turns_are_stored()
-{
-    detail::ColdState const* const cold_state = detail::current_cell().cold_state;
-    auto const are_stored = [cold_state] {
-        return cold_state == nullptr || cold_state->grain == nullptr ||
-               !cold_state->grain->has_unstored_turns();
-    };
-    return detail::until(are_stored, detail::no_deadline, detail::WaitsFor::io);
-}
 
 // The store creates its views in the background, so the first queries may come too early.
 Task<SqlRows> run_before_views_exist(SqlSession& session, SqlStatement statement, Duration timeout)
@@ -151,7 +140,7 @@ Task<SqlRows> SqlDatabase::run(SqlDatabase database, SqlStatement statement)
         if (database.transaction_ == nullptr) {
             detail::SqlScope::require_outside(target.address);
         }
-        auto storing = until_earlier_turns_are_stored();
+        auto storing = detail::wait_for_earlier_commits();
         co_await storing;
         report_to_observer(statement);
         Task<SqlRows> running = database.transaction_ != nullptr
@@ -198,7 +187,7 @@ Task<SqlDatabase> SqlDatabase::begin_transaction() const
     }
     detail::Span span = begin_sql_span(transaction_ != nullptr ? "SAVEPOINT" : "BEGIN");
     try {
-        auto storing = until_earlier_turns_are_stored();
+        auto storing = detail::wait_for_earlier_commits();
         co_await storing;
         SqlDatabase inner(target_);
         if (transaction_ != nullptr) {

@@ -5,6 +5,8 @@
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "message/after_commit.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -81,6 +83,12 @@ void TaskEffectQueue::close(AskError const& reason)
     dropped.drop(reason);
 }
 
+void TaskEffectQueue::follow_commits(AfterCommits after_commits)
+{
+    LockGuard const guard(lock_);
+    after_commits_.swap(after_commits);
+}
+
 void TaskEffectQueue::wake_paused()
 {
     for (Cell* const task : std::exchange(paused_, {})) {
@@ -135,6 +143,29 @@ Level TaskEffects::held_for(Address receiver)
 {
     LockGuard const guard(queue_->lock_);
     return queue_->of_turn_.held_for(receiver) + queue_->of_older_tasks_.held_for(receiver);
+}
+
+void TaskEffects::mark_earlier_commits(Cell& task)
+{
+    TaskEffectQueue::AfterCommits after_commits;
+    {
+        LockGuard const guard(queue_->lock_);
+        after_commits = queue_->after_commits_;
+    }
+    if (!after_commits) {
+        return;
+    }
+    mark_ = std::make_shared<std::atomic<EarlierCommits>>(EarlierCommits::pending);
+    auto const ending_as = [&](EarlierCommits outcome) {
+        return [mark = mark_, &task, outcome] {
+            *mark = outcome;
+            wake(task); // This is safe even if the task has ended, because cells are never freed.
+        };
+    };
+    EffectBuffer effects;
+    effects.hold_reply(
+        *new AfterCommit(ending_as(EarlierCommits::stored), ending_as(EarlierCommits::failed)));
+    after_commits(effects);
 }
 
 bool TaskEffects::must_pause(Cell& task)

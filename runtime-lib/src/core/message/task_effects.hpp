@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "seams/lock.hpp"
 
 namespace janus::detail {
+
+enum class EarlierCommits : std::uint8_t { pending, stored, failed };
 
 /// Carries effects from the tasks of one incarnation to their grain. Only the grain's turns call
 /// the public members.
@@ -33,6 +36,12 @@ public:
     /// Drops all present and future effects. The first reason counts.
     void close(AskError const& reason);
 
+    /// Releases the effects once the grain's commits so far are complete, or leaves them alone if
+    /// one has failed. Any thread may call it.
+    using AfterCommits = std::function<void(EffectBuffer&)>;
+    /// Lets the tasks wait for the commits of a new queue.
+    void follow_commits(AfterCommits after_commits);
+
 private:
     friend class TaskEffects;
 
@@ -52,6 +61,7 @@ private:
     EffectBuffer of_older_tasks_;
     std::vector<Cell*> paused_;
     std::optional<AskError> closed_with_;
+    AfterCommits after_commits_; // empty before the first commit
 };
 
 /// One task's end of the queue. Only the turns of that task use it.
@@ -72,11 +82,18 @@ public:
     Level held_for(Address receiver);
     /// Returns true if the queue is full. The task's cell is then woken when it may continue.
     bool must_pause(Cell& task);
+    /// These implement task/earlier_commits.hpp. Later commits do not prolong the wait.
+    void mark_earlier_commits(Cell& task);
+    EarlierCommits earlier_commits() const
+    {
+        return mark_ ? mark_->load() : EarlierCommits::stored;
+    }
 
 private:
     std::shared_ptr<TaskEffectQueue> const queue_;
     std::shared_ptr<TaskEffectQueue::AtomicTurn> const atomic_turn_;
     EffectBuffer buffer_;
+    std::shared_ptr<std::atomic<EarlierCommits>> mark_;
 };
 
 } // namespace janus::detail

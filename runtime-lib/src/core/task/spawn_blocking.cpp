@@ -3,12 +3,12 @@
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
-#include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn_memory.hpp"
 #include "message/runtime.hpp"
 #include "seams/blocking_pool.hpp"
 #include "seams/lock.hpp"
+#include "task/earlier_commits.hpp"
 
 namespace janus::detail {
 
@@ -61,21 +61,19 @@ bool BlockingWait::await_suspend(std::coroutine_handle<> caller)
         }
     }
     job_->wait_in(cell);
+    mark_earlier_commits(cell);
     suspend(cell, caller, *this);
     is_ready(*this);
     return true;
 }
 
-// Delays the job until a grain's earlier turns are committed, so that files and other machines
-// never see state that may still be lost.
 bool BlockingWait::is_ready(Waiter const& waiter) noexcept
 {
     auto const& self = static_cast<BlockingWait const&>(waiter);
     if (!self.has_started_) {
-        ColdState const* const cold_state = current_cell().cold_state;
-        if (cold_state != nullptr && cold_state->grain != nullptr &&
-            cold_state->grain->has_unstored_turns()) {
-            return false;
+        EarlierCommits const commits = state_of_earlier_commits(current_cell());
+        if (commits != EarlierCommits::stored) {
+            return commits == EarlierCommits::failed; // `await_resume` then throws Cancelled
         }
         self.has_started_ = true;
         try {

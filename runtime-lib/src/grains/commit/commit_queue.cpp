@@ -144,14 +144,15 @@ void CommitQueue::add(EffectBuffer& effects)
     if (effects.empty()) {
         return;
     }
+    State found{};
     {
         LockGuard const guard(lock_);
-        if (state() == State::open) {
+        if (found = state(); found == State::open) {
             ++turns_;
             return (next_ != nullptr ? next_->effects : effects_).append(effects);
         }
     }
-    if (state() == State::stored) {
+    if (found == State::stored) {
         effects.release();
     }
 }

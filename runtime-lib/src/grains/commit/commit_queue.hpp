@@ -38,6 +38,7 @@ public:
 
     /// Both overloads take over the effects, and release them in order once all commits so far have
     /// reached all of their destinations. If the queue has failed, they leave the effects alone.
+    /// The grain's tasks may call the second overload too.
     void add(Commit&& commit, EffectBuffer& effects);
     void add(EffectBuffer& effects);
 

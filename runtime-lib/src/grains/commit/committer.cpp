@@ -62,8 +62,20 @@ std::shared_ptr<TaskEffectQueue> const& Committer::task_effect_queue()
 {
     if (!tasks_) {
         tasks_ = std::make_shared<TaskEffectQueue>(grain_.cell(), effects_);
+        show_queue_to_tasks();
     }
     return tasks_;
+}
+
+void Committer::show_queue_to_tasks()
+{
+    if (tasks_ && queue_) {
+        // A queue that has failed lives until the tasks have been ended.
+        tasks_->follow_commits([known = std::weak_ptr(queue_)](EffectBuffer& effects) {
+            auto const queue = known.lock();
+            queue ? queue->add(effects) : effects.release();
+        });
+    }
 }
 
 bool Committer::take_task_effects()
@@ -212,6 +224,7 @@ void Committer::remove_change_log(StoreRow folded)
                              .columns = std::move(folded.columns)}};
     EffectBuffer no_effects;
     queue_ = std::make_shared<CommitQueue>(grain_, &grain_.storage().store(), state_.row.etag);
+    show_queue_to_tasks();
     queue_->add(std::move(commit), no_effects);
 }
 
@@ -449,6 +462,7 @@ bool Committer::commit(Moment moment, bool includes_changes)
     if (!queue_) {
         Store* const store = is_durable ? &grain_.storage().store() : nullptr;
         queue_ = std::make_shared<CommitQueue>(grain_, store, state_.row.etag);
+        show_queue_to_tasks();
     }
     if (SimulationObserver* const sim_observer = grain_.runtime().sim_observer();
         sim_observer != nullptr && commit.row) {

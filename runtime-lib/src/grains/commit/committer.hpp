@@ -100,6 +100,7 @@ private:
     bool is_commit_forbidden(Moment moment);
     bool has_uncommitted_changes();
     bool take_task_effects_at_wait();
+    void show_queue_to_tasks();
     bool take_due_save(Moment moment);
     bool commit(Moment moment, bool includes_changes);
     void begin_span(Commit& commit) const;

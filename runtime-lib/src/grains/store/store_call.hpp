@@ -7,6 +7,7 @@
 #include "actor/activation.hpp"
 #include "actor/cold_state.hpp"
 #include "task/completion.hpp"
+#include "task/earlier_commits.hpp"
 
 namespace janus::detail {
 
@@ -15,12 +16,8 @@ namespace janus::detail {
 /// writes. Throws Cancelled if the waiting task is cancelled first.
 template <class T> Task<T> call_store(std::function<void(std::function<void(T)>)> call)
 {
-    ColdState const* const cold_state = current_cell().cold_state;
-    if (cold_state != nullptr && cold_state->grain != nullptr) {
-        auto storing = until([cold_state] { return !cold_state->grain->has_unstored_turns(); },
-                             no_deadline, WaitsFor::io);
-        co_await storing;
-    }
+    Task<> storing = wait_for_earlier_commits();
+    co_await storing;
     Completion<T> const completion;
     call(completion.callback());
     auto waiting = completion.wait(no_deadline, WaitsFor::io);
