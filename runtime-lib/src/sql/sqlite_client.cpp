@@ -16,6 +16,7 @@
 #include "sql/errors.hpp"
 #include "sql/session.hpp"
 #include "sql/sqlite_constraints.hpp"
+#include "sql/sqlite_session.hpp"
 #include "sql/sqlite_times.hpp"
 #include "sql/sqlite_values.hpp"
 #include "sql/statement_rules.hpp"
@@ -101,7 +102,8 @@ public:
         install_handlers();
         // Otherwise a misspelt name in double quotes is taken for a string.
         sqlite3_db_config(handle(), SQLITE_DBCONFIG_DQS_DML, 0, nullptr);
-        add_time_collation(handle());
+        add_time_comparison(handle());
+        session_.install(handle());
         is_store_ = file_->update != nullptr ||
                     connection_->number("PRAGMA application_id") == sqlite_application_id;
         if (file_->options.read_only) {
@@ -180,17 +182,10 @@ private:
         sqlite3_busy_handler(handle(), on_busy, this);
     }
 
-    // Some pragmas take effect while they are prepared, even after EXPLAIN.
     void restrict_to_queries()
     {
         connection_->forbid_changes();
-        auto const authorize = [](void*, int action, char const* name, char const* value,
-                                  char const*, char const*) {
-            bool const may_change = action == SQLITE_PRAGMA && value != nullptr &&
-                                    !std::string_view(name).ends_with("info");
-            return may_change ? SQLITE_DENY : SQLITE_OK;
-        };
-        sqlite3_set_authorizer(handle(), authorize, nullptr);
+        SqliteSession::restrict_statements(handle(), true);
     }
 
     // The update does not count towards the timeout of the statement. Returns false if it has
@@ -221,6 +216,7 @@ private:
             connection_->try_run("PRAGMA journal_mode=WAL"); // another process may be doing so
         }
         connection_->run("PRAGMA foreign_keys=ON; PRAGMA synchronous=FULL; PRAGMA fullfsync=ON");
+        SqliteSession::restrict_statements(handle(), false);
     }
 
     // A writer can reuse the write-ahead log only after a checkpoint that no reader has held back.
@@ -247,13 +243,8 @@ private:
         }
     }
 
-    sqlite3_stmt* prepare(String const& text)
+    Prepared compile(std::string const& code)
     {
-        if (auto const known = prepared_.find(text); known != prepared_.end()) {
-            return known->second.get();
-        }
-        // A transaction that begins as a reader would fail at its first write instead of waiting.
-        std::string const code = text == "BEGIN" ? "BEGIN IMMEDIATE" : text.to_std();
         sqlite3_stmt* made = nullptr;
         char const* rest = nullptr;
         if (sqlite3_prepare_v3(handle(), code.c_str(), -1, SQLITE_PREPARE_PERSISTENT, &made,
@@ -265,15 +256,30 @@ private:
             throw sql_error<SqlError::Rejected>(
                 "the text has several statements; run each by itself");
         }
-        refuse_numeric_times(handle(), code);
-        prepared_.emplace(text, std::move(owned));
-        return made;
+        return owned;
+    }
+
+    sqlite3_stmt* prepare(SqlStatement const& statement)
+    {
+        // No statement contains a NUL character.
+        std::string const times = time_parameters_of(statement);
+        String const key = times.empty() ? statement.code : statement.code + String('\0' + times);
+        if (auto const known = prepared_.find(key); known != prepared_.end()) {
+            return known->second.get();
+        }
+        // A transaction that begins as a reader would fail at its first write instead of waiting.
+        Prepared made =
+            compile(statement.code == "BEGIN" ? "BEGIN IMMEDIATE" : statement.code.to_std());
+        if (!times.empty()) {
+            made = compile(with_time_comparisons(handle(), statement));
+        }
+        return prepared_.emplace(key, std::move(made)).first->second.get();
     }
 
     // The result resets the statement when it is destroyed.
-    Prepared use(String const& text)
+    Prepared use(SqlStatement const& statement)
     {
-        return {prepare(text), [](sqlite3_stmt* ended) {
+        return {prepare(statement), [](sqlite3_stmt* ended) {
                     sqlite3_reset(ended);
                     return sqlite3_clear_bindings(ended);
                 }};
@@ -285,8 +291,8 @@ private:
         if (file_->options.read_only && !file_->is_simulated) {
             let_log_restart();
         }
-        // The views of a store show times in the form of a parameter, and so can use their indexes.
-        Prepared const running = use(is_store_ ? statement_.code : with_time_collation(statement_));
+        session_.begin_statement(handle());
+        Prepared const running = use(statement_);
         if (user_options.read_only && !file_->options.read_only &&
             sqlite3_stmt_readonly(running.get()) == 0 &&
             sqlite3_stmt_isexplain(running.get()) == 0) {
@@ -301,11 +307,11 @@ private:
                                        sqlite3_stmt_readonly(running.get()) == 0 &&
                                        is_sql_data_statement(statement_.code.view());
         if (needs_transaction) {
-            read_rows(use("BEGIN").get());
+            read_rows(use({"BEGIN", {}}).get());
         }
         SqlRows rows = read_rows(running.get());
         if (needs_transaction) {
-            read_rows(use("COMMIT").get());
+            read_rows(use({"COMMIT", {}}).get());
         }
         return rows;
     } catch (SqlError const& error) {
@@ -347,6 +353,10 @@ private:
         switch (code & 0xFF) {
         case SQLITE_CONSTRAINT:
             return sqlite_violation(handle());
+        case SQLITE_AUTH:
+            return sql_error<SqlError::Rejected>(
+                "a temporary table or this pragma would change one connection for all users of the "
+                "pool");
         case SQLITE_INTERRUPT:
             return sql_error<SqlError::Timeout>("the statement has taken more than {} ms",
                                                 user_options.timeout.millis());
@@ -374,6 +384,7 @@ private:
     bool is_committing_ = false;
     bool is_store_ = false;
     std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
+    SqliteSession session_;
     std::optional<SqliteConnection> connection_;
     std::unordered_map<String, Prepared>
         prepared_; // by text, of which a program has a fixed number

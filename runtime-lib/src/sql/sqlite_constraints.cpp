@@ -119,8 +119,7 @@ String name_of_unique_key(sqlite3* connection, String const& subject, bool is_pr
         for (UniqueKey const& key : unique_keys_in(tokens)) {
             std::string const separator = fmt::format(", {}.", table);
             String const shown = fmt::format("{}.{}", table, fmt::join(key.columns, separator));
-            if (key.is_primary == is_primary &&
-                shown.to_ascii_lowercase() == subject.to_ascii_lowercase()) {
+            if (key.is_primary == is_primary && shown.eq_ignore_ascii_case(subject)) {
                 names.push(key.name);
             }
         }

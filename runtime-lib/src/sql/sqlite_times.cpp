@@ -1,283 +1,401 @@
 #include "sql/sqlite_times.hpp"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <tuple>
 
 #include <sqlite3.h>
 
 #include "sql/errors.hpp"
-#include "sql/sqlite_tokens.hpp"
+#include "sql/sqlite_operands.hpp"
 #include "sql/value_text.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-constexpr char const* time_collation = "janus_time";
-
-// Times come in their order, and all other texts before or after them, as their bytes suggest.
-auto time_order_of(std::string_view text)
-{
-    std::optional<SqlTime> const read = parse_sql_time(text);
-    return read ? std::tuple(1, read->time, read->finer_digits)
-                : std::tuple(text < "1" ? 0 : 2, Timestamp(), text);
-}
-
 int compare_as_times(void*, int left_size, void const* left, int right_size, void const* right)
 {
     auto const order_of = [](void const* text, int size) {
-        return time_order_of({static_cast<char const*>(text), static_cast<std::size_t>(size)});
+        SqlTime const read =
+            parse_sql_time({static_cast<char const*>(text), static_cast<std::size_t>(size)})
+                .value_or(SqlTime());
+        return std::tuple(read.time, read.finer_digits);
     };
     auto const order = order_of(left, left_size) <=> order_of(right, right_size);
     return order < 0 ? -1 : order > 0 ? 1 : 0;
 }
 
-/// Finds what must be added to a statement, and refuses a time that the collation cannot follow.
-class TimeOperands {
+// SQLite calls a collation only for two texts, so this function stops all other values before it.
+void require_time(sqlite3_context* call, int, sqlite3_value** arguments)
+{
+    int const type = sqlite3_value_type(arguments[0]);
+    auto const* const text = type == SQLITE_TEXT ? sqlite3_value_text(arguments[0]) : nullptr;
+    if (type == SQLITE_NULL ||
+        (text != nullptr &&
+         parse_sql_time({reinterpret_cast<char const*>(text),
+                         static_cast<std::size_t>(sqlite3_value_bytes(arguments[0]))}))) {
+        return sqlite3_result_value(call, arguments[0]);
+    }
+    sqlite3_result_error(call,
+                         "a `Timestamp` is compared with a value that is not the text of a time; "
+                         "for numbers, convert the parameter with unixepoch() or julianday()",
+                         -1);
+}
+
+/// Follows each time outwards through the expressions that pass it on, until it has a known use.
+class TimeRewriter {
 public:
-    explicit TimeOperands(SqlStatement const& statement)
-        : values_(statement.values), tokens_(sqlite_tokens(statement.code.view()))
+    TimeRewriter(sqlite3* connection, SqlStatement const& statement)
+        : connection_(connection), statement_(statement), code_(statement.code.view())
     {
-        for (std::size_t at = 0; at < tokens_.size(); ++at) {
-            Level& level = levels_.back();
-            if (is_among(at, {"("})) {
-                levels_.push_back({at});
-            } else if (is_among(at, {")"}) && levels_.size() > 1) {
-                levels_.pop_back();
-            } else if (is_among(at, {","}) && level.first_comma == 0) {
-                level.first_comma = at;
-            } else if (is_among(at, {"SELECT", "VALUES"})) {
-                level.is_query = level.is_in_results = true;
-            } else if (is_among(at, {"FROM", "WHERE"}) && !is_among(at - 1, {"DISTINCT"})) {
-                level.is_in_results = false;
-            } else if (is_among(at, {"BETWEEN"})) {
-                level.is_in_between = true;
-            } else if (is_among(at, {"AND"}) && std::exchange(level.is_in_between, false)) {
-                continue;
-            } else if (is_time(at) && !is_among(at + 1, {"COLLATE"})) {
-                add_parameter(at);
-            }
-            if (is_among(at, {"WHERE", "ON", "AND", "OR", "("})) {
-                add_bounds(at + 1);
+        for (auto const& [begin, operand] : code_.all) {
+            find_comparison(operand);
+        }
+        for (std::size_t at = 0; at < code_.tokens.size(); ++at) {
+            if (SqlValue const* const value = time_at(at)) {
+                parameter_ = at;
+                std::holds_alternative<SqlValue::Elements>(value->content) ? add_list(at)
+                                                                           : add_parameter(at);
             }
         }
     }
 
-    struct Addition {
-        bool has_collation = false;
-        std::string bounds;
-    };
-    std::map<char const*, Addition> additions; ///< By the end of the token that they follow.
+    std::string rewritten() const
+    {
+        std::string_view const text = statement_.code.view();
+        std::map<char const*, std::string> additions;
+        for (Operand const* const operand : checked_) {
+            std::string_view const span = text_of(*operand);
+            additions[span.data() + span.size()].insert(0, ") COLLATE janus_time ");
+            additions[span.data()] += " janus_time(";
+        }
+        for (auto const& [last, bounds] : bounds_) {
+            additions[text_of(*last).data() + text_of(*last).size()].insert(
+                std::string_view(") COLLATE janus_time ").size(), bounds);
+        }
+        std::string made;
+        char const* copied = text.data();
+        for (auto const& [place, added] : additions) {
+            made.append(std::exchange(copied, place), place) += added;
+        }
+        return made.append(copied, text.data() + text.size());
+    }
 
 private:
-    // The statement, or a pair of parentheses in it.
-    struct Level {
-        std::size_t open = 0;
-        std::size_t first_comma = 0;
-        bool is_query = false;
-        bool is_in_results = false;
-        bool is_in_between = false;
-    };
+    using Operand = SqliteOperand;
+    using Operands = std::vector<Operand const*>;
+    static constexpr std::size_t nowhere = SqliteOperands::nowhere;
 
-    // A position before the first token has wrapped around.
-    bool is_among(std::size_t at, std::initializer_list<std::string_view> words) const
-    {
-        return at < tokens_.size() &&
-               std::ranges::any_of(words, [&](auto word) { return tokens_[at].is(word); });
-    }
+    std::string_view text_of(Operand const& one) const { return code_.text(one.begin, one.end); }
 
-    SqlValue const* parameter(std::size_t at) const
+    SqlValue const* time_at(std::size_t at) const
     {
-        bool const is_parameter = at < tokens_.size() && tokens_[at].text.starts_with('$');
+        std::string_view const text = code_.tokens[at].text;
         std::int64_t const number =
-            is_parameter ? String(tokens_[at].text.substr(1)).to_int().unwrap_or(0) : 0;
-        return number >= 1 && number <= values_.len() ? &values_[number - 1] : nullptr;
+            text.starts_with('$') ? String(text.substr(1)).to_int().unwrap_or(0) : 0;
+        List<SqlValue> const& values = statement_.values;
+        return number >= 1 && number <= values.len() && holds_sql_time(values[number - 1])
+                   ? &values[number - 1]
+                   : nullptr;
     }
 
-    bool is_time(std::size_t at) const { return parameter(at) && holds_sql_time(*parameter(at)); }
-    bool is_list(std::size_t at) const
-    {
-        return std::holds_alternative<SqlValue::Elements>(parameter(at)->content);
-    }
-
-    Addition& after(std::size_t at)
-    {
-        std::string_view const text = tokens_[std::min(at, tokens_.size() - 1)].text;
-        return additions[text.data() + text.size()];
-    }
-
-    // `IN` takes its collation from its left operand.
-    void add_to_in(std::size_t open)
-    {
-        after(open - (is_among(open - 2, {"NOT"}) ? 3 : 2)).has_collation = true;
-    }
-
-    [[noreturn]] void refuse(std::size_t at) const
+    [[noreturn]] void refuse() const
     {
         throw sql_error<SqlError::Rejected>(
-            "SQLite would take a time in {0} for text once it is the result of a query; {1}",
-            tokens_[at].text,
-            is_list(at) ? "write IN (SELECT value FROM json_each(...))"
-                        : "compare the parameter itself, or choose its form with strftime()");
+            "SQLite would take a time in {} for text at this place; compare or store the parameter "
+            "itself, write IN (SELECT value FROM json_each(...)) for a list, or convert it with "
+            "strftime(), unixepoch() or julianday()",
+            code_.tokens[parameter_].text);
+    }
+
+    bool is_assigned(Operand const& one) const
+    {
+        return code_.is(one.clause, {"SET"}) && code_.is(one.begin - 1, {"SET", ","});
+    }
+
+    /// Returns the elements of a list in parentheses, or nothing if the operand is something else.
+    Operands elements_of(Operand const& one) const
+    {
+        bool const is_list = code_.is(one.begin, {"("}) && code_.enclosing(one.begin) == &one;
+        Operands const elements = is_list ? code_.within(one.begin) : Operands();
+        auto const is_element = [this](Operand const* part) { return is_whole_element(*part); };
+        return std::ranges::all_of(elements, is_element) ? elements : Operands();
+    }
+
+    bool is_whole_element(Operand const& one) const
+    {
+        return one.clause == nowhere && code_.is(one.begin - 1, {"(", ","}) &&
+               code_.is(one.end, {")", ","});
+    }
+
+    /// Records the comparison that begins with this operand, if there is one.
+    void find_comparison(Operand const& left)
+    {
+        std::size_t at = left.end + (code_.is(left.end, {"NOT"}) ? 1 : 0);
+        Operands sides{&left, code_.starting_at(at + 1)};
+        if (code_.is(at, {"IS"})) {
+            while (code_.is(at + 1, {"NOT", "DISTINCT", "FROM"})) {
+                ++at;
+            }
+            sides[1] = code_.starting_at(at + 1);
+        } else if (sides[1] != nullptr && code_.is(at, {"BETWEEN"})) {
+            sides.push_back(code_.starting_at(sides[1]->end + 1));
+        } else if (sides[1] != nullptr && code_.is(at, {"IN"})) {
+            sides = elements_of(*sides[1]);
+            sides.insert(sides.begin(), &left);
+        } else if (!code_.is(at, {"=", "==", "!=", "<>", "<", "<=", ">", ">="}) ||
+                   is_assigned(left)) {
+            return;
+        }
+        if (sides.size() > 1 && std::ranges::count(sides, nullptr) == 0) {
+            add_comparison(sides);
+        }
+    }
+
+    // Row values are compared by their elements.
+    void add_comparison(Operands const& sides)
+    {
+        std::size_t const width = elements_of(*sides[0]).size();
+        if (width < 2) {
+            return comparisons_.push_back(sides);
+        }
+        std::vector<Operands> columns(width);
+        for (Operand const* const side : sides) {
+            Operands const elements = elements_of(*side);
+            if (elements.size() != width) {
+                return;
+            }
+            for (std::size_t column = 0; column < width; ++column) {
+                columns[column].push_back(elements[column]);
+            }
+        }
+        comparisons_.insert(comparisons_.end(), columns.begin(), columns.end());
     }
 
     void add_list(std::size_t at)
     {
-        if (!is_among(at - 2, {"JSON_EACH", "JSON_TREE", "JSON_EXTRACT"})) {
+        if (!code_.is(at - 2, {"JSON_EACH", "JSON_TREE", "JSON_EXTRACT"})) {
             return;
         }
-        bool const is_plain = is_among(at - 4, {"VALUE"}) && is_among(at - 3, {"FROM"});
-        if (is_plain && is_among(at - 7, {"IN"}) && is_among(at + 2, {")"})) {
-            add_to_in(at - 6);
-        } else if (!is_plain || at + 2 != tokens_.size()) {
-            refuse(at);
+        bool const is_plain = code_.is(at - 4, {"VALUE"}) && code_.is(at - 3, {"FROM"});
+        std::size_t const left_end = at - (code_.is(at - 8, {"NOT"}) ? 8 : 7);
+        auto const left = std::ranges::find_if(
+            code_.all, [&](auto const& entry) { return entry.second.end == left_end; });
+        if (is_plain && code_.is(at - 7, {"IN"}) && code_.is(at + 2, {")"}) &&
+            left != code_.all.end()) {
+            checked_.insert(&left->second);
+        } else if (!is_plain || at + 2 != code_.tokens.size() || !code_.starting_at(at - 4) ||
+                   !try_store(*code_.starting_at(at - 4))) {
+            refuse();
         }
-    }
-
-    bool has_set_operator() const
-    {
-        for (std::size_t at = 0; at < tokens_.size(); ++at) {
-            if (is_among(at, {"UNION", "INTERSECT", "EXCEPT"}) && !is_among(at + 1, {"ALL"})) {
-                return true;
-            }
-        }
-        return false;
     }
 
     void add_parameter(std::size_t at)
     {
-        if (is_list(at)) {
-            return add_list(at);
+        Operand const* time = code_.starting_at(at);
+        if (time == nullptr || time->end != at + 1) {
+            refuse();
         }
-        bool is_compared = is_among(at - 1, {"<", ">", "=", "BETWEEN", "AND"}) ||
-                           is_among(at + 1, {"<", ">", "=", "!", "BETWEEN"});
-        for (std::size_t depth = levels_.size(); depth-- > 0 && !is_compared;) {
-            Level const& level = levels_[depth];
-            if (level.is_query) {
-                if (level.is_in_results && (depth > 0 || has_set_operator())) {
-                    refuse(at);
-                }
-                break;
-            }
-            if (is_among(level.open - 1, {"DATE", "TIME", "DATETIME", "JULIANDAY", "UNIXEPOCH",
-                                          "STRFTIME", "TIMEDIFF"})) {
+        // The program may use the text that it has asked for in any way.
+        bool is_text = false;
+        for (; time != nullptr; time = passed_on(*time)) {
+            if (try_compare(*time) || (!is_text && try_store(*time)) ||
+                is_argument_of(
+                    *time, {"DATE", "TIME", "JULIANDAY", "UNIXEPOCH", "STRFTIME", "TIMEDIFF"})) {
                 return;
             }
-            // These functions take their collation from their first argument.
-            if (is_among(level.open - 1, {"MIN", "MAX", "NULLIF"}) && level.first_comma != 0) {
-                after(level.first_comma - 1).has_collation = true;
-            } else if (is_among(level.open - 1, {"IN"})) {
-                add_to_in(level.open);
+            is_text = is_text || is_argument_of(*time, {"DATETIME"}) || is_cast_to_text(*time);
+        }
+        if (!is_text) {
+            refuse();
+        }
+    }
+
+    bool is_argument_of(Operand const& one, std::initializer_list<std::string_view> names) const
+    {
+        return is_whole_element(one) && code_.is(one.opener - 1, names);
+    }
+
+    bool is_cast_to_text(Operand const& one) const
+    {
+        return code_.is(one.begin - 2, {"CAST"}) && code_.is(one.end, {"AS"}) &&
+               code_.is(one.end + 1, {"TEXT"});
+    }
+
+    /// Returns the operand whose value may be this time, or null.
+    Operand const* passed_on(Operand const& time)
+    {
+        Operand const* const outer =
+            time.opener != nowhere ? code_.enclosing(time.opener) : nullptr;
+        if (outer == nullptr) {
+            return nullptr;
+        }
+        if (is_argument_of(time, {"MIN", "MAX", "NULLIF"})) {
+            Operands const arguments = code_.within(time.opener);
+            checked_.insert(arguments.begin(), arguments.end());
+            return outer;
+        }
+        bool const is_result_of_case = code_.is(time.begin - 1, {"THEN", "ELSE"}) &&
+                                       code_.is(time.end, {"WHEN", "ELSE", "END"});
+        return is_result_of_case || is_cast_to_text(time) || elements_of(*outer).size() == 1 ||
+                       is_argument_of(time, {"COALESCE", "IFNULL", "IIF", "DATETIME"})
+                   ? outer
+                   : nullptr;
+    }
+
+    bool try_compare(Operand const& time)
+    {
+        bool is_compared = false;
+        for (Operands const& sides : comparisons_) {
+            if (std::ranges::count(sides, &time) != 0) {
+                checked_.insert(sides.begin(), sides.end());
+                add_bounds(sides, time);
                 is_compared = true;
             }
         }
-        after(at).has_collation = true;
+        return is_compared;
     }
 
-    // Consumes a column or a parameter, and returns its text.
-    std::string take_operand(std::size_t& at) const
+    /// Returns whether the time is written to a column or returned to the program.
+    bool try_store(Operand const& time)
     {
-        std::string text;
-        while (at < tokens_.size() &&
-               (text.empty() || text.ends_with('.') || is_among(at, {"."}))) {
-            text += tokens_[at++].text;
+        Operand const* const target = code_.starting_at(time.begin - 2);
+        Operand const* const row = code_.starting_at(time.opener);
+        if (time.opener == nowhere && target != nullptr && is_assigned(*target)) {
+            refuse_numeric_column(text_of(*target), 0);
+            return true;
         }
-        return text;
+        Operand const& element = row != nullptr && is_whole_element(time) ? *row : time;
+        if (element.opener != nowhere ||
+            !code_.is(element.begin - 1, {"SELECT", "DISTINCT", "VALUES", "RETURNING", ","}) ||
+            (&element == &time ? !code_.is(time.clause, {"SELECT", "RETURNING"})
+                               : !code_.is(row->clause, {"VALUES"})) ||
+            code_.is(element.end, {"IN", "NOT", "LIKE", "GLOB"}) || has_set_operator()) {
+            return false;
+        }
+        if (!code_.is(time.clause, {"RETURNING"})) {
+            refuse_numeric_column({}, time.commas);
+        }
+        if (code_.is(time.end, {"AS"})) {
+            checked_.insert(&time); // A condition may name the result.
+        }
+        return true;
     }
 
-    // No index has the collation. However, every form begins with a date that is at most one day
-    // from that in UTC, so a condition on a column implies bounds for its text.
-    void add_bounds(std::size_t at)
+    bool has_set_operator() const
     {
-        std::size_t const left_at = at;
-        std::string const left = take_operand(at);
-        std::string sign;
-        while (is_among(at, {"<", ">", "="})) {
-            sign += tokens_[at++].text;
+        return std::ranges::any_of(code_.all, [this](auto const& entry) {
+            return entry.second.opener == nowhere && !code_.is(entry.first + 1, {"ALL"}) &&
+                   code_.is(entry.first, {"UNION", "INTERSECT", "EXCEPT"});
+        });
+    }
+
+    /// Checks the column at `position` among `columns` of the table that the statement changes.
+    /// An empty `columns` stands for those of the INSERT.
+    void refuse_numeric_column(std::string_view columns, std::size_t position) const
+    {
+        std::size_t at = 0;
+        while (at < code_.tokens.size() && !code_.is(at++, {"INTO", "UPDATE"})) {
         }
-        bool const is_between = sign.empty() && is_among(at, {"BETWEEN"});
-        std::size_t const right_at = is_between ? ++at : at;
-        std::string const right = take_operand(at);
-        if (is_between ? !is_among(at++, {"AND"}) || take_operand(at).empty()
-                       : sign.empty() || sign == "<>" || sign == "<<" || sign == ">>") {
+        at += code_.is(at, {"OR"}) ? 2U : 0U;
+        if (at >= code_.tokens.size()) {
             return;
         }
-        if (at < tokens_.size() && !is_among(at, {")", "AND", "OR", "WHERE", "GROUP", "ORDER",
-                                                  "LIMIT", "RETURNING", "UNION", "JOIN", "LEFT"})) {
-            return;
+        std::size_t end = at + (code_.is(at + 1, {"."}) ? 3 : 1);
+        std::string_view const table = code_.text(at, end);
+        end += code_.is(end, {"AS"}) ? 2U : 0U;
+        if (columns.empty()) {
+            columns = code_.is(end, {"("}) ? code_.text(end + 1, code_.end_of(end) - 1) : "*";
         }
-        auto const add = [&](std::string const& column, std::size_t time, bool is_lower) {
-            if (is_time(time) && !is_list(time) && column != "(") {
-                after(at - 1).bounds += fmt::format(
-                    fmt::runtime(is_lower ? " AND {} >= coalesce(date({}, '-1 day'), '') "
-                                          : " AND {} < coalesce(date({}, '+2 days'), ':') "),
-                    column, tokens_[time].text);
-            }
-        };
-        for (bool const is_lower : {true, false}) {
-            if (is_between) {
-                add(left, is_lower ? right_at : at - 1, is_lower);
-            } else if (sign[0] != (is_lower ? '<' : '>')) {
-                add(left, right_at, is_lower);
-                add(right, left_at, !is_lower);
-            }
+        sqlite3_stmt* query = nullptr;
+        sqlite3_prepare_v2(connection_, fmt::format("SELECT {} FROM {}", columns, table).c_str(),
+                           -1, &query, nullptr);
+        char const* const declared = sqlite3_column_decltype(query, static_cast<int>(position));
+        String const type = String(declared != nullptr ? declared : "").to_ascii_uppercase();
+        sqlite3_finalize(query);
+        if (type.contains("INT") || type.contains("REAL") || type.contains("FLOA") ||
+            type.contains("DOUB")) {
+            throw sql_error<SqlError::Rejected>(
+                "the `Timestamp` in {} is written to a column of numbers; convert the parameter "
+                "with unixepoch() or julianday()",
+                code_.tokens[parameter_].text);
         }
     }
 
-    List<SqlValue> const& values_;
-    std::vector<SqliteToken> const tokens_;
-    std::vector<Level> levels_{1};
+    bool is_column(Operand const& one) const
+    {
+        return !code_.tokens[one.begin].text.starts_with('$') &&
+               (one.end == one.begin + 1 ||
+                (one.end == one.begin + 3 && code_.is(one.begin + 1, {"."})));
+    }
+
+    // No index can serve the function. However, every form begins with a date that is at most one
+    // day from that in UTC, so a condition on a column implies bounds for its text. They must admit
+    // numbers, also those written as text, because an index would otherwise hide them from the
+    // check.
+    void add_bounds(Operands const& sides, Operand const& time)
+    {
+        Operand const& left = *sides.front();
+        Operand const& last = *sides.back();
+        Operand const& column = &time == &left ? last : left;
+        bool const is_between = code_.is(left.end, {"BETWEEN"}) && &time != &left;
+        if (!(is_between || code_.is(left.end, {"=", "==", "<", "<=", ">", ">="})) ||
+            (time.end != time.begin + 1 && !code_.is(time.begin, {"DATETIME"})) ||
+            !is_column(column) || !code_.is(left.begin - 1, {"WHERE", "ON", "AND", "OR", "("}) ||
+            (last.end < code_.tokens.size() &&
+             !code_.is(last.end, {")", "AND", "OR", "WHERE", "GROUP", "ORDER", "LIMIT", "RETURNING",
+                                  "UNION", "JOIN", "LEFT"})) ||
+            !bounded_.insert(&time).second) {
+            return;
+        }
+        bool const is_equality = code_.is(left.end, {"=", "=="});
+        bool const is_lower =
+            is_between ? &time != &last : code_.is(left.end, {">", ">="}) == (&time == &last);
+        if (is_equality || is_lower) {
+            bounds_[&last] +=
+                fmt::format(" AND (likelihood({0} >= coalesce(date({1}, '-1 day'), ''), 0.01) OR "
+                            "likelihood({0} < '1970-', 0.0001)) ",
+                            text_of(column), text_of(time));
+        }
+        if (is_equality || !is_lower) {
+            bounds_[&last] += fmt::format(" AND {} < coalesce(date({}, '+2 days'), ':') ",
+                                          text_of(column), text_of(time));
+        }
+    }
+
+    sqlite3* const connection_;
+    SqlStatement const& statement_;
+    SqliteOperands const code_;
+    std::size_t parameter_ = 0;                    // the token whose time is being followed
+    std::vector<Operands> comparisons_;            // the operands that are compared with each other
+    std::set<Operand const*> checked_;             // the operands that must be times
+    std::set<Operand const*> bounded_;             // the times from which bounds have been made
+    std::map<Operand const*, std::string> bounds_; // by the operand that they follow
 };
 
 } // namespace
 
-void add_time_collation(sqlite3* connection)
+void add_time_comparison(sqlite3* connection)
 {
-    sqlite3_create_collation(connection, time_collation, SQLITE_UTF8, nullptr, &compare_as_times);
+    sqlite3_create_collation(connection, "janus_time", SQLITE_UTF8, nullptr, &compare_as_times);
+    sqlite3_create_function(connection, "janus_time", 1, SQLITE_UTF8 | SQLITE_DETERMINISTIC,
+                            nullptr, &require_time, nullptr, nullptr);
 }
 
-String with_time_collation(SqlStatement const& statement)
+std::string with_time_comparisons(sqlite3* connection, SqlStatement const& statement)
 {
-    if (std::ranges::none_of(statement.values, &holds_sql_time)) {
-        return statement.code;
-    }
-    std::string_view const code = statement.code.view();
-    std::string made;
-    char const* copied = code.data();
-    for (TimeOperands const operands(statement); auto const& [end, added] : operands.additions) {
-        made.append(std::exchange(copied, end), end);
-        made += added.has_collation ? fmt::format(" COLLATE {} ", time_collation) : "";
-        made += added.bounds;
-    }
-    return made.append(copied, code.data() + code.size());
+    return TimeRewriter(connection, statement).rewritten();
 }
 
-// Only the compiled program shows what is compared. The instruction for a comparison names the
-// collation in its operand P4, and the affinity of the column in P5.
-void refuse_numeric_times(sqlite3* connection, std::string const& code)
+std::string time_parameters_of(SqlStatement const& statement)
 {
-    constexpr int collation_column = 5, flags_column = 6;
-    constexpr int affinity_mask = 0x47, integer_affinity = 'D', real_affinity = 'E';
-    if (code.find(time_collation) == code.npos) {
-        return;
+    std::string kinds;
+    for (SqlValue const& value : statement.values) {
+        bool const is_list = std::holds_alternative<SqlValue::Elements>(value.content);
+        kinds += !holds_sql_time(value) ? '-' : is_list ? 'L' : 'T';
     }
-    sqlite3_stmt* listing = nullptr;
-    sqlite3_prepare_v2(connection, ("EXPLAIN " + code).c_str(), -1, &listing, nullptr);
-    bool is_numeric = false;
-    while (listing != nullptr && !is_numeric && sqlite3_step(listing) == SQLITE_ROW) {
-        auto const* const operand =
-            reinterpret_cast<char const*>(sqlite3_column_text(listing, collation_column));
-        int const affinity = sqlite3_column_int(listing, flags_column) & affinity_mask;
-        is_numeric = operand != nullptr && std::string_view(operand).starts_with(time_collation) &&
-                     (affinity == integer_affinity || affinity == real_affinity);
-    }
-    sqlite3_finalize(listing);
-    if (is_numeric) {
-        throw sql_error<SqlError::Rejected>(
-            "a `Timestamp` is compared with a column of numbers; convert the parameter with "
-            "unixepoch() or julianday()");
-    }
+    return kinds.erase(kinds.find_last_not_of('-') + 1);
 }
 
 } // namespace janus::detail

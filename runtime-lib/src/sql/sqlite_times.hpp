@@ -1,6 +1,7 @@
 #pragma once
-// SQLite has no type for times, and compares their texts, of which programs write many forms. A
-// `Timestamp` parameter therefore gets a collation that compares any two such texts as times.
+// SQLite has no type for times. It compares their texts, of which programs write many forms, and
+// takes every number for less than every text. A statement with a `Timestamp` parameter is
+// therefore rewritten, so that it compares times or fails.
 
 #include <janus/sql.hpp>
 
@@ -8,17 +9,17 @@ struct sqlite3;
 
 namespace janus::detail {
 
-/// Registers the collation. Call it once for each connection.
-void add_time_collation(sqlite3* connection);
+/// Registers the function and the collation that the rewritten statements use. Call it once for
+/// each connection.
+void add_time_comparison(sqlite3* connection);
 
-/// Returns the text of the statement, with the collation at each parameter that holds a time. An
-/// argument of a date function is left alone, because the program then chooses the form itself.
-/// A condition on a column also gets bounds that an index can serve. Throws `SqlError::Rejected` if
-/// a time becomes the result of a subquery, where it would lose the collation.
-String with_time_collation(SqlStatement const& statement);
+/// Returns the text of the statement, in which all that is compared with a time must be a time too.
+/// SQLite must have accepted the original text. The result depends only on that text, on the
+/// schema, and on `time_parameters_of`. Throws `SqlError::Rejected` unless each time is compared,
+/// stored in a column that is not numeric, returned, or converted by a date function.
+std::string with_time_comparisons(sqlite3* connection, SqlStatement const& statement);
 
-/// Throws `SqlError::Rejected` if a result of `with_time_collation` compares a time with a column
-/// of numbers. SQLite would take every number for less than every time.
-void refuse_numeric_times(sqlite3* connection, std::string const& code);
+/// Returns a string that says which parameters are times or lists of times. It is empty if none is.
+std::string time_parameters_of(SqlStatement const& statement);
 
 } // namespace janus::detail

@@ -20,6 +20,12 @@ std::size_t sqlite_token_length(std::string_view code)
         }
         return end == code.npos ? code.size() : end + 1;
     }
+    for (std::string_view const sign :
+         {"->>", "->", "<=", ">=", "<>", "<<", ">>", "==", "!=", "||"}) {
+        if (code.starts_with(sign)) {
+            return sign.size();
+        }
+    }
     auto const is_in_word = [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                c == '_' || c == '$' || (c & 0x80) != 0;
@@ -30,10 +36,9 @@ std::size_t sqlite_token_length(std::string_view code)
 
 } // namespace
 
-bool SqliteToken::is(std::string_view upper_case) const
+bool SqliteToken::is(std::string_view word) const
 {
-    return text.size() == upper_case.size() &&
-           String(text).to_ascii_uppercase().view() == upper_case;
+    return text.size() == word.size() && String(text).eq_ignore_ascii_case(word);
 }
 
 std::vector<SqliteToken> sqlite_tokens(std::string_view code)
