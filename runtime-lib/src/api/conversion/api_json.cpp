@@ -157,11 +157,11 @@ void make_replacement(std::string& out, std::size_t start)
 
 std::string api_key(void const* key, WireType const& type, std::size_t max_bytes)
 {
-    if (type.form == WireForm::wrapper && type.variety != WireVariety::box) {
+    if (is_unique_type(type)) {
         return api_key(first_part(key, type), *type.element, max_bytes);
     }
     std::string text;
-    if (type.form == WireForm::integer && type.variety != WireVariety::character) {
+    if (is_integer_number(type)) {
         write_integer_digits(text, key, type);
     } else {
         write_api(text, key, type, max_bytes);

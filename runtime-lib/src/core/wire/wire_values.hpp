@@ -92,6 +92,17 @@ void make_default(void* value, WireType const& type, std::size_t index);
 void const* first_part(void const* value, WireType const& type);
 std::size_t count_fields(void const* value, WireType const& type);
 
+/// Returns whether the type is a `unique` type, whose content is its `element`.
+inline bool is_unique_type(WireType const& type)
+{
+    return type.form == WireForm::wrapper && type.variety != WireVariety::box;
+}
+/// Returns whether the type is an integer other than a character.
+inline bool is_integer_number(WireType const& type)
+{
+    return type.form == WireForm::integer && type.variety != WireVariety::character;
+}
+
 /// The key and the value in an element of a map.
 struct EntryParts {
     void* key;

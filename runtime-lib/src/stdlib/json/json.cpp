@@ -213,10 +213,8 @@ Option<std::int64_t> JsonValue::as_int() const
     if (auto const* const whole = content_if<std::int64_t>(value_)) {
         return *whole;
     }
-    // From 2^53 on, the double may be the rounding of another integer.
-    auto const* const number = content_if<double>(value_);
-    if (number && std::abs(*number) < 0x1p53 && std::trunc(*number) == *number) {
-        return static_cast<std::int64_t>(*number);
+    if (auto const excess = node_at(value_).integer_excess) {
+        return static_cast<std::int64_t>(*content_if<double>(value_)) + *excess;
     }
     return none;
 }

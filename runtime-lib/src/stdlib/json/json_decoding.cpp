@@ -17,13 +17,7 @@ template <class T> void assign_decoded(void* into, T value)
 
 WireType const& without_unique(WireType const& type)
 {
-    bool const is_unique = type.form == WireForm::wrapper && type.variety != WireVariety::box;
-    return is_unique ? without_unique(*type.element) : type;
-}
-
-bool is_json_integer(WireType const& type)
-{
-    return type.form == WireForm::integer && type.variety != WireVariety::character;
+    return is_unique_type(type) ? without_unique(*type.element) : type;
 }
 
 /// Reads into a value that has just been constructed, and counts its memory.
@@ -325,7 +319,7 @@ void read_json_content(void* into, WireType const& type, JsonPlace const& from)
         from.value.is_null()) {
         return make_default(into, type, no_part);
     }
-    if (&without_unique(type) != &type) {
+    if (is_unique_type(type)) {
         make_to_decode(into, type, no_part, [](void*) {});
     }
     make_to_decode(into, type, 0, [&](void* made) { read_new_value(made, *type.element, from); });
@@ -403,8 +397,8 @@ JsonValue read_json_key(String const& key, WireType const& type, JsonPlace const
 {
     bool const is_text = is_written_as_text(type) ||
                          (type.form == WireForm::sum && !key.starts_with("{")) ||
-                         (is_json_integer(type) && type.size > 8) ||
-                         (is_json_integer(without_unique(type)) && map.api != nullptr);
+                         (is_integer_number(type) && type.size > 8) ||
+                         (is_integer_number(without_unique(type)) && map.api != nullptr);
     return is_text ? to_json(key) : map.parse_key(key);
 }
 

@@ -124,7 +124,11 @@ double JsonPlace::number() const
             return *name == "Infinity" ? Limits::infinity() : -Limits::infinity();
         }
     }
-    return expect(value.as_number(), "a number");
+    double const finite = expect(value.as_number(), "a number");
+    if (std::isinf(finite)) {
+        is_not("a number in the range of f64");
+    }
+    return finite;
 }
 
 float JsonPlace::single_precision() const

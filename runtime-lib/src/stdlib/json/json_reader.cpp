@@ -47,6 +47,40 @@ double nearest_double(JsonText digits, double about)
     return value;
 }
 
+// Returns the integer that a JSON number denotes exactly, as `25.0` and `2.5e1` do.
+std::optional<std::int64_t> exact_integer(std::string_view number)
+{
+    constexpr std::int64_t max_digits = 19;
+    std::size_t const mark = std::min(number.find_first_of("eE"), number.size());
+    std::string digits(number.substr(0, mark));
+    std::int64_t zeros = 0; // the power of ten by which `digits` must be multiplied
+    if (std::size_t const point = digits.find('.'); point != digits.npos) {
+        zeros = static_cast<std::int64_t>(point) - std::ssize(digits.erase(point, 1));
+    }
+    if (digits.find_first_not_of("-0") == digits.npos) {
+        return 0;
+    }
+    for (; digits.back() == '0'; ++zeros) {
+        digits.pop_back();
+    }
+    if (mark != number.size()) {
+        std::string_view const power = number.substr(mark + (number[mark + 1] == '+' ? 2 : 1));
+        int exponent = 0;
+        if (std::from_chars(power.data(), power.data() + power.size(), exponent).ec !=
+            std::errc()) {
+            return std::nullopt;
+        }
+        zeros += exponent;
+    }
+    if (zeros < 0 || zeros > max_digits) {
+        return std::nullopt;
+    }
+    digits.append(static_cast<std::size_t>(zeros), '0');
+    std::int64_t value = 0;
+    auto const read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    return read.ec == std::errc() ? std::optional(value) : std::nullopt;
+}
+
 // The handler of Boost's parser. Returning false would stop the parser. The whole text is passed at
 // once, so a number never arrives in parts.
 class JsonBuilder {
@@ -120,7 +154,7 @@ public:
     bool on_int64(std::int64_t number, JsonText digits, JsonFailure&)
     {
         // An integer cannot represent -0.
-        return number == 0 && digits.front() == '-' ? push(-0.0) : push(number);
+        return number == 0 && digits.front() == '-' ? push_double(-0.0, digits) : push(number);
     }
     bool on_uint64(std::uint64_t number, JsonText, JsonFailure&)
     {
@@ -129,7 +163,7 @@ public:
     }
     bool on_double(double about, JsonText digits, JsonFailure&)
     {
-        return push(nearest_double(digits, about));
+        return push_double(nearest_double(digits, about), digits);
     }
     bool on_bool(bool value, JsonFailure&) { return push(value); }
     bool on_null(JsonFailure&) { return push(std::monostate()); }
@@ -140,6 +174,16 @@ private:
     bool push(auto content)
     {
         stack_.push_back(JsonNode{content});
+        return true;
+    }
+    bool push_double(double value, JsonText digits)
+    {
+        push(value);
+        bool const may_be_integer = std::abs(value) < 0x1p63 && std::trunc(value) == value;
+        if (auto const exact = may_be_integer ? exact_integer(digits) : std::nullopt) {
+            stack_.back().integer_excess =
+                static_cast<std::int16_t>(*exact - static_cast<std::int64_t>(value));
+        }
         return true;
     }
     // Moves the last nodes of the stack into the document, and returns the first of them.

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <variant>
 
@@ -37,9 +38,10 @@ struct JsonNode {
     };
 
     /// Only an integer that is too large for `std::int64_t` is a `std::uint64_t`.
-    std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double, std::string_view, Array,
-                 Object>
-        content;
+    [[no_unique_address]] std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double,
+                                       std::string_view, Array, Object> content;
+    /// For a double, what its digits have more than it, if they denote an `std::int64_t`.
+    std::optional<std::int16_t> integer_excess = {};
 };
 
 inline std::string_view JsonNode::Object::key(std::size_t position) const
