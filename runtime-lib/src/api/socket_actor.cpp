@@ -13,6 +13,7 @@
 #include "api/conversion/api_json.hpp"
 #include "api/feeds.hpp"
 #include "api/front_end.hpp"
+#include "api/presented_tokens.hpp"
 #include "message/countdown.hpp"
 #include "message/runtime.hpp"
 
@@ -89,6 +90,7 @@ private:
     RefusalLog& refusal_log_ = current_runtime().get<RefusalLog>();
     NetSocket const socket_;
     HttpRequest request_;
+    PresentedTokens tokens_;
     ApiSettings const settings_;
     std::shared_ptr<ClientLink> link_; // null until the client is identified
     CallerLimits::Permit permit_;
@@ -195,6 +197,7 @@ Task<> SocketActor::greet(frames::Hello hello)
     if (hello.token) {
         request_.headers.set("authorization", String("Bearer ") + *hello.token);
     }
+    tokens_ = PresentedTokens(request_);
     auto identifying = identify();
     Caller caller = co_await identifying;
     String const digest = digest_of(caller);
@@ -216,11 +219,15 @@ Task<Caller> SocketActor::identify()
 {
     Duration const began_at = front_end_time();
     Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
-    expiry = now() + max_identity_age;
+    Timestamp const latest = now() + max_identity_age;
+    Option<Timestamp> const claimed = tokens_.next_expiry(now());
+    expiry = Timestamp::from_microseconds(INT64_MAX);
     auto identifying = identify_caller(settings_.identify, request_);
     Caller caller = co_await identifying;
     identified_at_ = began_at;
-    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
+    bool const has_verified = expiry->micros() != INT64_MAX;
+    Timestamp const end = std::min(has_verified ? *expiry : claimed.unwrap_or(latest), latest);
+    identity_expires_at_ = front_end_time() + std::min(end - now(), max_identity_age);
     co_return caller;
 }
 

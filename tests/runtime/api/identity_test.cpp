@@ -1,6 +1,8 @@
 // Tests that a client stays bound to one caller, and only for as long as its credentials are valid.
 
 #include <janus/jwt.hpp>
+#include <janus/nursery.hpp>
+#include <janus/spawn.hpp>
 #include <janus/sql.hpp>
 
 #include "activation/rows/query_error.hpp"
@@ -26,6 +28,13 @@ janus::Task<janus::Result<Caller, Error>> identify_by_token(janus::JwtIssuer iss
         co_return Error(claims.error());
     }
     co_return Caller{claims->subject};
+}
+
+janus::Task<janus::Result<Caller, Error>> identify_in_task(janus::JwtIssuer issuer,
+                                                           janus::HttpRequest request)
+{
+    auto task = janus::spawn_task([=] { return identify_by_token(issuer, request); });
+    co_return co_await task;
 }
 
 janus::Task<String> sign(janus::JwtIssuer issuer, String subject)
@@ -103,9 +112,9 @@ TEST_CASE("a view ends when its token expires, and resumes with a new one", "[ap
     auto const token = [&] {
         return site.world.node(0).run([&] { return sign(issuer, "ann"); }).to_std();
     };
-    site.own_identify = janus::HttpIdentify([issuer](janus::HttpRequest request) {
-        return identify_by_token(issuer, std::move(request));
-    });
+    auto* const identify = GENERATE(&identify_by_token, &identify_in_task);
+    site.own_identify = janus::HttpIdentify(
+        [=](janus::HttpRequest request) { return identify(issuer, std::move(request)); });
     Browser& ann = site.open(token());
     View const& view = ann.subscribe(whole_room);
     site.pass(milliseconds(7'500));
