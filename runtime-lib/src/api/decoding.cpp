@@ -21,13 +21,12 @@ constexpr std::size_t max_key_bytes = 256;
 constexpr std::size_t client_digest_bytes = 16;
 constexpr int max_levels = 64;
 
-// Older clients send 1 whatever the age is.
-Option<Duration> age_in_retry_header(std::string_view text)
+Duration age_in_retry_header(std::string_view text)
 {
     std::int64_t count = 0;
     auto const read = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (read.ec != std::errc() || read.ptr != text.data() + text.size() || count <= 1) {
-        return none;
+    if (read.ec != std::errc() || read.ptr != text.data() + text.size() || count < 0) {
+        throw ApiFailure::bad_request("Janus-Retry must be a whole number of milliseconds");
     }
     return clamped_milliseconds(count);
 }
@@ -344,7 +343,7 @@ void decode_call_headers(HttpRequest const& request, ApiCall& call)
     }
     Option<String> const retry = request.headers.get("janus-retry");
     call.is_repeated = retry.is_some();
-    call.age = retry.is_some() ? age_in_retry_header(retry->view()) : Option<Duration>(Duration());
+    call.age = retry.is_some() ? age_in_retry_header(retry->view()) : Duration();
     if (!call.key.is_empty()) {
         std::string const text =
             fmt::format("{} {}", call.message.case_name.view(), request.body.view());

@@ -288,7 +288,7 @@ TEST_CASE("a call that ends the process of its own front end is quarantined", "[
         REQUIRE(site.world.run_until_stable());
         site.place_room(host);
         outcome = site.act("ann", "end the process", 0, headers, host);
-        headers.set("janus-retry", "1");
+        headers.set("janus-retry", janus::to_text(seconds(12 * (attempt + 1)).millis()));
         site.pass(seconds(12));
     }
     CHECK(outcome == "500 Internal");

@@ -94,26 +94,6 @@ struct PublicSite : Site {
     }
 };
 
-// The stored replies as they were before there were tombstones.
-struct OlderReplies {
-    struct Key {
-        String text;
-        String caller;
-
-        template <class Archive> void serialize(Archive& archive, unsigned)
-        {
-            archive& janus::stored_field("text", text, "#1");
-            archive& janus::stored_field("caller", caller, "#2");
-        }
-    };
-    janus::List<std::tuple<Key, StoredReply>> by_key;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& janus::stored_field("by_key", by_key, "#1");
-    }
-};
-
 } // namespace
 
 TEST_CASE("one caller makes thousands of calls with keys, and from new pages", "[api]")
@@ -241,9 +221,8 @@ TEST_CASE("new pages work when the tombstones are full, and repetitions stay saf
     CHECK(visit(sequence(1)) == "200"); // drops the tombstone of Ann
     CHECK(visit(retried_after(seconds(2), sequence(1))) == "200");
     int const handlers = room_counts.handlers;
-    for (janus::Duration const age : {seconds(43), milliseconds(1)}) {
-        CHECK(site.echo("ann", 300, retried_after(age, sequence(1))) == "422 CallForgotten");
-    }
+    CHECK(site.echo("ann", 300, retried_after(seconds(43), sequence(1))) == "422 CallForgotten");
+    CHECK(site.echo("ann", 300, retried_after(seconds(-1), sequence(1))) == "400 BadRequest");
     CHECK(site.echo("visitor 0", 300, idempotency_key("k")) == "422 ReplyNotStored");
     CHECK(room_counts.handlers == handlers);
     CHECK(site.echo("ann", 300, sequence(2)) == "200");
@@ -309,29 +288,15 @@ TEST_CASE("tombstones never take a repetition for a new call, and stay bounded",
     CHECK(bytes < 2 * 1'100);
 }
 
-TEST_CASE("a long id is stored as a digest, also when an older row has it", "[api]")
+TEST_CASE("a long id is stored as a digest", "[api]")
 {
     PublicSite site;
     std::string const id(5'000, 'i');
-    OlderReplies older;
-    StoredReply const dropped{{}, 0, site.now() + janus::hours(1), {}};
-    older.by_key.push({{"old", String(id)}, dropped});
-    // An older row can exceed the budget.
-    StoredReply large = dropped;
-    large.outcome = janus::detail::TurnOutcome::replied(
-        janus::Bytes(std::string_view(std::string(16'000, 'x'))));
-    for (int caller = 0; caller < 270; ++caller) {
-        older.by_key.push({{"old", janus::to_text(caller)}, large});
-    }
-    site.store_room(older);
-    CHECK(site.program_can_ask("first"));
-    CHECK(site.echo(id, 1, idempotency_key("old")) == "422 KeyReused");
-    CHECK(site.echo("100", 1, idempotency_key("old")) == "422 ReplyNotStored");
     for (int attempt = 0; attempt < 2; ++attempt) {
         CHECK(site.echo(id, 1, idempotency_key("new")) == "200");
         CHECK(site.echo(id + "2", 1, idempotency_key("new")) == "200");
     }
-    CHECK(room_counts.handlers == 3);
+    CHECK(room_counts.handlers == 2);
     CHECK(site.folded_row().bytes.find(id.substr(0, 300)) == std::string::npos);
 }
 

@@ -67,7 +67,7 @@ CallTerms PendingExposedCall::terms() const
             .key = call_.key.is_empty() ? Option<CallKey>() : own_key(),
             .sequence = call_.sequence,
             .client_digest = call_.client_digest,
-            .age = call_.age.unwrap_or(sequence_retention),
+            .age = call_.age,
             .retention = call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
             .repeated_since = repeated_since,
             .is_exposed = true,

@@ -57,8 +57,8 @@ struct ApiCall {
     Reply<ApiReply> reply = {};
     WaitingMark waiting = {};
     Bytes client_digest = {}; ///< See `StoredReply`. It is empty for a call without a key.
-    /// The time from the client's first attempt to this one, or null if that is unknown.
-    Option<Duration> age = {};
+    /// The time from the client's first attempt to this one.
+    Duration age = {};
     String arguments = {}; ///< The client's JSON. It is empty if an older front end has sent this.
 
     template <class Archive> void serialize(Archive& archive, unsigned)

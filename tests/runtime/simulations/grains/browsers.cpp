@@ -251,7 +251,8 @@ janus::Task<> Browsers::send_call(Job& job, std::string client, std::int64_t seq
     options.headers.set("janus-client", client);
     options.headers.set("janus-sequence", janus::to_text(sequence));
     if (is_unsure) {
-        options.headers.set("janus-retry", "1");
+        // A client may overstate the age of its call, but must not understate it.
+        options.headers.set("janus-retry", janus::to_text(janus::days(1).millis()));
     }
     janus::String const url =
         fmt::format("http://localhost:{}/api/Subject/{}/Call", port_of(any_node()), job.grain);

@@ -56,14 +56,6 @@ CallKey with_bounded_caller(CallKey key)
 
 ReplyState::ReplyState(StoredReplies stored) : stored_(std::move(stored)), is_in_row_(true)
 {
-    // An older row can have long ids.
-    if (std::any_of(replies().begin(), replies().end(),
-                    [](auto const& entry) { return has_long_caller(std::get<0>(entry)); })) {
-        auto const older = std::exchange(stored_.by_key, {});
-        for (auto const& [key, reply] : older) {
-            stored_.by_key.set(with_bounded_caller(key), reply);
-        }
-    }
     for (auto const& [key, reply] : replies()) {
         count(key, reply);
     }
