@@ -105,15 +105,22 @@ std::optional<Violation> find_effect(ReachedNode reached)
 }
 
 /// The search follows only the functions that it sees being created, so it cannot vouch for a
-/// function that other code has put into a variable.
-std::optional<Violation> find_stored_code(Expr const& node)
+/// function that other code has put into a variable. A function or an iterator that a call has made
+/// for a `let` may have variables of its own, which a use would change.
+std::optional<Violation> find_stored_code(Actor const& grain, Expr const& node)
 {
+    auto const is_plain = [](Expr const* initial) { return initial && named_function(*initial); };
     std::string_view name;
     if (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) {
         name = as<GlobalRef>(node).global->name;
-    } else if (node.kind == ExprKind::local && as<LocalRef>(node).local->kind == LocalKind::state &&
-               as<LocalRef>(node).local->mutable_) {
-        name = as<LocalRef>(node).local->name;
+    } else if (node.kind == ExprKind::local) {
+        for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
+            Local const* const field = grain.state_locals[at];
+            if (field == as<LocalRef>(node).local &&
+                (field->mutable_ || !is_plain(grain.state[at].initial))) {
+                name = field->name;
+            }
+        }
     }
     if (name.empty() || !any_part(node.type, [](TypeRef part) {
             return part->kind == TypeKind::function || part->kind == TypeKind::dyn ||
@@ -479,7 +486,7 @@ private:
         }
         auto found = find_effect(reached);
         found = found ? found : find_write(grain_, *reached.node);
-        return found ? found : find_stored_code(*reached.node);
+        return found ? found : find_stored_code(grain_, *reached.node);
     }
 
     void check_authorization(Hook const& hook)

@@ -104,6 +104,7 @@ private:
             assign(actor.state_locals[at],
                    initial_value(actor.state[at].initial, actor.state[at].type));
         }
+        add_decoded_defaults(actor);
         Value const message = next_message(actor);
         for (Expr* const code : {actor.message_body, actor.after_timeout, actor.after_body}) {
             evaluate(code);
@@ -128,6 +129,28 @@ private:
             flow_.add(flow_.exit_reasons, read(*result_).error());
         }
         flow_.add(flow_.exit_reasons, escaped);
+    }
+
+    /// A decoder fills in the defaults of the fields that a client has left out of a key, or that
+    /// another version has left out of a stored state or of a reply.
+    void add_decoded_defaults(Actor const& actor)
+    {
+        for (std::size_t at = 0; actor.grain && at < actor.state_locals.size(); ++at) {
+            if (!actor.state[at].transient) {
+                assign(actor.state_locals[at], calls_.defaults_in(actor.state[at].type));
+            }
+        }
+        for (ExposedCase const& one : actor.exposed) {
+            for (Local const* const part : actor.parameters) {
+                assign(part, calls_.defaults_in(part->type));
+            }
+            if (one.message->reply_field >= 0) {
+                Field const& reply =
+                    one.message->fields[static_cast<std::size_t>(one.message->reply_field)];
+                flow_.deliver({.targets = {&flow_.shared(&one)}}, calls_.defaults_in(reply.type),
+                              reply.span);
+            }
+        }
     }
 
     void run_hook(Actor const& actor, Hook const& hook, Value const& escaped)
@@ -530,6 +553,20 @@ private:
         Value message = actor.message ? received(actor.message) : Value();
         for (ExposedCase const& one : actor.exposed) {
             message.targets.push_back(&flow_.shared(&one));
+        }
+        for (ExposedCase const& one : actor.exposed) {
+            for (Field const& field : one.message->fields) {
+                if (&field - one.message->fields.data() == one.message->reply_field) {
+                    continue;
+                }
+                // The client may leave out any field that has a default.
+                Value defaults = evaluate(field.initial);
+                defaults.add(calls_.defaults_in(field.type));
+                for (TypeRef const argument : one.protocol->arguments) {
+                    defaults.add(field.type->open ? calls_.defaults_in(argument) : Value());
+                }
+                message.add(put_in_field(defaults, field, one.message, one.protocol));
+            }
         }
         return message;
     }

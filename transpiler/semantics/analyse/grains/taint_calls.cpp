@@ -61,12 +61,12 @@ bool only_measures(Function const& function)
            std::ranges::count(names, function.name) != 0;
 }
 
-/// Returns whether the result is a digest, or a key that the program cannot read.
-bool is_one_way(Function const& function)
+/// Returns whether the parameter only goes into a digest, or a key that the program cannot read.
+bool is_one_way(Function const& function, std::size_t parameter)
 {
-    constexpr std::string_view names[] = {"janus::crypto_hmac_sha256", "janus::crypto_sha256",
-                                          "janus::jwt_key", "janus::jwt_secret"};
-    return std::ranges::count(names, function.cpp_name) != 0;
+    std::string_view const name = function.cpp_name;
+    return name == "janus::crypto_hmac_sha256" || name == "janus::crypto_sha256" ||
+           (parameter == 0 && (name == "janus::jwt_key" || name == "janus::jwt_secret"));
 }
 
 bool is_key(Function const& function, std::size_t parameter)
@@ -88,9 +88,11 @@ bool may_show(Function const& function, std::size_t parameter)
     }
     // A response or a row comes from outside, but `step.ask` returns what the program has given it.
     TypeRef const type = declared_type(function, parameter);
+    bool const builds_response =
+        !function.async && is_library_type(function.result, {"HttpResponse"});
     bool const reads_outside = function.declared_effects.has({EffectKind::io}) &&
-                               !(function.result->open && type && type->open);
-    return !only_measures(function) && !is_one_way(function) && !reads_outside &&
+                               !builds_response && !(function.result->open && type && type->open);
+    return !only_measures(function) && !is_one_way(function, parameter) && !reads_outside &&
            !only_selects_entry(function, parameter);
 }
 
