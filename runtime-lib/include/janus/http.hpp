@@ -48,8 +48,9 @@ struct HttpRequest {
     String client = {};
     /// The host that the client used according to a trusted proxy, or empty.
     String forwarded_host = {};
-    /// The scheme that the client used according to a trusted proxy, or empty.
-    String forwarded_scheme = {};
+    /// The scheme that a trusted proxy reports, or else `https` if the server has TLS. It is empty
+    /// without either, because an unknown proxy may have ended TLS.
+    String scheme = {};
 
     /// Returns the value of a header, or null. The name is not case-sensitive.
     Option<String> header(String const& name) const
@@ -87,18 +88,20 @@ struct HttpRequest {
         archive& boost::serialization::make_nvp("query", query);
         archive& boost::serialization::make_nvp("headers", headers);
         archive& boost::serialization::make_nvp("body", body);
+        archive& boost::serialization::make_nvp("address", client);
+        archive& boost::serialization::make_nvp("forwarded_host", forwarded_host);
+        archive& boost::serialization::make_nvp("scheme", scheme);
     }
 };
 
 /// A response that a handler returns or a client has received. Any thread may use it.
 struct HttpResponse {
-    std::int64_t status = 200;       ///< The status code.
-    HashMap<String, String> headers; ///< The names are in lower case.
-    String body;                     ///< The bytes of the body, which need not be UTF-8.
-    /// The Set-Cookie headers. They are kept apart because each needs a line of its own.
-    List<String> set_cookies = {};
-    /// Used by the runtime: the stream or socket that replaces `body`. It is lost when the response
-    /// is stored or sent to another node.
+    std::int64_t status = 200; ///< The status code.
+    /// The names are in lower case. The value of `set-cookie` has one line for each cookie.
+    HashMap<String, String> headers;
+    String body; ///< The bytes of the body, which need not be UTF-8.
+    /// Used by the runtime: the stream or socket that replaces `body`. It cannot be stored or sent
+    /// to another node, so `headers` has a mark by which a server refuses a copy without it.
     std::shared_ptr<detail::StreamedBody const> streamed_body = {};
 
     /// Returns the value of a header, or null. The name is not case-sensitive.
@@ -129,6 +132,8 @@ template <> struct type_info<HttpUpload> {
 };
 template <> struct type_info<HttpRequest> {
     static constexpr std::string_view name = "HttpRequest";
+    static constexpr std::array<std::string_view, 3> defaults{"address", "forwarded_host",
+                                                              "scheme"};
 };
 template <> struct type_info<HttpResponse> {
     static constexpr std::string_view name = "HttpResponse";
@@ -273,14 +278,16 @@ struct HttpClientOptions {
     /// A folder of certificates, or `system` to trust the operating system's certificate
     /// authorities. It applies only to https URLs.
     String tls = "system";
-    /// How many redirects are followed. With 0, a redirect is returned as the response.
+    /// How many redirects a GET or HEAD request follows. With 0, a redirect is the response.
     std::int64_t redirects = 10;
+    /// The size limit of the response body in bytes. It does not apply to an `HttpCall`.
+    std::int64_t max_body = 16 * 1024 * 1024;
 };
 
-/// Sends a request and returns the whole response, whatever its status is. Connections are reused,
-/// and credentials are not passed on when a redirect leads to another origin.
+/// Sends a request and returns the whole response, whatever its status is. Connections are reused.
+/// A redirect to another origin gets neither the body nor a header that may be a credential.
 /// Fails with `BadUrl` if the URL, the method or a header is invalid, with `Unreachable` or
-/// `Timeout`, and with `Failed` for other reasons, such as a body of more than 256 MiB.
+/// `Timeout`, and with `Failed` for other reasons, such as a body that exceeds `max_body`.
 JANUS_NEEDS_NET NetTask<HttpResponse> http_request(String method, String url, String body = {},
                                                    HttpClientOptions options = {});
 /// Sends a GET request; see `http_request`.

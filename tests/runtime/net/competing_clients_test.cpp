@@ -86,6 +86,10 @@ inline janus::Task<janus::Result<janus::HttpResponse, janus::Error>> handle(
         co_return janus::http_websocket(request, janus::NetAccept(&spawn_responder),
                                         {.max_message = 64 * mebibyte});
     }
+    if (request.path == "/large") {
+        static String const body(std::string(40 * mebibyte, 'x'));
+        co_return janus::http_response(200, body);
+    }
     String client;
     auto const callee = janus::spawn<Callee>(&client);
     auto asking = callee.ask(NetEvent::Eof{});
@@ -111,6 +115,7 @@ struct RawClient {
     std::unique_ptr<Stream> stream;
     std::string received;
     bool has_ended = false;
+    bool is_reading = true;
 };
 
 class Server : public world_test::Cluster {
@@ -134,11 +139,15 @@ public:
     RawClient& request(std::string const& line, std::string const& from, std::string const& headers)
     {
         RawClient& client = clients_.emplace_back();
+        client.is_reading = line != "GET /large";
         runtime().sockets->connect("localhost:80", [&](std::unique_ptr<Stream> stream, bool) {
             client.stream = std::move(stream);
             client.stream->read([&client](std::string_view piece) {
                 client.received += piece;
                 client.has_ended = piece.empty();
+                if (!client.is_reading) {
+                    client.stream->pause_reading(true);
+                }
             });
             client.stream->write(fmt::format(
                 "{} HTTP/1.1\r\nHost: x\r\nX-Forwarded-For: {}\r\n{}\r\n", line, from, headers));
@@ -216,6 +225,21 @@ TEST_CASE("a client that holds all memory for bodies loses a body to a newcomer"
           }) == 1);
     CHECK(server.has_metric("memory", 1));
     CHECK(server.log.has("`max_body` (closed a connection of 10.0.0.1)"));
+}
+
+TEST_CASE("a client that reads no responses cannot hold more than the node's limit", "[http]")
+{
+    Server server;
+    for (int i = 0; i < 6; ++i) {
+        server.request("GET /large", "10.0.0.1", "");
+    }
+    CHECK(!server.log.has("slow clients"));
+    server.request("GET /large", "10.0.0.2", "");
+    CHECK(server.has_metric("memory", 1));
+    CHECK(server.log.has("slow clients takes too much memory (closed a connection of 10.0.0.1)"));
+    server.request("GET /large", "10.0.0.1", "");
+    CHECK(server.has_metric("memory", 2));
+    CHECK(server.request("GET /", "10.0.0.1", "").received.ends_with("\r\n\r\n10.0.0.1"));
 }
 
 TEST_CASE("the oldest partial message survives a flood from another client", "[http]")

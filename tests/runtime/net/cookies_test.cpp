@@ -45,8 +45,7 @@ TEST_CASE("a cookie is set under its own name if that is allowed, and the last o
                               .with_cookie("a$b", "1", "Secure")
                               .with_cookie("a;b", "\"", "Secure")
                               .with_cookie("a$b", "2", "Secure");
-    CHECK(response.set_cookies[0] == "a$b=1; Secure");
-    CHECK(response.set_cookies[1] == "a%3Bb=%22; Secure");
+    CHECK(*response.header("set-cookie") == "a$b=1; Secure\na%3Bb=%22; Secure\na$b=2; Secure");
     CHECK(response.cookie("a$b").unwrap() == "2");
     CHECK(response.cookie("a;b").unwrap() == "\"");
 }

@@ -80,7 +80,7 @@ TEST_CASE("a client cannot forge the element that a proxy appends to Forwarded",
     auto const request = by_forwarded("host=evil, for=1.1.1.1;host=site;proto=HTTPS, "
                                       "for=10.0.0.2;host=inner;proto=http");
     CHECK(request.forwarded_host == "site");
-    CHECK(request.forwarded_scheme == "https");
+    CHECK(request.scheme == "https");
 }
 
 TEST_CASE("the origin check uses the host and the scheme that a trusted proxy reports", "[http]")
@@ -108,5 +108,15 @@ TEST_CASE("the origin check uses the host and the scheme that a trusted proxy re
     CHECK(status("10.0.0.1:5", "https://site:444", "site") == 403);
     CHECK(status("10.0.0.1:5", "null", "site") == 403);
     CHECK(status("1.1.1.1:5", "https://site", "site") == 403);
-    CHECK(status("1.1.1.1:5", "http://inner", "site") == 101);
+    CHECK(status("1.1.1.1:5", "https://inner", "site") == 101);
+    CHECK(status("1.1.1.1:5", "http://inner", "site") == 403);
+}
+
+TEST_CASE("a request keeps its client and its scheme when it is encoded", "[http]")
+{
+    auto const request = proxied("10.0.0.1:5", {{"x-forwarded-for", "1.1.1.1"},
+                                                {"x-forwarded-host", "site"},
+                                                {"x-forwarded-proto", "https"}});
+    CHECK(janus::json_decode<janus::HttpRequest>(janus::json_stringify(request)).unwrap() ==
+          request);
 }

@@ -28,6 +28,19 @@ tests({
     assert(large.subarray(7).equals(Buffer.from(await part.arrayBuffer())));
     assert.match(await run(`curl -sI ${url}/large`), /Content-Length: 3000000/);
   },
+  async "a changed file has another etag, even with the same size and time"() {
+    for (const size of [10, 300000]) {
+      const tags = new Set();
+      for (const letter of "ab") {
+        fs.writeFileSync("public/next", letter.repeat(size));
+        fs.utimesSync("public/next", 1, 1);
+        fs.renameSync("public/next", "public/built");
+        tags.add((await fetch(`${url}/built`, { method: "HEAD" })).headers.get("etag"));
+      }
+      assert.equal(tags.size, 2);
+    }
+    assert.equal(await run(`curl -s ${url}/@me/sub/`), "0123456789");
+  },
   async "nothing outside of the folder is served, and nothing hidden"() {
     for (const path of ["../outside", "sub%2F..%2F..%2Foutside", ".hidden", "large%00", ""]) {
       assert.equal(await status(`--path-as-is ${url}/${path}`), "404");

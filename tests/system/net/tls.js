@@ -20,6 +20,9 @@ tests({
     const socket = new WebSocket(`${url.replace("http", "ws")}/echo`, { ca: ca() });
     socket.on("open", () => socket.send("stop"));
     assert.equal((await once(socket, "close"))[0], 1000);
+    const fromPage = (origin) => once(new WebSocket(`${url.replace("http", "ws")}/address/socket`, { ca: ca(), origin }), "message");
+    await fromPage(url);
+    await assert.rejects(fromPage(url.replace("https", "http")), /403/);
     assert.equal(String(await rest(tls.connect(site.ports[1], "127.0.0.1", { ca: ca() }).end("a\nb\n"))), "a\nb\n");
   },
   async "our client checks the authority and the name"() {

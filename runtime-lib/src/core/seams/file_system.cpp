@@ -122,9 +122,11 @@ public:
         if (::stat(c_name(path), &status) != 0 || !S_ISREG(status.st_mode)) {
             return 0;
         }
-        timespec const modified = platform::modification_time(status);
-        return static_cast<std::uint64_t>(modified.tv_sec) << 30 |
-               static_cast<std::uint64_t>(modified.tv_nsec) | 1;
+        // Unlike the time of modification, which reproducible builds fix, this one cannot be set.
+        timespec const changed = platform::change_time(status);
+        std::uint64_t const time = static_cast<std::uint64_t>(changed.tv_sec) << 30 |
+                                   static_cast<std::uint64_t>(changed.tv_nsec);
+        return (time + 2 * static_cast<std::uint64_t>(status.st_ino)) | 1;
     }
 
     Result<void, IoError> write(std::string const& path, std::string_view content,

@@ -11,26 +11,19 @@ namespace detail {
 
 namespace {
 
-Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool may_reuse)
+Task<HttpResponse> exchange_whole(ClientExchange& exchange, String body, bool may_reuse,
+                                  std::int64_t max_body)
 {
     auto connecting = exchange.connect(may_reuse);
     co_await connecting;
     auto writing = exchange.write(body, true);
     co_await writing;
-    auto beginning = exchange.read_head();
-    HttpResponse response = co_await beginning;
-    while (response.body.len() <= 256 << 20) {
-        auto reading = exchange.read_part();
-        std::string const part = co_await reading;
-        if (part.empty()) {
-            co_return response;
-        }
-        response.body += part;
-    }
-    fail_because("the response is larger than 256 MiB; use http.open to read it in parts");
+    auto reading = exchange.read_whole(max_body);
+    co_return co_await reading;
 }
 
-Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_t redirects)
+Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_t redirects,
+                         std::int64_t max_body)
 {
     Deadline const deadline = deadline_in(timeout);
     bool may_reuse = true;
@@ -38,7 +31,7 @@ Task<HttpResponse> fetch(WholeRequest request, std::int64_t timeout, std::int64_
         ClientExchange exchange(request.method, request.url, request.headers, request.tls);
         exchange.deadline = deadline;
         try {
-            auto exchanging = exchange_whole(exchange, request.body, may_reuse);
+            auto exchanging = exchange_whole(exchange, request.body, may_reuse, max_body);
             HttpResponse const response = co_await exchanging;
             if (redirects <= 0 || !request.follow(response)) {
                 co_return response;
@@ -94,7 +87,8 @@ NetTask<HttpResponse> http_request(String method, String url, String body,
                                    HttpClientOptions options)
 {
     return detail::as_result(detail::fetch({method, url, options.headers, body, options.tls},
-                                           options.timeout.millis(), options.redirects));
+                                           options.timeout.millis(), options.redirects,
+                                           options.max_body));
 }
 
 NetTask<HttpResponse> http_get(String url, HttpClientOptions options)

@@ -5,6 +5,8 @@
 #include "actor/pledge.hpp"
 #include "http/stand_ins.hpp"
 #include "message/observation/send_observer.hpp"
+#include "net/message_memory.hpp"
+#include "task/earlier_commits.hpp"
 
 namespace janus::detail {
 
@@ -69,7 +71,7 @@ Task<> ClientExchange::write(String part, bool is_last)
     if (std::exchange(is_written_, is_written_ || is_last)) {
         fail_because("the request has already been sent");
     }
-    auto storing = wait_for_earlier_commits();
+    auto storing = wait_for_earlier_commits(WaitsFor::others);
     co_await storing;
     std::string out = std::exchange(head_, {});
     if (SendObserver* const observer = SendObserver::of_this_turn()) {
@@ -170,6 +172,39 @@ Task<std::string> ClientExchange::read_part()
         }
     }
     co_return std::exchange(reader_->body, {});
+}
+
+Task<HttpResponse> ClientExchange::read_whole(std::int64_t max_body)
+{
+    constexpr std::size_t max_total_bytes = std::size_t{256} << 20;
+    auto beginning = read_head();
+    HttpResponse response = co_await beginning;
+    ClientId const server = connection_->client();
+    std::function<void()> const evict = Connection::aborter_of(connection_);
+    std::optional<MessageMemory> memory;
+    for (bool has_more = true; has_more;) {
+        auto reading = read_part();
+        std::string const part = co_await reading;
+        has_more = !part.empty();
+        response.body += part;
+        if (response.body.len() > max_body) {
+            fail_because(fmt::format("the response has more than {} bytes; raise `max_body`, or "
+                                     "read it in parts with `http.open`",
+                                     max_body));
+        }
+        std::size_t const bytes = response.body.view().size();
+        if (bytes <= Connection::chunk_size) {
+            continue;
+        }
+        if (!memory) {
+            memory.emplace(network_, network_.responses, server, evict);
+        }
+        // An eviction must not pass for the end of a body that has no length.
+        if (!memory->try_resize(bytes, SharedLimit::received_responses, max_total_bytes)) {
+            fail_because("the node is receiving too many large responses");
+        }
+    }
+    co_return response;
 }
 
 bool ClientExchange::may_repeat() const

@@ -23,6 +23,8 @@ public:
     Task<HttpResponse> read_head();
     // Yields the next part of the response body, or an empty string at its end.
     Task<std::string> read_part();
+    /// Yields the response with its body, which is charged to the node's limit while it arrives.
+    Task<HttpResponse> read_whole(std::int64_t max_body);
 
     // Returns whether a failed request may be retried: its method is idempotent, and the server
     // closed a pooled connection without sending anything.

@@ -56,7 +56,7 @@ Option<String> HttpRequest::cookie(String const& name) const
 Option<String> HttpResponse::cookie(String const& name) const
 {
     Option<String> last;
-    for (String const& line : set_cookies) {
+    for (String const& line : header("set-cookie").unwrap_or("").split("\n")) {
         if (auto const value = find_cookie(line.view().substr(0, line.view().find(';')), name)) {
             last = value;
         }
@@ -67,8 +67,11 @@ Option<String> HttpResponse::cookie(String const& name) const
 HttpResponse HttpResponse::with_cookie(String const& name, String const& value,
                                        String const& attributes) const
 {
-    HttpResponse made = *this;
-    made.set_cookies.push(cookie_name_for(name) + "=" + url_encode(value) + "; " + attributes);
+    HttpResponse made = with_header("set-cookie", cookie_name_for(name) + "=" + url_encode(value) +
+                                                      "; " + attributes);
+    if (Option<String> const earlier = header("set-cookie")) {
+        made.headers.set("set-cookie", *earlier + "\n" + *made.header("set-cookie"));
+    }
     return made;
 }
 

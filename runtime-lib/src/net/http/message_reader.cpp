@@ -172,15 +172,10 @@ void MessageReader<is_request>::on_field_impl(bh::field field, Text name, Text v
     if (merged) {
         // The map releases its copy first, so that appending does not copy the earlier values.
         message.headers.set(key, String());
-        *merged += field == bh::field::cookie ? "; " : ", ";
+        *merged += field == bh::field::cookie ? "; " : field == bh::field::set_cookie ? "\n" : ", ";
         *merged += text;
     }
     message.headers.set(key, merged ? *std::move(merged) : String(text));
-    if constexpr (!is_request) {
-        if (field == bh::field::set_cookie) {
-            message.set_cookies.push(text);
-        }
-    }
 }
 
 template <bool is_request> std::size_t MessageReader<is_request>::on_body_impl(Text part, Code&)

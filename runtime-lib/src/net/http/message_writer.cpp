@@ -4,6 +4,12 @@
 
 namespace janus::detail {
 
+void attach_stream(HttpResponse& response, StreamedBody body)
+{
+    response.streamed_body = std::make_shared<StreamedBody>(std::move(body));
+    response.headers.set(String(stream_mark), "1");
+}
+
 bool is_one_line(std::string_view text)
 {
     return std::ranges::none_of(text,
@@ -13,7 +19,8 @@ bool is_one_line(std::string_view text)
 bool are_valid_headers(HashMap<String, String> const& headers)
 {
     for (auto const& [name, value] : headers) {
-        if (name.is_empty() || !is_one_line(value) ||
+        bool const has_lines = name.eq_ignore_ascii_case("set-cookie");
+        if (name.is_empty() || !is_one_line(has_lines ? value.replace("\n", "") : value) ||
             std::ranges::any_of(name.view(), [](unsigned char one) {
                 return one <= ' ' || one > '~' || one == ':';
             })) {
@@ -38,8 +45,12 @@ HttpResponse error_response(std::int64_t status, std::string const& why)
 void append_headers(std::string& out, HashMap<String, String> const& headers)
 {
     for (auto const& [name, value] : headers) {
-        if (!name.eq_ignore_ascii_case("content-length") &&
-            !name.eq_ignore_ascii_case("transfer-encoding")) {
+        if (name.eq_ignore_ascii_case("set-cookie")) {
+            for (String const& cookie : value.split("\n")) {
+                out.append("set-cookie: ").append(cookie.view()).append("\r\n");
+            }
+        } else if (name.view() != stream_mark && !name.eq_ignore_ascii_case("content-length") &&
+                   !name.eq_ignore_ascii_case("transfer-encoding")) {
             out.append(name.view()).append(": ").append(value.view()).append("\r\n");
         }
     }
@@ -66,6 +77,8 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
     }
     AtExit const claim = claim_exclusive_use(self->is_used_);
     self->has_failed = true;
+    connection->set_queued_bytes(part.view().size());
+    AtExit const release(nullptr, [&connection](void*) { connection->set_queued_bytes(0); });
     for (std::string_view rest = part.view(); !rest.empty();) {
         std::string_view const next = rest.substr(0, 4 * Connection::chunk_size);
         rest.remove_prefix(next.size());

@@ -22,7 +22,14 @@ struct StreamedBody {
     std::optional<String> whole_file = {};
 };
 
+/// The header that marks a response with a stream. Unlike the stream, it survives when the response
+/// is encoded or rebuilt from its fields. It is never sent.
+inline constexpr std::string_view stream_mark = "janus-stream";
+/// Makes the stream or the socket the body of the response, and sets the mark.
+void attach_stream(HttpResponse& response, StreamedBody body);
+
 // Returns whether all names are valid and no value has a line break, which could inject a header.
+// Only `set-cookie` may have line feeds, which separate its cookies.
 bool are_valid_headers(HashMap<String, String> const& headers);
 bool is_one_line(std::string_view text);
 // Returns whether a comma-separated header contains the token, ignoring case.

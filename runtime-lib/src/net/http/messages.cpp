@@ -68,7 +68,8 @@ Option<String> HttpRequest::bearer() const
 HttpResponse HttpResponse::with_header(String const& name, String const& value) const
 {
     HttpResponse made = *this;
-    made.headers.set(name.to_ascii_lowercase(), value);
+    // A line feed in the value must not begin a further cookie. The server refuses this form.
+    made.headers.set(name.to_ascii_lowercase(), value.replace("\n", "\r\n"));
     return made;
 }
 
@@ -96,8 +97,7 @@ HttpResponse http_redirect(String const& location, std::int64_t status)
 HttpResponse http_stream(HttpProducer produce, String const& content_type, std::int64_t status)
 {
     HttpResponse made = http_response(status, {}, content_type);
-    made.streamed_body = std::make_shared<detail::StreamedBody>(
-        detail::StreamedBody{.produce = std::move(produce), .is_error = status >= 400});
+    detail::attach_stream(made, {.produce = std::move(produce), .is_error = status >= 400});
     return unbuffered(made);
 }
 
@@ -105,10 +105,10 @@ HttpResponse http_events(NetAccept accept, NetSlow slow, std::int64_t outbox)
 {
     HttpResponse made{
         200, {{"content-type", "text/event-stream"}, {"cache-control", "no-cache"}}, {}};
-    made.streamed_body = std::make_shared<detail::StreamedBody>(detail::StreamedBody{
-        .framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
-        .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
-        .accept = std::move(accept)});
+    detail::attach_stream(
+        made, {.framing = [](bool is_chunked) { return std::make_unique<EventStream>(is_chunked); },
+               .settings = {.slow = slow, .outbox = outbox, .ping = 15'000, .was_accepted = true},
+               .accept = std::move(accept)});
     return unbuffered(made);
 }
 

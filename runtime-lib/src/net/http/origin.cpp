@@ -6,6 +6,18 @@
 
 namespace janus::detail {
 
+namespace {
+
+// The word of an unknown proxy is enough to refuse a page, but not to admit one.
+bool claims_tls(HttpRequest const& request)
+{
+    String const claims = request.header("x-forwarded-proto").unwrap_or("") +
+                          request.header("forwarded").unwrap_or("");
+    return claims.to_ascii_lowercase().contains("https");
+}
+
+} // namespace
+
 std::string origin_of(Url const& url)
 {
     String const host = url.host.contains(":") ? String("[") + url.host + "]" : url.host;
@@ -31,8 +43,9 @@ bool is_same_origin(HttpRequest const& request, String const& origin)
         return false;
     }
     bool const is_secure = parts[0] == "https";
-    String const& scheme = request.forwarded_scheme;
-    if (!scheme.is_empty() && is_secure != (scheme == "https" || scheme == "wss")) {
+    String const& scheme = request.scheme;
+    if (scheme.is_empty() ? !is_secure && claims_tls(request)
+                          : is_secure != (scheme == "https" || scheme == "wss")) {
         return false;
     }
     String const page_host = parts[1];

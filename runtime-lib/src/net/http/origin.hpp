@@ -10,8 +10,8 @@ namespace janus::detail {
 std::string origin_of(Url const& url);
 /// Returns the origin of a URL that has nothing else but a final slash, or else null.
 Option<String> parse_origin(String const& text);
-/// Returns whether the origin names the site that the request was sent to (RFC 6454). The scheme
-/// is compared only if a trusted proxy reports it, because an unknown proxy may have ended TLS.
+/// Returns whether the origin names the site that the request was sent to (RFC 6454). If the scheme
+/// of the request is unknown, both schemes pass, unless a proxy claims to have ended TLS.
 bool is_same_origin(HttpRequest const& request, String const& origin);
 bool is_loopback_name(String const& host);
 

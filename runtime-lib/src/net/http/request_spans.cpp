@@ -41,7 +41,7 @@ SpanContext context_of_request(SpanRecorder& spans, HashMap<String, String> cons
 
 } // namespace
 
-void HttpSpan::begin_serving(HttpRequest const& request, bool is_secure)
+void HttpSpan::begin_serving(HttpRequest const& request)
 {
     SpanRecorder* const spans = open_span_recorder();
     if (spans == nullptr) {
@@ -54,9 +54,7 @@ void HttpSpan::begin_serving(HttpRequest const& request, bool is_secure)
         return;
     }
     describe_request(request.method);
-    span_.set("url.scheme", !request.forwarded_scheme.is_empty() ? request.forwarded_scheme.view()
-                            : is_secure                          ? "https"
-                                                                 : "http");
+    span_.set("url.scheme", request.scheme.is_empty() ? "http" : request.scheme.view());
     span_.set("url.path", request.path);
     std::string const host = split_address(request.client.to_std()).first;
     span_.set("client.address", host.empty() ? request.client.to_std() : host);

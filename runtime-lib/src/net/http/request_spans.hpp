@@ -21,7 +21,7 @@ public:
 
     /// Begins the span of a request that a server has received, and makes it the task's current
     /// span. The span continues the trace that the headers name. Does nothing if tracing is off.
-    void begin_serving(HttpRequest const& request, bool is_secure);
+    void begin_serving(HttpRequest const& request);
     /// Begins the span of a request that is about to be sent, and names the span in `headers`,
     /// whose names are in lower case. Does nothing if tracing is off.
     void begin_sending(String const& method, Url const& url, HashMap<String, String>& headers);

@@ -117,7 +117,7 @@ private:
             owes_response_ = true;
             request_metrics_.on_request(method_.view());
             report_request_to_simulator();
-            span.begin_serving(request, server_.acceptor->is_secure());
+            span.begin_serving(request);
             auto handling = serving_->handler(std::move(request));
             Result<HttpResponse, Error> result = co_await handling;
             if (result.is_ok()) {
@@ -210,8 +210,14 @@ private:
         if (response.status > 999 || (response.status < 200 && !response.streamed_body)) {
             panic("", fmt::format("{} is not a valid response status", response.status), {});
         }
-        if (!are_valid_headers(response.headers) ||
-            !std::ranges::all_of(response.set_cookies, &is_one_line)) {
+        if (response.status < 300 && response.status != 204 && !response.streamed_body &&
+            response.body.is_empty() && response.headers.contains(String(stream_mark))) {
+            panic("",
+                  "the response has lost its stream or its large file, because it was stored, sent "
+                  "to another node or rebuilt; create such a response in the handler itself",
+                  {});
+        }
+        if (!are_valid_headers(response.headers)) {
             panic("", "a response header has an invalid name or contains a line break", {});
         }
     }
@@ -282,6 +288,9 @@ private:
     void identify_client(HttpRequest& request)
     {
         request.client = connection_->address();
+        if (server_.acceptor->is_secure()) {
+            request.scheme = "https";
+        }
         server_.proxies.resolve_client(request);
         if (!client_.entry || request.client != client_.address) {
             client_.address = request.client;
@@ -353,14 +362,13 @@ private:
         return !has_more || is_small;
     }
 
+    // A forwarded response has the headers of another connection (RFC 9110, section 7.6.1).
     static void append_fields(std::string& out, HttpResponse const& response)
     {
         HashMap<String, String> headers = response.headers;
-        for (String const& cookie : response.set_cookies) {
-            out.append("set-cookie: ").append(cookie.view()).append("\r\n");
-            // A forwarded response also has its cookies in `headers`, merged into one line.
-            if (headers.get("set-cookie").unwrap_or("").contains(cookie)) {
-                headers.remove("set-cookie");
+        for (char const* const name : {"connection", "keep-alive"}) {
+            if (!headers.contains("upgrade") && headers.contains(name)) {
+                headers.remove(String(name));
             }
         }
         append_headers(out, headers);

@@ -100,7 +100,11 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
         return error_response(404, "not found");
     }
     std::int64_t const size = range.end;
-    String const etag = fmt::format("\"{:x}-{:x}\"", range.version, size);
+    Option<String> const whole = size <= file_part ? range.next_part(files) : none;
+    // A digest is the same on all nodes, but a large file would have to be read for it.
+    String const etag =
+        whole ? fmt::format("\"{}\"", base64_encode(crypto_sha256(*whole), true).view())
+              : fmt::format("\"{:x}-{:x}\"", range.version, size);
     HttpResponse made{200, {{"etag", etag}, {"accept-ranges", "bytes"}}, {}};
     if (auto const known = request.header("if-none-match");
         known && (known->contains(etag) || *known == "*")) {
@@ -117,7 +121,7 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
         made.headers.set("content-range",
                          fmt::format("bytes {}-{}/{}", range.first, range.end - 1, size));
     }
-    Option<String> const first = range.next_part(files);
+    Option<String> const first = whole && made.status == 200 ? whole : range.next_part(files);
     if (!first) {
         return error_response(503, "the file cannot be read");
     }
@@ -125,8 +129,8 @@ HttpResponse respond_with_file(FileSystem& files, std::string const& path,
         made.body = *first;
         made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{.whole_file = *first});
     } else {
-        made.streamed_body = std::make_shared<StreamedBody>(StreamedBody{
-            [range](HttpBody body) { return send_file(range, body); }, range.end - range.first});
+        attach_stream(made, {[range](HttpBody body) { return send_file(range, body); },
+                             range.end - range.first});
     }
     return made.with_header("content-type", type_of_file(path));
 }
@@ -136,16 +140,17 @@ HttpResponse respond_from_folder(FileSystem& files, std::string path, HttpReques
                                  String const& prefix)
 {
     String clean = "/";
-    String const base = prefix.ends_with("/") ? prefix : prefix + "/";
+    List<String> const base = HttpRequest{{}, prefix, {}, {}, {}}.segments();
+    std::int64_t depth = 0;
     for (String const& segment : request.segments()) {
         if ((segment.starts_with(".") && segment != ".well-known") || segment.contains("/") ||
-            !is_one_line(segment)) {
+            !is_one_line(segment) || (depth < base.len() && segment != base[depth])) {
             return error_response(404, "not found");
         }
-        path += clean.starts_with(base) ? '/' + segment.to_std() : "";
+        path += depth++ >= base.len() ? '/' + segment.to_std() : "";
         clean += url_encode(segment) + "/";
     }
-    if (!clean.starts_with(base) || files.kind(path) == FileKind::none) {
+    if (depth < base.len() || files.kind(path) == FileKind::none) {
         return error_response(404, "not found");
     }
     if (request.method != "GET" && request.method != "HEAD") {

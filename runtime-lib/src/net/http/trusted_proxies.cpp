@@ -107,7 +107,7 @@ void TrustedProxies::resolve_client(HttpRequest& request) const
             request.forwarded_host = hop.host;
         }
         if (!hop.scheme.is_empty()) {
-            request.forwarded_scheme = hop.scheme.to_ascii_lowercase();
+            request.scheme = hop.scheme.to_ascii_lowercase();
         }
         sender = parse_hop_address(hop.client);
         if (!sender) {

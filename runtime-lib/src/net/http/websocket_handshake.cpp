@@ -162,10 +162,10 @@ HttpResponse http_websocket(HttpRequest const& request, NetAccept accept,
     if (parameters.compresses) {
         made.headers.set("sec-websocket-extensions", *extension);
     }
-    made.streamed_body = std::make_shared<detail::StreamedBody>(detail::StreamedBody{
-        .framing = [parameters](bool) { return websocket_framing(parameters); },
-        .settings = settings,
-        .accept = std::move(accept)});
+    detail::attach_stream(made,
+                          {.framing = [parameters](bool) { return websocket_framing(parameters); },
+                           .settings = settings,
+                           .accept = std::move(accept)});
     return made;
 }
 

@@ -12,36 +12,45 @@ struct WholeRequest {
     String body;
     String tls;
 
-    // Turns this request into the one that a redirect asks for. Returns false if the response is
-    // not a redirect.
+    /// Turns this request into the one that a redirect asks for. Returns false if the response is
+    /// not a redirect that is safe to follow.
     bool follow(HttpResponse const& response)
     {
         Option<String> const location = response.header("location");
         std::int64_t const status = response.status;
-        if (!location || status < 301 || status > 308 || (status > 303 && status < 307)) {
+        // Another method would either lose its body, or take its effect to a place that the program
+        // has not chosen.
+        if (!location || status < 301 || status > 308 || (status > 303 && status < 307) ||
+            (method != "GET" && method != "HEAD")) {
             return false;
         }
+        String const target = url_join(url, location->replace(" ", "%20")).unwrap_or(String());
         Url const from = url_parse(url).unwrap_or(Url());
-        url = url_join(url, location->replace(" ", "%20")).unwrap_or(String());
-        Url const to = url_parse(url).unwrap_or(Url());
-        if ((status == 303 && method != "HEAD") || (status < 303 && method == "POST")) {
-            method = "GET";
-            body = String();
-            drop_headers("content-type");
-        }
+        Url const to = url_parse(target).unwrap_or(Url());
         if (std::tie(from.scheme, from.host, from.port) != std::tie(to.scheme, to.host, to.port)) {
-            drop_headers("authorization,proxy-authorization,cookie,host");
+            // A folder of certificates may hold the client's own identity.
+            bool const has_own_certificates = !tls.is_empty() && tls != "system";
+            if (has_own_certificates || (from.scheme == "https" && to.scheme != "https")) {
+                return false;
+            }
+            drop_private_parts();
         }
+        url = target;
         return true;
     }
 
-    void drop_headers(String const& names)
+    /// Keeps only the headers that are known to be no credentials.
+    void drop_private_parts()
     {
+        String const harmless = "accept,accept-encoding,accept-language,cache-control,"
+                                "if-modified-since,if-none-match,if-range,last-event-id,range,"
+                                "user-agent";
         for (String const& name : headers.keys()) {
-            if (has_token(names, name)) {
+            if (!has_token(harmless, name)) {
                 headers.remove(name);
             }
         }
+        body = String();
     }
 };
 

@@ -63,13 +63,8 @@ void Acceptor::accepted(std::unique_ptr<Stream> stream)
                       : std::move(stream),
         network_.runtime, Connection::Side::server);
     made->share = std::move(share);
-    made->share->allow_eviction(
-        [known = std::weak_ptr(made)] {
-            if (auto const still = known.lock()) {
-                still->stream().abort();
-            }
-        },
-        &made->idle_since);
+    made->share->allow_eviction(Connection::aborter_of(made), &made->idle_since);
+    made->limit_backlog(network_);
     {
         LockGuard const guard(lock_);
         if (connections_.size() >= next_sweep_) {

@@ -1,6 +1,7 @@
 #include "net/connection.hpp"
 
 #include "net/net_metrics.hpp"
+#include "net/network.hpp"
 #include "transport/ip_address.hpp"
 #include "transport/tcp_net.hpp"
 
@@ -33,6 +34,7 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
     made->stream_ = std::move(stream);
     made->stream_->on_sent([known = std::weak_ptr(made)] {
         if (auto const still = known.lock()) {
+            still->release_backlog();
             still->wake_reader();
         }
     });
@@ -46,10 +48,64 @@ std::shared_ptr<Connection> Connection::open(std::shared_ptr<Net> net,
     return made;
 }
 
-void Connection::write(std::string_view bytes) const
+std::function<void()> Connection::aborter_of(std::weak_ptr<Connection> connection)
+{
+    return [known = std::move(connection)] {
+        if (auto const still = known.lock()) {
+            still->stream().abort();
+        }
+    };
+}
+
+void Connection::write(std::string_view bytes)
 {
     sent_bytes_.add(static_cast<double>(bytes.size()));
     stream_->write(bytes);
+    charge_backlog();
+}
+
+void Connection::set_queued_bytes(std::size_t bytes)
+{
+    if (queued_bytes_.exchange(bytes) != bytes) {
+        charge_backlog();
+    }
+}
+
+void Connection::release_backlog()
+{
+    LockGuard const guard(backlog_lock_);
+    if (backlog_share_ != nullptr && stream_->unsent() == 0) {
+        backlog_share_.reset();
+    }
+}
+
+// Nothing is charged while the operating system accepts all that is written, so a limit that slow
+// clients have reached does not affect fast ones.
+void Connection::charge_backlog()
+{
+    constexpr std::size_t max_total_bytes = std::size_t{256} << 20;
+    if (network_ == nullptr) {
+        return;
+    }
+    SharedBudget::Outcome outcome;
+    {
+        LockGuard const guard(backlog_lock_);
+        std::size_t const unsent = stream_->unsent();
+        if (unsent == 0) {
+            backlog_share_.reset();
+            return;
+        }
+        if (backlog_share_ == nullptr) {
+            backlog_share_ = std::make_unique<SharedBudget::Share>(network_->unsent, client_);
+            backlog_share_->allow_eviction(aborter_of(weak_from_this()), nullptr);
+        }
+        outcome = backlog_share_->try_resize(unsent + queued_bytes_, max_total_bytes,
+                                             network_->runtime.coarse_milliseconds());
+    }
+    network_->report_losers(SharedLimit::unsent_bytes, outcome.losers);
+    if (!outcome.is_granted) {
+        stream_->abort();
+    }
 }
 
 void Connection::wake_reader() const

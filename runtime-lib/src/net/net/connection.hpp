@@ -9,10 +9,12 @@
 
 namespace janus::detail {
 
+class Network;
+
 /// Returns the client at `host:port`, or the default value if the host is not an IP address.
 ClientId client_at(std::string_view address);
 
-class Connection {
+class Connection : public std::enable_shared_from_this<Connection> {
 public:
     static constexpr std::size_t chunk_size = std::size_t{64} << 10;
     // A connection that makes no progress for this long counts as idle and may be evicted.
@@ -28,8 +30,16 @@ public:
                                             Side side);
     ~Connection() { open_count_.add(-1); }
 
+    /// Returns a function that aborts the connection, unless that has been destroyed.
+    static std::function<void()> aborter_of(std::weak_ptr<Connection> connection);
+
+    /// From now on, charges what waits for the peer to the node's limit, which may abort the
+    /// stream.
+    void limit_backlog(Network& network) { network_ = &network; }
     // Queues the bytes for sending, and counts them.
-    void write(std::string_view bytes) const;
+    void write(std::string_view bytes);
+    /// Records how many bytes the writer holds for this connection besides those it has written.
+    void set_queued_bytes(std::size_t bytes);
     Stream& stream() const { return *stream_; }
     // Returns the written bytes that the peer has not acknowledged. Only this number shows the
     // progress of a slow reader, because the operating system may buffer several megabytes.
@@ -76,6 +86,8 @@ public:
 
 private:
     void on_received(std::string_view piece);
+    void charge_backlog();
+    void release_backlog();
 
     std::shared_ptr<Net> net_; // outlives the stream
     std::unique_ptr<Stream> stream_;
@@ -89,6 +101,10 @@ private:
     std::string arrived_;
     std::string unread_;
     std::size_t consumed_bytes_ = 0; // length of the consumed prefix of `unread_`
+    Network* network_ = nullptr; // null on the client's side, where the program chooses the peer
+    std::atomic<std::size_t> queued_bytes_{0};
+    Lock backlog_lock_;
+    std::unique_ptr<SharedBudget::Share> backlog_share_; // null while the peer keeps up
     SeriesHandle open_count_;
     SeriesHandle received_bytes_;
     SeriesHandle sent_bytes_;

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "actor/activation.hpp"
-#include "actor/cold_state.hpp"
 #include "actor/failure.hpp"
 #include "net/certificate_monitor.hpp"
 #include "net/flusher.hpp"
@@ -55,7 +53,7 @@ void Network::report_losers(SharedLimit limit, std::vector<ClientId> const& lose
 {
     if (!losers.empty()) {
         bool const is_memory =
-            limit == SharedLimit::unfinished_messages || limit == SharedLimit::request_bodies;
+            limit != SharedLimit::connections && limit != SharedLimit::open_files;
         runtime.get<NetMetrics>().connections_evicted.add(
             static_cast<double>(losers.size()), is_memory ? "memory" : "connection_limit");
         report_limit(limit, losers.front());
@@ -66,11 +64,13 @@ void Network::report_limit(SharedLimit limit, std::optional<ClientId> loser)
 {
     // A flood of refusals must not use up the rate that the node allows for all of its warnings.
     constexpr std::int64_t interval_ms = 10'000;
-    constexpr std::array<std::string_view, 4> texts{
+    constexpr std::array<std::string_view, 6> texts{
         "the connection limit is reached; raise it with `max_connections`",
         "the connection limit is reached; raise it with `ulimit -n`",
         "the partly received messages of all sockets take too much memory",
-        "the request bodies take too much memory; the limit is a multiple of `max_body`"};
+        "the request bodies take too much memory; the limit is a multiple of `max_body`",
+        "the data that waits for slow clients takes too much memory",
+        "the responses that are being received take too much memory"};
     auto const index = static_cast<std::size_t>(limit);
     std::int64_t const now = runtime.coarse_milliseconds();
     if (Deadline due = next_report_[index];
@@ -228,16 +228,6 @@ void Network::close_sockets()
 void Network::stop()
 {
     net->stop();
-}
-
-Task<> wait_for_earlier_commits()
-{
-    ColdState const* const cold_state = current_cell().cold_state;
-    if (cold_state != nullptr && cold_state->grain != nullptr) {
-        auto storing = until([cold_state] { return !cold_state->grain->has_unstored_turns(); },
-                             no_deadline, WaitsFor::server);
-        co_await storing;
-    }
 }
 
 void report_failure(std::string_view what, std::exception_ptr const& failure)

@@ -26,7 +26,9 @@ enum class SharedLimit : std::uint8_t {
     connections,
     open_files,
     unfinished_messages,
-    request_bodies
+    request_bodies,
+    unsent_bytes,
+    received_responses
 };
 
 class Network {
@@ -66,6 +68,10 @@ public:
     std::shared_ptr<Net> const net;
     /// The memory of the partly received messages of all sockets.
     std::shared_ptr<SharedBudget> const unfinished = std::make_shared<SharedBudget>();
+    /// The memory of the responses and messages that wait for the clients of all ports.
+    std::shared_ptr<SharedBudget> const unsent = std::make_shared<SharedBudget>();
+    /// The memory of the responses that HTTP clients are receiving, by the address of the server.
+    std::shared_ptr<SharedBudget> const responses = std::make_shared<SharedBudget>();
 
 private:
     std::shared_ptr<Certificates> certificates_in(std::string const& folder);
@@ -78,12 +84,9 @@ private:
     std::vector<std::weak_ptr<Acceptor>> acceptors_;
     std::vector<Flusher*> flushers_;
     std::map<std::uint32_t, Address> sockets_;
-    std::array<std::atomic<Deadline>, 4> next_report_{}; // for each SharedLimit
+    std::array<std::atomic<Deadline>, 6> next_report_{}; // for each SharedLimit
 };
 
-// Waits until the running grain's earlier turns are committed, so that other machines cannot
-// observe state that may still be lost.
-Task<> wait_for_earlier_commits();
 /// Logs that a handler or an accept function has failed. `what` is the subject of the sentence,
 /// such as "http: the handler of GET /".
 void report_failure(std::string_view what, std::exception_ptr const& failure);

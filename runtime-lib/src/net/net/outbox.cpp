@@ -20,6 +20,11 @@ void Outbox::send(Outgoing const& message)
     if (settings.slow == NetSlow::drop_oldest) {
         sizes_.push_back(bytes_.size() - before);
     }
+    // Reporting only at each step keeps the cost away from most messages.
+    if (constexpr std::size_t step = Connection::min_progress_bytes;
+        before / step != bytes_.size() / step) {
+        connection_->set_queued_bytes(bytes_.size());
+    }
     bool const waits = settings.slow == NetSlow::wait && is_full();
     if (waits) { // Apply the same backpressure as a full mailbox does.
         cell_.cell->backlog = one_message * MailboxLimits().messages;
@@ -112,6 +117,7 @@ void Outbox::write_out()
         connection_->write(std::exchange(replies_, {}));
     }
     if (!bytes_.empty()) {
+        connection_->set_queued_bytes(0);
         connection_->write(bytes_);
         unsent_ += bytes_.size();
         unconfirmed_bytes_ += bytes_.size();
