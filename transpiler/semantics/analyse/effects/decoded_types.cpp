@@ -164,12 +164,19 @@ private:
             (method->name != "eq" && method->name != "hash" && method->name != "compare")) {
             return;
         }
-        if (auto const found = find_reached(code_search(), {method->body}, [this](ReachedNode one) {
-                return !use_of_variable(program_, one).empty();
+        // A caller without permission can make a decoder run the method.
+        auto const problem_in_method = [this](ReachedNode one) {
+            using enum EffectKind;
+            return one.effects.has({sends, starts_actor, starts_task, io}) &&
+                           !reads_settings(*one.node)
+                       ? std::string("has an effect, such as input or output")
+                       : use_of_variable(program_, one);
+        };
+        if (auto const found = find_reached(code_search(), {method->body}, [&](ReachedNode one) {
+                return !problem_in_method(one).empty();
             })) {
             report(method, found->node->span,
-                   fmt::format("the `{}` of a key {}", method->name,
-                               use_of_variable(program_, *found)),
+                   fmt::format("the `{}` of a key {}", method->name, problem_in_method(*found)),
                    "compute the result from the fields alone");
         }
     }

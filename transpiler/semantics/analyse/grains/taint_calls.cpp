@@ -89,7 +89,7 @@ bool may_show(Function const& function, std::size_t parameter)
     // A response or a row comes from outside, but `step.ask` returns what the program has given it.
     TypeRef const type = declared_type(function, parameter);
     bool const builds_response =
-        !function.async && is_library_type(function.result, {"HttpResponse"});
+        !function.suspends && is_library_type(function.result, {"HttpResponse"});
     bool const reads_outside = function.declared_effects.has({EffectKind::io}) &&
                                !builds_response && !(function.result->open && type && type->open);
     return !only_measures(function) && !is_one_way(function, parameter) && !reads_outside &&
