@@ -34,7 +34,8 @@ janus::Task<janus::Result<Caller, Error>> identify_in_task(janus::JwtIssuer issu
                                                            janus::HttpRequest request)
 {
     auto task = janus::spawn_task([=] { return identify_by_token(issuer, request); });
-    co_return co_await task;
+    auto joining = task.join();
+    co_return co_await joining;
 }
 
 janus::Task<String> sign(janus::JwtIssuer issuer, String subject)

@@ -71,7 +71,7 @@ Task<> ClientExchange::write(String part, bool is_last)
     if (std::exchange(is_written_, is_written_ || is_last)) {
         fail_because("the request has already been sent");
     }
-    auto storing = wait_for_earlier_commits(WaitsFor::others);
+    auto storing = wait_for_earlier_commits(WaitsFor::server);
     co_await storing;
     std::string out = std::exchange(head_, {});
     if (SendObserver* const observer = SendObserver::of_this_turn()) {

@@ -66,16 +66,16 @@ void Connection::write(std::string_view bytes)
 
 void Connection::set_queued_bytes(std::size_t bytes)
 {
-    if (queued_bytes_.exchange(bytes) != bytes) {
+    if (charge_.queued_bytes.exchange(bytes) != bytes) {
         charge_backlog();
     }
 }
 
 void Connection::release_backlog()
 {
-    LockGuard const guard(backlog_lock_);
-    if (backlog_share_ != nullptr && stream_->unsent() == 0) {
-        backlog_share_.reset();
+    LockGuard const guard(charge_.lock);
+    if (charge_.share != nullptr && stream_->unsent() == 0) {
+        charge_.share.reset();
     }
 }
 
@@ -84,25 +84,25 @@ void Connection::release_backlog()
 void Connection::charge_backlog()
 {
     constexpr std::size_t max_total_bytes = std::size_t{256} << 20;
-    if (network_ == nullptr) {
+    if (charge_.network == nullptr) {
         return;
     }
     SharedBudget::Outcome outcome;
     {
-        LockGuard const guard(backlog_lock_);
+        LockGuard const guard(charge_.lock);
         std::size_t const unsent = stream_->unsent();
         if (unsent == 0) {
-            backlog_share_.reset();
+            charge_.share.reset();
             return;
         }
-        if (backlog_share_ == nullptr) {
-            backlog_share_ = std::make_unique<SharedBudget::Share>(network_->unsent, client_);
-            backlog_share_->allow_eviction(aborter_of(weak_from_this()), nullptr);
+        if (charge_.share == nullptr) {
+            charge_.share = std::make_unique<SharedBudget::Share>(charge_.network->unsent, client_);
+            charge_.share->allow_eviction(aborter_of(weak_from_this()), nullptr);
         }
-        outcome = backlog_share_->try_resize(unsent + queued_bytes_, max_total_bytes,
-                                             network_->runtime.coarse_milliseconds());
+        outcome = charge_.share->try_resize(unsent + charge_.queued_bytes, max_total_bytes,
+                                            charge_.network->runtime.coarse_milliseconds());
     }
-    network_->report_losers(SharedLimit::unsent_bytes, outcome.losers);
+    charge_.network->report_losers(SharedLimit::unsent_bytes, outcome.losers);
     if (!outcome.is_granted) {
         stream_->abort();
     }

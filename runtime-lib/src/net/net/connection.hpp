@@ -35,7 +35,7 @@ public:
 
     /// From now on, charges what waits for the peer to the node's limit, which may abort the
     /// stream.
-    void limit_backlog(Network& network) { network_ = &network; }
+    void limit_backlog(Network& network) { charge_.network = &network; }
     // Queues the bytes for sending, and counts them.
     void write(std::string_view bytes);
     /// Records how many bytes the writer holds for this connection besides those it has written.
@@ -85,6 +85,14 @@ public:
     std::unique_ptr<SharedBudget::Share> share;
 
 private:
+    // What the node's limit knows of the data that waits for the peer.
+    struct BacklogCharge {
+        Network* network = nullptr; // null on the client's side, where the program chooses the peer
+        std::atomic<std::size_t> queued_bytes{0};
+        Lock lock;
+        std::unique_ptr<SharedBudget::Share> share; // null while the peer keeps up
+    };
+
     void on_received(std::string_view piece);
     void charge_backlog();
     void release_backlog();
@@ -101,10 +109,7 @@ private:
     std::string arrived_;
     std::string unread_;
     std::size_t consumed_bytes_ = 0; // length of the consumed prefix of `unread_`
-    Network* network_ = nullptr; // null on the client's side, where the program chooses the peer
-    std::atomic<std::size_t> queued_bytes_{0};
-    Lock backlog_lock_;
-    std::unique_ptr<SharedBudget::Share> backlog_share_; // null while the peer keeps up
+    BacklogCharge charge_;
     SeriesHandle open_count_;
     SeriesHandle received_bytes_;
     SeriesHandle sent_bytes_;
