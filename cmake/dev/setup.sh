@@ -2,7 +2,7 @@
 
 # The names in Debian and Ubuntu. Where releases differ, `a|b` takes the first that is available.
 packages=(
-    g++ cmake ninja-build ccache mold gdb procps curl openssl
+    g++ cmake ninja-build ccache mold lld gdb procps curl openssl
     "libboost1.81-dev|libboost-dev" "libboost-serialization1.81-dev|libboost-serialization-dev"
     libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev libtomlplusplus-dev
     libzstd-dev libabsl-dev tzdata tao-pegtl-dev "libcatch2-dev|catch2" "clang-19|clang"
@@ -10,12 +10,12 @@ packages=(
 )
 sanitizer_packages=("libclang-rt-19-dev|libclang-rt-dev")
 dnf_packages=(
-    gcc-c++ clang cmake ninja-build mold gdb procps-ng curl openssl boost-devel fmt-devel
+    gcc-c++ clang cmake ninja-build mold lld gdb procps-ng curl openssl boost-devel fmt-devel
     cli11-devel sqlite-devel libpq-devel zlib-devel openssl-devel tomlplusplus-devel PEGTL-devel
     catch-devel abseil-cpp-devel tzdata cmark-devel re2-devel libargon2-devel
 )
 pacman_packages=(
-    gcc clang cmake ninja mold gdb procps-ng curl openssl boost fmt cli11 sqlite postgresql-libs
+    gcc clang cmake ninja mold lld gdb procps-ng curl openssl boost fmt cli11 sqlite postgresql-libs
     zlib tomlplusplus pegtl catch2 abseil-cpp tzdata cmark re2 argon2
 )
 
