@@ -81,7 +81,7 @@ read_parts() { # OPTIONS PARTS BUILD [OPTION VALUE | PART]...
     shift 3
     while (($# > 0)); do
         if ! is_wanted "$1" $known_options $known_parts; then
-            echo "bench: unknown option or part '$1' (see ./dev --help)" >&2 && exit 2
+            echo "bench: unknown option or part '$1' (see ./dev bench --help)" >&2 && exit 2
         fi
         case "$1" in
         --svg) export SVG=${2:-} && shift ;;

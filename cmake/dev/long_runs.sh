@@ -30,8 +30,10 @@ run_seeds() { # PROGRAM SEEDS [OPTION...]
 command_sim() {
     local preset=clang seeds=1000 arguments=() options=()
     ! choose_build "${1:-}" || shift
-    [[ "${1:-}" =~ ^(supervision|cluster|grains|callers|membership)$ ]] ||
-        fail "sim: expected supervision, cluster, grains, callers or membership; see --help" 2
+    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|callers|membership)$ ]]; then
+        help_for sim >&2
+        exit 2
+    fi
     local target="sim_$1"
     [[ "$1" != membership ]] || seeds=1 # one seed takes minutes
     shift
@@ -41,7 +43,7 @@ command_sim() {
         --seed) arguments=(--seed "${2:-}") && shift ;;
         --only) options+=(--only "${2:-}") && shift ;;
         --sockets) options+=(--sockets) ;;
-        *) fail "sim: unknown argument '$1' (see ./dev --help)" 2 ;;
+        *) fail "sim: unknown argument '$1' (see ./dev sim --help)" 2 ;;
         esac
         shift
     done
@@ -65,7 +67,7 @@ command_soak() {
         case "$1" in
         --seconds) seconds="${2:-}" && shift ;;
         --seed) seed="${2:-}" && shift ;;
-        *) fail "soak: unknown argument '$1' (see ./dev --help)" 2 ;;
+        *) fail "soak: unknown argument '$1' (see ./dev soak --help)" 2 ;;
         esac
         shift
     done
@@ -85,7 +87,7 @@ crash_posts() { # PRESET [--store sqlite|postgresql] [--kills N]
         case "$1" in
         --kills) kills="${2:-}" ;;
         --store) engine="${2:-none}" ;;
-        *) fail "crash: unknown argument '$1' (see ./dev --help)" 2 ;;
+        *) fail "crash: unknown argument '$1' (see ./dev crash --help)" 2 ;;
         esac
         shift 2 || break
     done
@@ -138,7 +140,7 @@ command_oracle() {
         --seeds) seeds="${2:-}" && shift ;;
         --first) first="${2:-}" && shift ;;
         --seed) first="${2:-}" seeds=1 && shift ;;
-        *) fail "oracle: unknown argument '$1' (see ./dev --help)" 2 ;;
+        *) fail "oracle: unknown argument '$1' (see ./dev oracle --help)" 2 ;;
         esac
         shift
     done

@@ -145,7 +145,7 @@ command_test() {
         dev | address | gcc | thread | clang | full) presets+=" $1" ;;
         newest | arm | macos | editors) others+=" $1" ;;
         --) shift && break ;;
-        *) fail "test: unknown argument '$1' (see ./dev --help)" 2 ;;
+        *) fail "test: unknown argument '$1' (see ./dev test --help)" 2 ;;
         esac
         shift
     done

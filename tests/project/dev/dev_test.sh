@@ -42,6 +42,12 @@ expect() { # CODE TEXT ARGUMENT...
 }
 
 expect 0 "usage: ./dev" --help
+(($("$dev" --help | wc -l) <= 22)) || { echo "the help is too long" && exit 1; }
+expect 0 "demo cluster" demo --help
+expect 0 "test citus" test --help
+expect 0 "bench grains" bench --help
+expect 0 "--kills N" crash --help
+expect 2 "sim [BUILD] cluster" sim
 expect 2 "usage: ./dev"
 expect 2 "unknown command 'nonsense'" nonsense
 
