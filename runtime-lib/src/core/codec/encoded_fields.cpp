@@ -56,11 +56,16 @@ EncodedPart field_at_path(std::string_view record, std::span<std::uint32_t const
     return path.size() == 1 ? field : field_at_path(field.content.value_or(""), path.subspan(1));
 }
 
-bool may_hold_archive(std::string_view field)
+bool may_hold_counted_field(std::string_view bytes, std::string_view name)
 {
     std::string key;
-    append_varint(key, counted_field_key(field_tag("archive")));
-    return field.find(key) != std::string_view::npos;
+    append_varint(key, counted_field_key(field_tag(name)));
+    return bytes.find(key) != std::string_view::npos;
+}
+
+bool may_hold_archive(std::string_view field)
+{
+    return may_hold_counted_field(field, "archive");
 }
 
 std::vector<EncodedPart> encoded_elements(std::string_view collection)

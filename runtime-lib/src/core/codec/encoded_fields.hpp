@@ -41,6 +41,9 @@ EncodedPart find_encoded_field(std::string_view record, std::uint32_t tag);
 /// Does the same for the tags that lead through nested records.
 EncodedPart field_at_path(std::string_view record, std::span<std::uint32_t const> path);
 
+/// Returns whether the key of the field `name`, with a length prefix, occurs anywhere in `bytes`.
+bool may_hold_counted_field(std::string_view bytes, std::string_view name);
+
 /// Returns whether the field may contain a `Serialized<T>`. Equal C++ objects, such as two
 /// `std::unordered_map`s, need not have equal encodings.
 bool may_hold_archive(std::string_view field);

@@ -1,7 +1,6 @@
 #include "wire/value_writer.hpp"
 
 #include <bit>
-#include <cstring>
 #include <utility>
 
 #include <janus/detail/codec/archive_error.hpp>
@@ -10,41 +9,18 @@
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/references.hpp"
+#include "wire/wire_values.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-template <class T> T load(void const* place)
-{
-    T value;
-    std::memcpy(&value, place, sizeof(T));
-    return value;
-}
-
 // Returns the integer as it is encoded, which is in zigzag form for a signed type.
-u128 load_integer(void const* place, WireType const& type)
+u128 encoded_integer(void const* place, WireType const& type)
 {
     bool const is_signed = type.kind == WireKind::signed_number;
-    switch (type.size) {
-    case 1:
-        return is_signed ? zigzag(load<std::int8_t>(place)) : load<std::uint8_t>(place);
-    case 2:
-        return is_signed ? zigzag(load<std::int16_t>(place)) : load<std::uint16_t>(place);
-    case 4:
-        return is_signed ? zigzag(load<std::int32_t>(place)) : load<std::uint32_t>(place);
-    case 8:
-        return is_signed ? zigzag(load<std::int64_t>(place)) : load<std::uint64_t>(place);
-    default:
-        JANUS_DEBUG_ASSERT(type.size == sizeof(u128));
-        return is_signed ? zigzag(load<i128>(place)) : load<u128>(place);
-    }
-}
-
-std::uint64_t load_enum_bits(void const* place, WireType const& type)
-{
-    return static_cast<std::uint64_t>(
-        load_integer(place, {.kind = WireKind::unsigned_number, .size = type.size}));
+    u128 const bits = load_bits(place, type.size, is_signed);
+    return is_signed ? zigzag(static_cast<i128>(bits)) : bits;
 }
 
 } // namespace
@@ -114,14 +90,13 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
         return WireKind::null;
     case WireForm::boolean:
     case WireForm::integer:
-        append_varint(bytes_, load_integer(value, type));
+        append_varint(bytes_, encoded_integer(value, type));
         return type.kind;
     case WireForm::enumeration:
-        type.enumeration->append(bytes_, load_enum_bits(value, type));
+        type.enumeration->append(bytes_, static_cast<std::uint64_t>(load_bits(value, type.size)));
         return type.kind;
     case WireForm::floating:
-        append_fixed(bytes_,
-                     type.size == 4 ? load<std::uint32_t>(value) : load<std::uint64_t>(value),
+        append_fixed(bytes_, static_cast<std::uint64_t>(load_bits(value, type.size)),
                      static_cast<int>(type.size));
         return type.kind;
     case WireForm::duration:

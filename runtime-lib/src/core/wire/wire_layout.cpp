@@ -1,7 +1,6 @@
 #include "wire/wire_layout.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <cstring>
 #include <map>
 #include <memory>
@@ -183,7 +182,6 @@ private:
                                                          : std::to_string(i);
             }
         } else if (type.form == WireForm::enumeration) {
-            static_assert(std::endian::native == std::endian::little);
             for (EnumNames::Case const& known : type.enumeration->cases) {
                 store_bits(value, type.size, known.bits);
                 layout_.members_of(id).push_back({.tag = known.tag,

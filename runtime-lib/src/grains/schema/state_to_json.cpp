@@ -257,12 +257,8 @@ private:
 
 bool may_hold_grain_ref(std::string_view bytes)
 {
-    auto const has_field = [&](std::string_view name) {
-        std::string key;
-        detail::append_varint(key, detail::counted_field_key(detail::field_tag(name)));
-        return bytes.find(key) != std::string_view::npos;
-    };
-    return has_field("type") && has_field("key");
+    return detail::may_hold_counted_field(bytes, "type") &&
+           detail::may_hold_counted_field(bytes, "key");
 }
 
 json::value json_of_record(Type const& type, std::string_view fields, Secrets secrets)

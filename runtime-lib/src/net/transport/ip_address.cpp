@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include <arpa/inet.h>
+#include <boost/endian/conversion.hpp>
 
 namespace janus::detail {
 
@@ -16,15 +17,6 @@ constexpr unsigned ipv6_bits = 128;
 bool is_ipv4_text(std::string_view text)
 {
     return text.find(':') == text.npos;
-}
-
-std::uint64_t big_endian_word(std::uint8_t const* bytes)
-{
-    std::uint64_t word = 0;
-    for (std::size_t i = 0; i < sizeof word; ++i) {
-        word = word << 8 | bytes[i];
-    }
-    return word;
 }
 
 } // namespace
@@ -61,12 +53,12 @@ IpAddress IpAddress::prefix(unsigned bits) const
 
 std::uint64_t IpAddress::upper_half() const
 {
-    return big_endian_word(bytes_.data());
+    return boost::endian::load_big_u64(bytes_.data());
 }
 
 std::optional<std::uint32_t> IpAddress::ipv4() const
 {
-    std::uint64_t const lower_half = big_endian_word(bytes_.data() + 8);
+    std::uint64_t const lower_half = boost::endian::load_big_u64(bytes_.data() + 8);
     if (upper_half() != 0 || lower_half >> ipv4_bits != 0xFFFF) {
         return std::nullopt;
     }

@@ -152,14 +152,6 @@ public:
     // time, that changes the set of parts, and so causes a snapshot which includes the field.
     void skip_constant(void const* field) { constant_ = field; }
 
-    // Visits the value as one part that is compared by its encoding, even if it is a collection.
-    template <class T> void show_whole(std::uint32_t tag, T const& value)
-    {
-        path_.push_back(tag);
-        visit(path_, {const_cast<T*>(&value), &write<T>});
-        path_.pop_back();
-    }
-
     // Visits a collection of the runtime that keeps its own journal.
     void show_part(std::uint32_t tag, Part const& part)
     {

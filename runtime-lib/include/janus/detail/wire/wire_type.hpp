@@ -56,7 +56,6 @@ enum class WireForm : std::uint8_t {
 enum class WireVariety : std::uint8_t {
     ordinary,
     character,
-    std_string,
     unit, // also `None`
     tuple,
     json_value,
@@ -498,16 +497,15 @@ template <class T> inline constexpr JsonNames json_names_of = describe_json_name
 template <class T> constexpr WireVariety wire_variety()
 {
     using enum WireVariety;
-    return Among<T, char32_t>      ? character
-           : Among<T, std::string> ? std_string
-           : Among<T, Unit, None>  ? unit
-           : TupleShape<T>         ? tuple
-           : Among<T, JsonValue>   ? json_value
-           : Among<T, Caller>      ? caller
-           : BoxShape<T>           ? box
-           : ResultShape<T>        ? result
-           : Among<T, AskError>    ? ask_error
-                                   : ordinary;
+    return Among<T, char32_t>     ? character
+           : Among<T, Unit, None> ? unit
+           : TupleShape<T>        ? tuple
+           : Among<T, JsonValue>  ? json_value
+           : Among<T, Caller>     ? caller
+           : BoxShape<T>          ? box
+           : ResultShape<T>       ? result
+           : Among<T, AskError>   ? ask_error
+                                  : ordinary;
 }
 
 template <class T> constexpr WireForm wire_form()
