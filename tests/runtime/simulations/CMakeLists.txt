@@ -3,6 +3,7 @@
 function(add_simulation program) # SOURCE...
   add_executable(${program} ${ARGN})
   janus_own_target(${program})
+  janus_omit_debug_info(${program})
   # These programs include the library's private headers, so they use similar options.
   target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>
     $<$<CXX_COMPILER_ID:Clang>:-Wno-shadow>)
