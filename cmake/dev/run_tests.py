@@ -3,6 +3,7 @@
 A list, such as tests/long_tests.txt, has one regular expression for a whole test name on each line.
 A line that begins with `program ` matches BUILD/NAME of executables that only those tests need.
 A line of the form `in PROGRAM: NAME` matches only the tests of that executable.
+After `twice `, such a line matches a test only if the same run has it in the build `address` too.
 """
 
 import argparse
@@ -44,7 +45,7 @@ def choose_tests(options):
     excluded = NameList(options.without)
     done = {name for report in options.after for name, _ in read_report(report)}
     listing = output_of("ctest", "--test-dir", options.folder, "--show-only=json-v1")
-    numbers, left_out = [], []
+    chosen, left_out = [], []
     for number, test in enumerate(json.loads(listing)["tests"], start=1):
         name, executable = test["name"], Path(test.get("command", [""])[0]).name
         # Catch2 registers one placeholder for the tests of a program that was not built.
@@ -52,7 +53,11 @@ def choose_tests(options):
         if is_placeholder or name in excluded or f"in {executable}: {name}" in excluded:
             left_out.append(program)
         elif name not in done:
-            numbers.append(str(number))
+            chosen.append((str(number), name, executable))
+    names = {name for _, name, _ in chosen}
+    numbers = [number for number, name, executable in chosen
+               if f"address/{name}" not in names
+               or f"twice in {executable}: {name}" not in excluded]
     return numbers, left_out
 
 

@@ -96,7 +96,9 @@ ran 0 thread/a/long
 not_built address/bin/janusc
 prints 'run the other tests +[0-9]+ s wall +[0-9]+ s CPU  ok'
 grep -q '^JANUS_WERROR.*=ON' build/dev/CMakeCache.txt || fail "warnings are not errors"
+echo 'twice in long: .*' >>tests/not_in_ci.txt
 FAILING=long dev 1 test --ci
+ran 0 a/long
 prints 'run the other tests [^:]* FAILED'
 
 # A skip fails CI and --all unless it is allowed, even if all later steps pass.
