@@ -355,14 +355,31 @@ check_runtime_layers() {
         }'
 }
 
-# Checks that the table of folders in docs/internals/architecture.md matches the source tree.
+# Prints the folders that the tables in docs/internals/architecture.md list.
+documented_folders() {
+    awk -F ' *[|] *' '
+        function name(cell) { return gsub(/`/, "", cell) ? cell : "" }
+        !/^[|]/ { root = "none" }
+        $2 == "Top folder" { root = "" }
+        $2 == "Folder" { root = "transpiler/" }
+        $2 == "Folder in `semantics`" { root = "transpiler/semantics/"; next }
+        $2 == "Component" { root = "runtime-lib/src/" }
+        root == "none" { next }
+        name($2) { print folder = root name($2) }
+        root == "runtime-lib/src/" && $3 ~ /^`[a-z_]+`$/ { print folder "/" name($3) }
+    ' docs/internals/architecture.md
+}
+
+# Checks that those tables match the tree. A component has a row for each of its subfolders or for
+# none of them.
 check_architecture() {
-    diff <(sed -n '/^| Component /,/^$/s/^| \(`[^|]*\) |.*/\1/p' \
-        docs/internals/architecture.md |
-        grep -o '`[a-z]*`' | tr -d '`' | sort) \
-        <(find runtime-lib/src -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort) |
-        sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder runtime-lib/src/|p' \
-            -e 's|^> |docs/internals/architecture.md:1: the table lacks runtime-lib/src/|p' || true
+    local documented parents
+    documented="$(documented_folders | sort)"
+    parents="$(sed -n 's|/[^/]*$||p' <<<"$documented" | sort -u)"
+    diff <(echo "$documented") <(find . $parents -mindepth 1 -maxdepth 1 -type d \
+        -not -name '.*' -not -path './build*' 2>/dev/null | sed 's|^\./||' | sort) |
+        sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder |p' \
+            -e 's|^> |docs/internals/architecture.md:1: no table has the folder |p' || true
 }
 
 check_layers() {
