@@ -91,26 +91,7 @@ bool runs_at_most_once(For const& loop)
 /// Returns whether a loop in the body may end the turn. Loops inside closures do not count.
 bool has_counted_loop(Expr& body)
 {
-    class Finder final : public Visitor {
-    public:
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind != ExprKind::closure) {
-                for_each_child(*slot, *this);
-            }
-        }
-        void visit(Stmt*& slot) override
-        {
-            found = found || may_yield(*slot);
-            for_each_child(*slot, *this);
-        }
-        bool found = false;
-    };
-    Finder finder;
-    Expr* root = &body;
-    finder.visit(root);
-    return finder.found;
+    return any_node(body, nullptr, [](Stmt& node) { return may_yield(node); });
 }
 
 } // namespace

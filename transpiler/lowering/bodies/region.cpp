@@ -140,27 +140,8 @@ namespace {
 
 bool waits_inside(Expr& body)
 {
-    class Finder final : public Visitor {
-    public:
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            found = found || waits(*slot);
-            if (slot->kind != ExprKind::closure) {
-                for_each_child(*slot, *this);
-            }
-        }
-        void visit(Stmt*& slot) override
-        {
-            found = found || receives(*slot);
-            for_each_child(*slot, *this);
-        }
-        bool found = false;
-    };
-    Finder finder;
-    Expr* root = &body;
-    finder.visit(root);
-    return finder.found;
+    return any_node(
+        body, [](Expr& node) { return waits(node); }, [](Stmt& node) { return receives(node); });
 }
 
 } // namespace

@@ -241,23 +241,7 @@ static bool lookup_order_matters(Assign& assignment)
 /// Returns whether deferred code may run after a block inside the expression has yielded its value.
 static bool has_deferred_code(Expr* value)
 {
-    struct Finder final : Visitor {
-        using Visitor::visit;
-        void visit(Expr*& slot) override
-        {
-            if (slot->kind != ExprKind::closure) {
-                for_each_child(*slot, *this);
-            }
-        }
-        void visit(Stmt*& slot) override
-        {
-            found = found || slot->kind == StmtKind::defer;
-            for_each_child(*slot, *this);
-        }
-        bool found = false;
-    } finder;
-    finder.visit(value);
-    return finder.found;
+    return any_node(*value, nullptr, [](Stmt& node) { return node.kind == StmtKind::defer; });
 }
 
 void Statements::assign(Stmt& statement)

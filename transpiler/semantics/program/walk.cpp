@@ -395,6 +395,35 @@ void for_each_root(Program& program, Visitor& visitor)
     }
 }
 
+bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&))
+{
+    struct Finder final : Visitor {
+        using Visitor::visit;
+        void visit(Expr*& slot) override
+        {
+            found = found || (passes_expression && passes_expression(*slot));
+            if (!found && slot->kind != ExprKind::closure) {
+                for_each_child(*slot, *this);
+            }
+        }
+        void visit(Stmt*& slot) override
+        {
+            found = found || (passes_statement && passes_statement(*slot));
+            if (!found) {
+                for_each_child(*slot, *this);
+            }
+        }
+        bool (*passes_expression)(Expr&) = nullptr;
+        bool (*passes_statement)(Stmt&) = nullptr;
+        bool found = false;
+    } finder;
+    finder.passes_expression = test_expression;
+    finder.passes_statement = test_statement;
+    Expr* slot = &root;
+    finder.visit(slot);
+    return finder.found;
+}
+
 std::vector<Local*> locals_bound_by(Pattern& pattern)
 {
     struct Collector final : Visitor {

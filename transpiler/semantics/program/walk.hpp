@@ -38,6 +38,10 @@ void for_each_root(Program& program, Visitor& visitor);
 void for_each_root(Actor& actor, Visitor& visitor);
 void for_each_root(Supervisor& supervisor, Visitor& visitor);
 
+/// Returns whether `root` or a node below it passes the test for its kind of node. A null test
+/// passes nothing. The search does not enter closures.
+bool any_node(Expr& root, bool (*test_expression)(Expr&), bool (*test_statement)(Stmt&) = nullptr);
+
 /// Returns the locals that the pattern declares.
 std::vector<Local*> locals_bound_by(Pattern& pattern);
 
