@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# fences.sh JANUSC PAGE.md...: checks the Janus code blocks in pages of the manual, which are read as
-# one text. The opening fence of a block selects the check:
+# fences.sh JANUSC PAGE.md...: checks the Janus code blocks in pages of the manual, which are read
+# as one text. The opening fence of a block selects the check:
 #   ```janus         a module or program that `janusc check` must accept
 #   ```janus A.jan   the same, and the later blocks can import it
 #   ```janus more    continues the previous block, and both are checked together
