@@ -83,7 +83,9 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     if (message.type == nullptr) {
         return refuse(envelope, message.reason);
     }
-    MessageHead head{.is_transferred = options.is_transferred, .is_admitted = options.is_admitted};
+    MessageHead head;
+    head.is_transferred = options.is_transferred;
+    head.is_admitted = options.is_admitted;
     ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
         head.callers = export_callers(*request, message.calls, context_.references);
