@@ -253,8 +253,9 @@ private:
             return;
         }
         for (Declaration const& declared : declarations) {
-            if (declared.structure && declared.structure->is_row && !declared.structure->visible) {
-                module_.unused_rows.insert(declared.structure);
+            Actor const* const grain = declared.actor;
+            if (grain && grain->row && private_names_.contains(*grain)) {
+                module_.unused_rows.insert(grain->row);
             }
         }
     }
