@@ -59,7 +59,7 @@ enum class FrameKind : std::uint8_t {
     client_release,
     client_describe,
     client_description,
-    revoke_cached, // this kind and the next are in placement/cached_subscriptions.cpp
+    revoke_cached, // this kind and the next are in placement/cached_subscriptions.hpp
     release_cached,
     client_find, // this kind and the next are in client/client_frames.hpp
     client_found,

@@ -5,28 +5,6 @@
 
 namespace janus::detail {
 
-namespace {
-
-struct RevokeCachedFrame {
-    static constexpr FrameKind kind = FrameKind::revoke_cached;
-
-    template <class Archive> void serialize(Archive&, unsigned) {}
-};
-
-// Stands for one `release` for each subscription.
-struct ReleaseCachedFrame {
-    static constexpr FrameKind kind = FrameKind::release_cached;
-
-    List<std::uint64_t> subscriptions;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("subscriptions", subscriptions);
-    }
-};
-
-} // namespace
-
 CachedSubscriptions::CachedSubscriptions(Placement& placement) : placement_(placement)
 {
     FrameTable& frames = placement.peers.frames();

@@ -2,9 +2,28 @@
 // CachedSubscriptions ends the unused subscriptions to a draining node with two frames for each
 // member, and without giving any grain a cell. It is thread-safe.
 
+#include "peer/frames.hpp"
 #include "placement/placement.hpp"
 
 namespace janus::detail {
+
+struct RevokeCachedFrame {
+    static constexpr FrameKind kind = FrameKind::revoke_cached;
+
+    template <class Archive> void serialize(Archive&, unsigned) {}
+};
+
+// Stands for one `release` for each subscription.
+struct ReleaseCachedFrame {
+    static constexpr FrameKind kind = FrameKind::release_cached;
+
+    List<std::uint64_t> subscriptions;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("subscriptions", subscriptions);
+    }
+};
 
 class CachedSubscriptions {
 public:

@@ -12,19 +12,6 @@ namespace {
 // These bits of a write id name the turn, and the tools change only the others.
 constexpr std::uint64_t turn_bits = (std::uint64_t{1} << 48) - 1;
 
-struct PreparedSession {
-    static constexpr std::uint32_t tag = field_tag("@prepared");
-
-    std::uint64_t write_id = 0;
-    Bytes fields;
-
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& stored_field("write_id", write_id, "#1");
-        archive& stored_field("fields", fields, "#2");
-    }
-};
-
 } // namespace
 
 std::uint64_t write_id_of_edit(std::uint64_t before, std::uint64_t random)

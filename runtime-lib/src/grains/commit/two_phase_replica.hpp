@@ -6,9 +6,24 @@
 #include <memory>
 #include <string>
 
+#include <janus/codec.hpp>
+
 #include "commit/commit.hpp"
 
 namespace janus::detail {
+
+struct PreparedSession {
+    static constexpr std::uint32_t tag = field_tag("@prepared");
+
+    std::uint64_t write_id = 0;
+    Bytes fields;
+
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& stored_field("write_id", write_id, "#1");
+        archive& stored_field("fields", fields, "#2");
+    }
+};
 
 class TwoPhaseReplica final : public Replica {
 public:
