@@ -15,6 +15,7 @@
 #include "sample_grains.hpp"
 #include "session/session_row.hpp"
 #include "session_workload.hpp"
+#include "store/checksum.hpp"
 
 namespace newer_fields_test {
 
@@ -167,6 +168,125 @@ void add_newer_fields(MembershipView& view)
     }
 }
 
+template <class T> std::string with_newer_fields(EncodedPart const& field)
+{
+    T value;
+    janus::StateReader(field.bytes).read_hidden_field(field.tag, value);
+    return FieldAdder().field(field.tag, value);
+}
+
+void add_newer_fields(janus::StoreRow& row)
+{
+    std::string grown;
+    FieldCursor fields(row.bytes);
+    while (auto const field = fields.next()) {
+        switch (field->tag) {
+        case StoredPosts::tag:
+            grown += with_newer_fields<StoredPosts>(*field);
+            break;
+        case StoredReplies::tag:
+            grown += with_newer_fields<StoredReplies>(*field);
+            break;
+        case StoredWorkflow::tag:
+            grown += with_newer_fields<StoredWorkflow>(*field);
+            break;
+        case field_tag("@reminders"):
+            grown += with_newer_fields<List<Reminder>>(*field);
+            break;
+        default:
+            grown += field->bytes;
+        }
+    }
+    row.bytes = grown;
+    row.checksum = checksum_of(row.bytes);
+}
+
+// A cluster in which some nodes stand for a newer Janus. They add a field to each frame that they
+// send, to each record in the rows that they write, and to the membership view when they join.
+class MixedCluster {
+    std::set<NodeId> newer_members_; // must outlive `sim`
+
+public:
+    MixedCluster() { rewrite_sent_record = &rewrite; }
+    ~MixedCluster()
+    {
+        rewrite_sent_record = nullptr;
+        newer_runtimes_.clear();
+    }
+
+    // Drains a node and starts its successor, whose number it returns.
+    std::size_t replace(std::size_t node, bool is_newer)
+    {
+        newer_runtimes_.erase(&sim.world.node(node).runtime());
+        sim.world.drain(node);
+        std::size_t const successor = sim.world.start_another();
+        if (is_newer) {
+            newer_runtimes_.insert(&sim.world.node(successor).runtime());
+        }
+        REQUIRE(sim.world.run_until_stable());
+        if (is_newer) {
+            newer_members_.insert(sim.world.member(successor).member_id());
+            MembershipView view = sim.world.store().membership();
+            add_newer_fields(view);
+            sim.world.store().set_membership(view);
+        }
+        return successor;
+    }
+
+    // Lets the node write the row of the grain 1, and returns the row. Another node asks for that.
+    janus::StoreRow write_on(std::size_t host, std::size_t caller)
+    {
+        janus::String const name(World::name_of(host));
+        auto& node = sim.world.node(caller);
+        CHECK(node.run([&] { return janus::cluster::migrate(strict_at(1), name); }).is_ok());
+        CHECK(node.run([] { return ask_to_post(); }));
+        sim.world.run_for(janus::seconds(3));
+        return sim.world.store().rows().at(row_key(1));
+    }
+
+    world_test::Cluster sim{1, settings()};
+
+private:
+    World::Settings settings()
+    {
+        static ProgramTypes const types{{&grain_type_of<Strict>}, {&number_message}};
+        World::Settings made = world_test::Cluster::settings(3, "none");
+        made.types = &types;
+        made.replication = Replication::none;
+        made.on_stored = [this](janus::StoreKey const& key) {
+            if (key.type == "newer.Strict") {
+                janus::StoreRow& row = sim.world.store().rows().at(key);
+                if (newer_members_.contains(row.owner)) {
+                    add_newer_fields(row);
+                }
+            }
+        };
+        return made;
+    }
+
+    // The sender of a frame is unknown outside of a turn, and then counts as newer if any node is.
+    static std::string rewrite(FrameKind kind, std::string_view encoded)
+    {
+        Cell const* const cell = current().cell;
+        bool const is_newer =
+            cell != nullptr ? newer_runtimes_.contains(cell->runtime) : !newer_runtimes_.empty();
+        return is_newer ? NewerFrames::rewrite(kind, encoded) : std::string(encoded);
+    }
+
+    static inline std::set<Runtime const*> newer_runtimes_;
+};
+
+// Posts come and go, so of their records only the dead letter and the outermost one are counted.
+std::size_t count_lasting_fields(janus::StoreRow row)
+{
+    std::size_t const others =
+        count_kept_fields(row.bytes) -
+        count_kept_fields(find_encoded_field(row.bytes, StoredPosts::tag).bytes);
+    StoredPosts const posts = load_posts(row).unwrap();
+    return others + count_kept_fields(posts.newer.encoded.view()) +
+           count_kept_fields(*janus::encode(posts.dead_letters));
+}
+
 } // namespace
 
 janus::Behaviour Strict::run(janus::Mailbox<std::int64_t>& inbox)
@@ -237,6 +357,44 @@ TEST_CASE("newer fields in frames, rows and the view disturb no node, and are ke
     CHECK(world.store().membership().view > view.view);
     CHECK(count_kept_fields(world.store().membership().document()) == 7);
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a cluster is upgraded to a Janus with more fields, and rolled back", "[formats]")
+{
+    NewerFrames::kinds.clear();
+    MixedCluster cluster;
+    World& world = cluster.sim.world;
+    REQUIRE(world.run_until_stable());
+    std::int64_t const now = cluster.sim.clock.wall_nanoseconds() / 1'000'000;
+    janus::StateWriter writer;
+    writer.write_field(StoredPosts::tag, sample_posts());
+    writer.write_field(StoredReplies::tag, sample_replies(now));
+    writer.write_field(StoredWorkflow::tag, sample_workflow());
+    writer.write_field(field_tag("@reminders"), List<Reminder>{Reminder{"tick", now, 600'000}});
+    janus::StoreRow& first = world.store().rows()[row_key(1)] = sample_row(0, now);
+    first.bytes = writer.take();
+    REQUIRE(count_lasting_fields(cluster.write_on(1, 0)) == 0);
+
+    // The first node is never replaced, so the cluster is mixed until the rollback has ended.
+    std::size_t expected = 0;
+    for (std::size_t node = 1; node <= 4; ++node) {
+        CAPTURE(node);
+        std::size_t const successor = cluster.replace(node, node <= 2);
+        std::size_t const count = count_lasting_fields(cluster.write_on(successor, 0));
+        expected = node == 1 ? count : expected;
+        CHECK(count == expected);
+        CHECK(count_lasting_fields(cluster.write_on(0, successor)) == expected);
+    }
+    CHECK(expected >= 10);
+    CHECK(NewerFrames::kinds.contains(FrameKind::message));
+    CHECK(count_kept_fields(world.store().membership().newer.encoded.view()) == 1);
+    for (std::int64_t const key : {1, 2}) {
+        Strict state(key);
+        janus::StoreRow const row = world.store().rows().at(row_key(key));
+        janus::StateReader(std::string_view(row.bytes)).read_record(state);
+        CHECK(state.count == 9);
+    }
+    CHECK(cluster.sim.finish() == "");
 }
 
 TEST_CASE("newer fields in frames disturb no protocol under faults", "[formats]")
