@@ -19,11 +19,11 @@ class Store:
 
     def __init__(self, engine, name=None, clock=None):
         """`clock` is a result of `shifted_clock` for the server."""
+        self.engine = engine
         self.file = f"{name or engine}.db"
         self.server = Server(name or engine).create() if engine == "postgresql" else None
         if self.server:
             self.server.start(f"{key}={value}" for key, value in (clock or {}).items())
-        self.fixture = FOLDER / "fixtures" / f"{engine}.sql"
         configure(store=self.server.url() if self.server else self.file)
 
     def connect(self):
