@@ -50,8 +50,8 @@ template <class T> void use_value(T value)
 // Passes a field to the archives of every message.
 template <class T> void use_field(T& value, PartVisitor& visitor)
 {
-    FootprintSum sum;
-    sum& boost::make_nvp("", value);
+    FootprintWalk walk;
+    walk& boost::make_nvp("", value);
     visitor& boost::make_nvp("", value);
 }
 
