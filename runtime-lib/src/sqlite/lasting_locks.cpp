@@ -136,6 +136,9 @@ try {
     void* const argument = va_arg(arguments, void*);
     va_end(arguments);
     std::optional<int> const lasting = platform::open_file_lock_command(command);
+    if (!lasting && (command == F_SETLK || command == F_SETLKW)) {
+        platform::note_locking_descriptor(descriptor);
+    }
     std::optional<int> const holder =
         lasting ? lock_holders().ensure_holder(descriptor) : std::optional(LockHolders::no_holder);
     if (!holder) {
@@ -154,14 +157,15 @@ try {
 int close_for_sqlite(int descriptor)
 {
     lock_holders().forget(descriptor);
-    return ::close(descriptor);
+    platform::close_lock_file(descriptor);
+    return 0;
 }
 
 // All of SQLite's file systems for Unix share one table of system calls.
 bool try_replace_sqlite_calls()
 {
     sqlite3_vfs* const vfs = sqlite3_vfs_find("unix");
-    if (vfs == nullptr || !platform::open_file_lock_command(F_SETLK)) {
+    if (vfs == nullptr) {
         return false;
     }
     lock_holders();

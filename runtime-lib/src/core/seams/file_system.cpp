@@ -22,14 +22,22 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An open file of the operating system.
+// An open file of the operating system. A file whose locks it would release is refused, because
+// its descriptors could not be closed for as long as the database is open.
 class Descriptor {
 public:
-    explicit Descriptor(int fd) : fd_(fd) {}
+    Descriptor(std::string const& path, int flags)
+    {
+        if (platform::has_process_locks(c_name(path))) {
+            errno = EBUSY;
+        } else {
+            fd_ = ::open(c_name(path), flags | O_CLOEXEC, 0666);
+        }
+    }
     ~Descriptor()
     {
         if (fd_ >= 0) {
-            ::close(fd_);
+            platform::close_lock_file(fd_); // The file may have been locked meanwhile.
         }
     }
     Descriptor(Descriptor const&) = delete;
@@ -37,7 +45,7 @@ public:
     int fd() const { return fd_; }
 
 private:
-    int fd_;
+    int fd_ = -1;
 };
 
 IoError last_error()
@@ -75,7 +83,7 @@ public:
 
     Result<std::string, IoError> read(std::string const& path) override
     {
-        Descriptor const file(::open(c_name(path), O_RDONLY | O_CLOEXEC));
+        Descriptor const file(path, O_RDONLY);
         if (file.fd() < 0) {
             return last_error();
         }
@@ -106,7 +114,7 @@ public:
     Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
                                            std::size_t size) override
     {
-        Descriptor const file(::open(c_name(path), O_RDONLY | O_CLOEXEC));
+        Descriptor const file(path, O_RDONLY);
         std::string part(size, '\0');
         ssize_t const count = file.fd() < 0 ? -1 : ::pread(file.fd(), part.data(), size, offset);
         if (count < 0) {
@@ -132,8 +140,7 @@ public:
     Result<void, IoError> write(std::string const& path, std::string_view content,
                                 bool append) override
     {
-        int const mode = O_WRONLY | O_CREAT | O_CLOEXEC | (append ? O_APPEND : O_TRUNC);
-        Descriptor const file(::open(c_name(path), mode, 0666));
+        Descriptor const file(path, O_WRONLY | O_CREAT | (append ? O_APPEND : O_TRUNC));
         if (file.fd() < 0) {
             return last_error();
         }

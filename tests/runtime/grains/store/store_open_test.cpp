@@ -6,10 +6,13 @@
 
 #include <fcntl.h>
 #include <sqlite3.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include <janus/detail/seams/file_system.hpp>
 #include <janus/store.hpp>
 
+#include "platform/byte_range.hpp"
 #include "platform/platform.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store_calls.hpp"
@@ -127,18 +130,21 @@ TEST_CASE("a process that opens a new store waits for another that is creating i
 TEST_CASE("reading the files of a store releases none of its locks", "[store][sqlite]")
 {
     namespace platform = janus::detail::platform;
-    if (!platform::open_file_lock_command(F_SETLK)) {
-        return; // This system has only POSIX locks.
-    }
     // Each connection has a shared lock on these bytes of the file and of the log's index.
     constexpr std::int64_t shared_byte = 0x4000'0002, index_in_use_byte = 128;
     auto const is_locked = [](std::string const& file, std::int64_t offset) {
-        read_file(file);
-        int const probe = ::open(file.c_str(), O_RDWR | O_CLOEXEC);
-        REQUIRE(probe >= 0);
-        bool const found = platform::is_byte_locked(probe, offset);
-        ::close(probe);
-        return found;
+        bool const is_read = janus::detail::machine_files().read(file).is_ok();
+        CHECK(is_read != platform::has_process_locks(file.c_str()));
+        // Only another process can see POSIX locks.
+        pid_t const child = ::fork();
+        if (child == 0) {
+            struct flock range = platform::byte_range(F_WRLCK, offset);
+            bool const is_known = ::fcntl(::open(file.c_str(), O_RDWR), F_GETLK, &range) == 0;
+            ::_exit(is_known ? range.l_type != F_UNLCK : 2);
+        }
+        int status = 0;
+        REQUIRE((::waitpid(child, &status, 0) == child && WEXITSTATUS(status) != 2));
+        return WEXITSTATUS(status) == 1;
     };
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");

@@ -70,6 +70,13 @@ void close_lock_file(int file)
     ::close(file);
 }
 
+void note_locking_descriptor(int) {}
+
+bool has_process_locks(char const*)
+{
+    return false;
+}
+
 std::optional<int> open_file_lock_command(int command) noexcept
 {
     switch (command) {

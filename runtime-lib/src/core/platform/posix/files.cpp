@@ -6,6 +6,7 @@
 
 #include <map>
 #include <mutex>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -21,7 +22,10 @@ namespace {
 
 struct LockedFile {
     std::map<std::int64_t, int> holders; // the descriptor for each locked offset
+    std::set<int> other_lockers;         // see `note_locking_descriptor`
     std::vector<int> to_close;
+
+    bool may_be_locked() const { return !holders.empty() || !other_lockers.empty(); }
 };
 
 struct LockTable {
@@ -90,13 +94,31 @@ void close_lock_file(int file)
         }
     }
     std::erase_if(locked.holders, [file](auto const& held) { return held.second == file; });
+    locked.other_lockers.erase(file);
     locked.to_close.push_back(file);
-    if (locked.holders.empty()) {
+    if (!locked.may_be_locked()) {
         for (int const descriptor : locked.to_close) {
             ::close(descriptor);
         }
         lock_table().files.erase(identity);
     }
+}
+
+void note_locking_descriptor(int file)
+{
+    std::lock_guard const guard(lock_table().mutex);
+    lock_table().files[identity_of(file)].other_lockers.insert(file);
+}
+
+bool has_process_locks(char const* path)
+{
+    struct stat status{};
+    if (::stat(path, &status) != 0) {
+        return false;
+    }
+    std::lock_guard const guard(lock_table().mutex);
+    auto const found = lock_table().files.find({status.st_dev, status.st_ino});
+    return found != lock_table().files.end() && found->second.may_be_locked();
 }
 
 std::optional<int> open_file_lock_command(int) noexcept
