@@ -199,6 +199,8 @@ def backfill(service):
     wait_until(is_contained, "the row is quarantined")
     [entry] = service.quarantined()
     expect_equal(entry["work"], 'the backfill of quarantine.Shelf("bad")')
+    assert request(service.url("shelves"))[0] != "200 OK", "a query has left the row out"
+    run(*service.state("rm", "quarantine.Shelf", "bad"))
     wait_until(lambda: request(service.url("shelves"))[1] == "2", "the other rows are indexed")
     run(*service.state("quarantine", "release", entry["id"]))
 

@@ -61,7 +61,7 @@ std::string LedgerEntry::advice() const
     case WorkKind::effect:
         return fmt::format("The workflow is stuck until {}", command("release"));
     case WorkKind::backfill:
-        return fmt::format("Queries leave the grain out or fail until it is written, its `migrate` "
+        return fmt::format("Queries that need its columns fail until it is written, its `migrate` "
                            "steps change, or the program starts after {}",
                            command("release"));
     case WorkKind::activation:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
@@ -27,6 +28,13 @@ constexpr Duration stale_entry_time = minutes(60);
 // groups. Each process that ends beside a suspect moves it to the next size, and then to isolation.
 constexpr Duration max_wait_for_isolation = minutes(1);
 constexpr std::array<std::size_t, 2> effect_group_sizes{256, 16};
+// If this many rows have ended processes, the code is at fault, and would do so for further rows.
+constexpr std::ptrdiff_t max_quarantined_rows = 2;
+
+bool is_backfill(LedgerEntry const& entry)
+{
+    return static_cast<WorkKind>(entry.kind) == WorkKind::backfill;
+}
 
 bool is_effect(AttemptRequest const& request)
 {
@@ -84,6 +92,47 @@ bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
         }
     }
     return was_isolated && ended >= 2;
+}
+
+bool is_backfill_given_up(AttemptLedger const& ledger, LedgerEntry const& work)
+{
+    return std::ranges::count_if(ledger, [&](LedgerEntry const& entry) {
+               return is_backfill(entry) && entry.first == work.first &&
+                      entry.state == LedgerEntry::quarantined;
+           }) >= max_quarantined_rows;
+}
+
+// Returns the entries that count for a backfill. Living processes may compute the same row all the
+// time, so an attempt that has begun later than this one counts only if it is isolated.
+AttemptLedger entries_of_backfill(AttemptRequest& request, AttemptLedger const& ledger,
+                                  Duration elapsed)
+{
+    AttemptLedger entries;
+    std::ranges::copy_if(ledger, std::back_inserter(entries), [&](LedgerEntry const& entry) {
+        return entry.subject == request.entry.subject;
+    });
+    auto const is_new = [&](LedgerEntry const& entry) {
+        return std::ranges::count(request.seen, entry) == 0;
+    };
+    if (!request.seen_at || std::ranges::any_of(entries, [&](LedgerEntry const& entry) {
+            return entry.state != LedgerEntry::recorded && is_new(entry);
+        })) {
+        request.seen = entries;
+        request.seen_at = elapsed;
+    }
+    std::erase_if(entries, is_new);
+    return entries;
+}
+
+bool is_within_backoff(AttemptRequest const& request, LedgerEntry const& found,
+                       AttemptQueue::Times const& now)
+{
+    if (request.seen_at) {
+        return now.elapsed < *request.seen_at + suspect_backoff;
+    }
+    Timestamp const lost_at = std::max(now.last_loss, Timestamp::from_milliseconds(found.at));
+    return now.wall <
+           std::min(lost_at, Timestamp::from_milliseconds(request.entry.at)) + suspect_backoff;
 }
 
 // Returns how many recovered effects may be running once this suspect has started.
@@ -182,23 +231,28 @@ AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
     return load;
 }
 
-// This process hosts the grain, so another process that still lists the work has not survived it.
+// Another process that still lists the work after the backoff has not survived it.
 AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
                                    Times const& now)
 {
     // Nothing starts beside a suspect, so that the end of the process blames no innocent work.
     JANUS_ASSERT(!load.is_blocked);
     LedgerEntry& work = request.entry;
-    if (std::optional<LedgerEntry> const found = match_entry(ledger, work)) {
+    if (is_backfill(work) && is_backfill_given_up(ledger, work)) {
+        return AttemptVerdict::quarantined;
+    }
+    AttemptLedger const of_backfill =
+        is_backfill(work) ? entries_of_backfill(request, ledger, now.elapsed) : AttemptLedger();
+    AttemptLedger const& evidence = is_backfill(work) ? of_backfill : ledger;
+    if (std::optional<LedgerEntry> const found = match_entry(evidence, work)) {
         if (found->state >= LedgerEntry::dropped) {
             return found->state == LedgerEntry::dropped ? AttemptVerdict::skip
                                                         : AttemptVerdict::quarantined;
         }
-        Timestamp const lost_at = std::max(now.last_loss, Timestamp::from_milliseconds(found->at));
-        if (now.wall < std::min(lost_at, Timestamp::from_milliseconds(work.at)) + suspect_backoff) {
+        if (is_within_backoff(request, *found, now)) {
             return AttemptVerdict::queued;
         }
-        if (found->state == LedgerEntry::isolated && has_ended_processes(ledger, work)) {
+        if (found->state == LedgerEntry::isolated && has_ended_processes(evidence, work)) {
             clear_suspicion(ledger, work);
             ledger.emplace_back(work).state = LedgerEntry::quarantined;
             return AttemptVerdict::quarantined;

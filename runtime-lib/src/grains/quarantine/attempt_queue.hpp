@@ -28,6 +28,9 @@ struct AttemptRequest {
     Duration granted_at;                    ///< A time of `AttemptQueue::Times::elapsed`.
     Scoreboard const* scoreboard = nullptr; ///< Is set together with the slot of the entry.
     std::atomic<bool> admits_others{false}; ///< See `Attempt::admit_others`.
+    /// For a backfill, these are the entries that other processes had for the work at `seen_at`.
+    AttemptLedger seen;
+    std::optional<Duration> seen_at;
     bool is_suspect = false;
     bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
 };

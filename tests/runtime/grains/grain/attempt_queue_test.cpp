@@ -53,7 +53,53 @@ std::ptrdiff_t started_effects(std::uint64_t losses, Duration wait)
     return std::ranges::count_if(ledger, [&](auto const& entry) { return queue.is_own(entry); });
 }
 
+using State = detail::LedgerEntry::State;
+
+detail::LedgerEntry backfill_of(std::uint64_t row, std::uint64_t process = 0,
+                                State state = State::recorded, std::int64_t code = 5)
+{
+    return {row, code, code, static_cast<std::uint8_t>(detail::WorkKind::backfill), state, process};
+}
+
+// Returns the plan for the backfill of row 1, after it has seen the ledgers two seconds apart.
+std::pair<detail::AttemptVerdict, bool> plan_backfill(std::vector<detail::AttemptLedger> ledgers)
+{
+    detail::RealRandom random;
+    detail::Cell grain{};
+    detail::AttemptQueue queue(random);
+    auto const& request = queue.add(grain, backfill_of(1));
+    Duration now = seconds(60);
+    for (detail::AttemptLedger const& ledger : ledgers) {
+        now = now + seconds(2);
+        for (auto const& entry : queue.plan(ledger, {now, Timestamp() + now, Timestamp()})) {
+            detail::remove_scoreboard(entry.process);
+        }
+    }
+    return {request.planned, request.is_suspect};
+}
+
 } // namespace
+
+TEST_CASE("a backfill suspects only the entries that last", "[grain]")
+{
+    using enum detail::AttemptVerdict;
+    auto const first = backfill_of(1, 2);
+    auto const isolated = backfill_of(1, 4, State::isolated);
+    CHECK(plan_backfill({{first}}) == std::pair(queued, false));
+    CHECK(plan_backfill({{first}, {backfill_of(1, 6)}}) == std::pair(run, false));
+    CHECK(plan_backfill({{first}, {first}}) == std::pair(run, true));
+    CHECK(plan_backfill({{first}, {first, isolated}}) == std::pair(queued, false));
+    CHECK(plan_backfill({{first, isolated}, {first, isolated}}).first == quarantined);
+}
+
+TEST_CASE("code that has ended processes for two rows computes no further row", "[grain]")
+{
+    using enum detail::AttemptVerdict;
+    auto const second = backfill_of(2, 0, State::quarantined);
+    CHECK(plan_backfill({{second}}).first == run);
+    CHECK(plan_backfill({{second, backfill_of(3, 0, State::quarantined, 6)}}).first == run);
+    CHECK(plan_backfill({{second, backfill_of(3, 0, State::quarantined)}}).first == quarantined);
+}
 
 TEST_CASE("suspects among the effects run in groups that shrink with each loss", "[grain]")
 {

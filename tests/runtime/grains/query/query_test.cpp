@@ -166,7 +166,7 @@ TEMPLATE_TEST_CASE("the backfill indexes the rows of other versions without acti
           janus::detail::ColumnValue(std::int64_t{1}));
 }
 
-TEST_CASE("a row that cannot be decoded is logged and blocks no query", "[query]")
+TEST_CASE("a row that cannot be decoded is logged, and no query leaves it out", "[query]")
 {
     SqliteFile const store;
     Run<0>(store.url()).tell(1, 10);
@@ -178,9 +178,9 @@ TEST_CASE("a row that cannot be decoded is logged and blocks no query", "[query]
         store_calls::commit(*rows, store_calls::write_of(key, 0, epoch, "\xFF\xFF"));
     }
     Run<1> run(store.url());
-    CHECK(run.find(by_score) == "1=10");
+    CHECK(run.find(by_score) == "NotReady");
     CHECK(run.log.has(". The backfill of game.Player(2) fails"));
-    CHECK(run.log.has("queries leave out a grain"));
+    CHECK(run.log.has("queries fail if they need the columns"));
 }
 
 TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start", "[query]",
@@ -189,11 +189,11 @@ TEMPLATE_TEST_CASE("a row whose backfill has failed is retried at the next start
     TestType const store;
     Run<1>(store.url()).tell(1, 10);
     migration_fails = true;
-    CHECK(Run<3>(store.url()).find(by_score) == "");
+    CHECK(Run<3>(store.url()).find(by_score) == "NotReady");
     migration_fails = false;
     Run<3> fixed(store.url());
     auto const deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-    while (fixed.find(by_score).empty() && std::chrono::steady_clock::now() < deadline) {
+    while (fixed.find(by_score) == "NotReady" && std::chrono::steady_clock::now() < deadline) {
     }
     CHECK(fixed.find(by_score) == "1=100");
 }
@@ -213,21 +213,8 @@ TEST_CASE("a query returns no row with a column that cannot be computed", "[quer
         REQUIRE(store_calls::commit(*rows, write).status == janus::StoreStatus::done);
     }
     Run<2> run(store.url());
-    CHECK(run.find(by_twice) == "3=30");
     CHECK(run.find(by_score) == "StorageFailed");
     CHECK(run.find(by_score, {.from = 20}) == "3=30");
-}
-
-TEST_CASE("an unknown column differs from null until it has been computed", "[query]")
-{
-    using namespace janus::detail;
-    auto const& view = janus::actor_traits<Player<2>>::view;
-    janus::StoreColumns const failed = with_failed_backfill(view, {});
-    CHECK(has_failed_backfill(view, failed));
-    CHECK_FALSE(decode_columns(view, failed)[by_score].has_value());
-    janus::StoreColumns computed = encode_columns(view, ColumnValues(3));
-    merge_columns(computed, failed);
-    CHECK(decode_columns(view, computed)[by_score] == ColumnValue());
 }
 
 TEST_CASE("a column of another origin is another column", "[query]")

@@ -55,6 +55,12 @@ struct BackfillState {
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
 };
 
+bool is_responsible_for(GrainHost& host, GrainType const& type)
+{
+    return !host.is_stopping() &&
+           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
+}
+
 Duration boot_time_of(GrainHost& host)
 {
     return nanoseconds(host.runtime().clock().boot_nanoseconds());

@@ -124,6 +124,9 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
             incomplete.push_back(&row);
         }
     }
+    if (keys.empty()) {
+        co_return true;
+    }
     auto reading = read_rows(host, type, keys);
     std::vector<LoadResult> results = co_await reading;
     std::vector<RowToCompute> states;
@@ -227,9 +230,10 @@ Error error_of_query(GrainHost& host, GrainType const& type, std::size_t column,
     std::string_view const field = type.exposed->view.columns[column].name;
     switch (result.refusal) {
     case ViewResult::Refusal::not_ready:
-        return query_error(
-            "NotReady",
-            String(fmt::format("the index of {} by `{}` is still being built", type.name, field)));
+        return query_error("NotReady",
+                           String(fmt::format("the index of {} by `{}` is still being built, or "
+                                              "lacks a grain that `janusc state verify` names",
+                                              type.name, field)));
     case ViewResult::Refusal::overloaded:
         return AskError{AskError::Overloaded{}};
     case ViewResult::Refusal::timed_out:

@@ -26,7 +26,7 @@ StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToComput
 {
     host.outage().report_permanent(
         fmt::format("The backfill of {}{}", type.name, type.key_text(one.key)),
-        {fmt::format("queries leave out a grain whose columns cannot be computed, or fail: {}.",
+        {fmt::format("queries fail if they need the columns that cannot be computed: {}.",
                      reason)});
     return with_failed_backfill(type.exposed->view, std::move(one.row.columns));
 }
@@ -47,21 +47,28 @@ try {
     return give_up_columns(host, type, one, describe_failure(std::current_exception()).text);
 }
 
-// Only one node records these attempts, because the ledger takes the entries of other processes for
-// those of dead ones. The mark changes with the code, so a corrected version is not quarantined.
+// Returns the number that all attempts for this type and this version of its columns have.
+std::int64_t number_of_attempts(GrainType const& type, std::string const& mark)
+{
+    return static_cast<std::int64_t>(
+        subject_of({std::string(type.name), {}}, WorkKind::backfill, mark) >> 2);
+}
+
+// The mark changes with the code, so a corrected version is not quarantined.
 std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& type,
-                                              std::vector<RowToCompute> const& rows)
+                                              std::vector<RowToCompute> const& rows,
+                                              std::string const& mark)
 {
     std::map<std::size_t, Attempt> attempts;
-    bool const is_recorded = !rows.empty() && is_responsible_for(host, type);
-    std::string const mark = is_recorded ? completeness_mark(type.exposed->view) : "";
+    std::int64_t const number = number_of_attempts(type, mark);
     for (std::size_t i = 0; i < rows.size(); ++i) {
         Attempt& attempt = attempts[i];
-        if (is_recorded && rows[i].row.has_fields()) {
-            attempt = Attempt(
-                host, current_cell(), {std::string(type.name), rows[i].key},
-                {WorkKind::backfill, mark,
-                 fmt::format("the backfill of {}{}", type.name, type.key_text(rows[i].key))});
+        if (rows[i].row.has_fields()) {
+            attempt =
+                Attempt(host, current_cell(), {std::string(type.name), rows[i].key},
+                        {WorkKind::backfill, mark,
+                         fmt::format("the backfill of {}{}", type.name, type.key_text(rows[i].key)),
+                         number, number});
         }
     }
     return attempts;
@@ -104,19 +111,14 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
     co_return results;
 }
 
-bool is_responsible_for(GrainHost& host, GrainType const& type)
-{
-    return !host.is_stopping() &&
-           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
-}
-
 // Each attempt ends with its row, because suspects run one after another.
 Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
                                                                GrainType const& type,
                                                                std::vector<RowToCompute> rows)
 {
     std::vector<std::optional<StoreColumns>> computed(rows.size());
-    std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows);
+    std::string const mark = completeness_mark(type.exposed->view);
+    std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows, mark);
     auto const is_decided = [](auto const& entry) { return !entry.second.is_waiting(); };
     for (Deadline const end = deadline_in(view_request_timeout.millis());;) {
         for (auto next = attempts.begin();
@@ -126,9 +128,10 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
             if (!rows[i].row.has_fields()) {
                 computed[i] = StoreColumns{std::string(hidden_row)};
             } else if (attempt.verdict() != AttemptVerdict::run) {
-                computed[i] = give_up_columns(host, type, rows[i], "that has ended processes");
+                computed[i] = give_up_columns(host, type, rows[i],
+                                              "this code has ended processes, and is quarantined");
             } else {
-                attempt.begin();
+                attempt.begin(number_of_attempts(type, mark));
                 computed[i] = compute_row(host, type, rows[i]);
             }
         }

@@ -19,9 +19,6 @@ Task<ViewResult> call_view(Store& store, ViewRequest request);
 Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
                                         std::vector<std::string> keys);
 
-/// Returns whether this node runs the backfill of the type.
-bool is_responsible_for(GrainHost& host, GrainType const& type);
-
 struct RowToCompute {
     std::string key;
     StoreRow row;

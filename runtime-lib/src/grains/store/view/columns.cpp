@@ -18,9 +18,6 @@ namespace janus::detail {
 
 namespace {
 
-// A member of `plain_fields` with this and a column's name says that the column's null is no value.
-constexpr char unknown_prefix = '?';
-
 std::string_view json_type(ColumnType type)
 {
     switch (type) {
@@ -131,20 +128,11 @@ std::string name_with(GrainView const& view, ViewColumn const& column, std::stri
     return origin == 0 ? name : fmt::format("{}:{:x}", name, origin);
 }
 
-bool has_member(StoreColumns const& columns, std::string_view name)
-{
-    return find_json_member(columns.indexed, name) || find_json_member(columns.plain, name);
-}
-
-// A column that `own` has is not unknown, whatever `other` says.
-std::string merged_object(StoreColumns const& own, std::string const& object,
-                          std::string const& other)
+std::string merged_object(std::string const& object, std::string const& other)
 {
     std::string merged = object.empty() ? "{}" : object;
     for (JsonMember const& member : members_of_json(other)) {
-        bool const is_overruled =
-            member.name.starts_with(unknown_prefix) && has_member(own, member.name.substr(1));
-        if (!is_overruled && !find_json_member(object, member.name)) {
+        if (!find_json_member(object, member.name)) {
             add_json_member(merged, member.name, member.value);
         }
     }
@@ -300,26 +288,18 @@ StoreColumns encode_columns(GrainView const& view, ColumnValues values)
     return ColumnEncoder(view).encode(std::move(values));
 }
 
-// An index needs the null, because a row that lacks the column would keep it from being ready.
 StoreColumns with_failed_backfill(GrainView const& view, StoreColumns columns)
 {
-    StoreColumns added{"{}", "{}"};
-    add_json_member(added.indexed, completeness_mark(view), failed_mark_value);
-    for (ViewColumn const& column : view.columns) {
-        std::string const name = indexed_name(view, column);
-        if (column.role == ColumnRole::indexed && !find_json_member(columns.indexed, name)) {
-            add_json_member(added.indexed, name, "null");
-            add_json_member(added.plain, unknown_prefix + name, "0");
-        }
-    }
-    return {merged_object({}, columns.indexed, added.indexed),
-            merged_object({}, columns.plain, added.plain)};
+    StoreColumns mark{"{}", "{}"};
+    add_json_member(mark.indexed, completeness_mark(view), failed_mark_value);
+    merge_columns(columns, mark);
+    return columns;
 }
 
 void merge_columns(StoreColumns& columns, StoreColumns const& other)
 {
-    columns = {merged_object(columns, columns.indexed, other.indexed),
-               merged_object(columns, columns.plain, other.plain)};
+    columns = {merged_object(columns.indexed, other.indexed),
+               merged_object(columns.plain, other.plain)};
 }
 
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
@@ -327,19 +307,11 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
 {
     std::vector<JsonMember> members = members_of_json(columns.plain);
     std::ranges::copy(members_of_json(columns.indexed), std::back_inserter(members));
-    auto const is_unknown = [&](ViewColumn const& column) {
-        return std::ranges::any_of(members, [&](JsonMember const& member) {
-            return member.name.starts_with(unknown_prefix) &&
-                   member.name.substr(1) == indexed_name(view, column);
-        });
-    };
     std::vector<std::optional<ColumnValue>> values;
     for (ViewColumn const& column : view.columns) {
         auto const member = std::ranges::find(members, json_name(view, column), &JsonMember::name);
         if (column.type == ColumnType::opaque) {
             values.emplace_back(ColumnValue());
-        } else if (is_unknown(column)) {
-            values.emplace_back();
         } else if (member != members.end()) {
             values.push_back(parse_column(column.type, member->value));
         } else if (auto const bits =

@@ -81,11 +81,11 @@ private:
 
 /// Returns the columns of a row that has the given values.
 StoreColumns encode_columns(GrainView const& view, ColumnValues values);
-/// Returns `columns` with the failed mark, and with each column that it lacks recorded as unknown.
+/// Returns `columns` with the failed mark. The indexes that the row is missing from stay not ready.
 StoreColumns with_failed_backfill(GrainView const& view, StoreColumns columns);
 /// Adds the members of `other` that `columns` lacks. Both must describe the same state.
 void merge_columns(StoreColumns& columns, StoreColumns const& other);
-/// Returns a value for each column of `view`, or nothing for one that is missing or unknown.
+/// Returns a value for each column of `view`, or nothing for one that is missing.
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
                                                        StoreColumns const& columns);
 /// Returns whether the row is neither hidden nor has `name` in its indexed object.
