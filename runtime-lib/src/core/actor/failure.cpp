@@ -6,7 +6,9 @@
 
 #include <janus/values/panic.hpp>
 
+#include "actor/activation.hpp"
 #include "actor/pledge.hpp"
+#include "message/node_directory.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
 #include "values/place_text.hpp"
@@ -49,7 +51,31 @@ std::string refusal_text(Error const& refusal)
     return error_with_details(refusal);
 }
 
+std::string_view error_name_of(ExitReason const& reason)
+{
+    auto const* const error = get_if<ExitReason::error>(&reason.value);
+    return error != nullptr ? error->item0.view() : std::string_view();
+}
+
 } // namespace
+
+bool is_uncounted_exit(ExitReason const& reason)
+{
+    return reason == node_lost() || error_name_of(reason) == repeated_turn_failed;
+}
+
+bool is_unavailability(ExitReason const& reason)
+{
+    return error_name_of(reason) == "NoCapableNode" || error_name_of(reason) == "ActiveElsewhere";
+}
+
+ExitReason as_own_failure(ExitReason const& reason)
+{
+    if (!is_uncounted_exit(reason) && !is_unavailability(reason)) {
+        return reason;
+    }
+    return ExitReason{ExitReason::error{String(fmt::format("uncaught {}", error_name_of(reason)))}};
+}
 
 FailureText describe_failure(std::exception_ptr const& failure)
 {

@@ -402,10 +402,12 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
         }
     }
     Activation const* const grain = cell.cold_state != nullptr ? cell.cold_state->grain : nullptr;
-    bool const is_repeated = grain != nullptr && grain->repeats_turn();
-    return end_incarnation(cell, is_repeated
-                                     ? ExitReason{ExitReason::error{String(repeated_turn_failed)}}
-                                     : described.reason);
+    if (grain != nullptr && grain->repeats_turn()) {
+        return end_incarnation(cell, ExitReason{ExitReason::error{String(repeated_turn_failed)}});
+    }
+    bool const is_own = grain != nullptr && !described.reported &&
+                        holds<AskError::ActorCrashed>(grain->error_for_callers());
+    return end_incarnation(cell, is_own ? as_own_failure(described.reason) : described.reason);
 }
 
 Turn end_incarnation(Cell& cell, ExitReason const& reason)

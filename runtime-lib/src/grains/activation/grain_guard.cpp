@@ -35,11 +35,6 @@ struct GuardProgress {
     bool must_retry = false; // the grain was not activated, through no fault of its own
 };
 
-bool is_unavailability(String const& error_name)
-{
-    return error_name.view() == "NoCapableNode" || error_name.view() == "ActiveElsewhere";
-}
-
 // Runs in the grain's cell. It asks for an activation or a deactivation, and reports the progress.
 class GuardCommand final : public Call {
 public:
@@ -133,12 +128,10 @@ public:
     // that the supervisor restarts it.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
-        auto const* const error = get_if<ExitReason::error>(&reason.value);
         // A repeated turn does not count, so that one bad message cannot stop a node.
-        if (reason == node_lost() ||
-            (error != nullptr && error->item0.view() == repeated_turn_failed)) {
+        if (is_uncounted_exit(reason)) {
             reactivate();
-        } else if (error != nullptr && is_unavailability(error->item0)) {
+        } else if (is_unavailability(reason)) {
             arm_retry();
         } else if (reason.is_abnormal()) {
             throw PropagatedExit{reason};
