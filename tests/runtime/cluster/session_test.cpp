@@ -5,6 +5,7 @@
 
 #include <janus/grain.hpp>
 
+#include "commit/two_phase_replica.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
@@ -60,6 +61,20 @@ struct OneBasket : Baskets {
 };
 
 } // namespace
+
+TEST_CASE("a tool's edit of a row keeps the session that its last write has committed", "[cluster]")
+{
+    using namespace janus::detail;
+    janus::StateWriter writer;
+    writer.write_field(PreparedSession::tag,
+                       PreparedSession{7, janus::Bytes(std::string_view("prepared"))});
+    std::string const found = writer.take();
+    for (std::uint64_t const random : {std::uint64_t{0}, ~std::uint64_t{0}}) {
+        CHECK(write_id_of_edit(7, random) != 7);
+        CHECK(TwoPhaseReplica({}, found, write_id_of_edit(7, random)).committed() == "prepared");
+        CHECK(TwoPhaseReplica({}, found, write_id_of_edit(6, random)).committed().empty());
+    }
+}
 
 TEST_CASE("a session survives a crash of its handler, a migration and a drain", "[cluster]")
 {

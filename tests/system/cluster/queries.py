@@ -11,6 +11,7 @@ from processes import Skip, attempt, run, wait_until
 from processes import expect, expect_equal, expect_output, expect_refusal
 
 OLD, NEW, REVISED = (Path(folder, "queries.jan") for folder in ("old", "new", "revised"))
+REDEFINED = Path("redefined", "queries.jan")
 IN_CLUSTER = ["--cluster=shop", "--listen", ANY_PORT]
 VERIFY = ["janusc", "state", "verify"]
 INTACT = "10 intact, 0 unverified, 0 damaged"
@@ -35,7 +36,8 @@ def save_versions():
     old = Path(__file__).with_name("queries.jan").read_text()
     new = re.sub(".* //old\n", "", old).replace("//next ", "")
     revised = old.replace('\n@view("accounts")', '\n@revision(2) @view("accounts")')
-    for path, text in (OLD, old), (NEW, new), (REVISED, revised):
+    redefined = new.replace("@index var city: String", '@index var city: String := "Nowhere"')
+    for path, text in (OLD, old), (NEW, new), (REVISED, revised), (REDEFINED, redefined):
         path.parent.mkdir()
         path.write_text(text)
     run(*program(NEW), "--print-config")  # compiles it before the load competes for the CPU
@@ -47,6 +49,7 @@ def check_schema_commands():
     expect("city" not in expect_output(note, *diff, OLD, NEW), "an unchanged index is reported")
     expect_output("balance: is no longer in the SQL view", *diff, NEW, OLD)
     expect("NotReady" not in run(*diff, OLD, REVISED), "a revision alone rebuilds the indexes")
+    expect_output("NotReady", *diff, NEW, REDEFINED)
     expect_refusal("usage: janusc schema sql", "janusc", "schema", "sql", "oracle", OLD)
 
 
@@ -124,8 +127,18 @@ def check_upgrade(shell, index_query):
     indexes = run(*shell, input=index_query)
     expect(re.search("janus_[0-9a-f]+_balance_", indexes), "the index on balance is missing")
     for node in nodes.values():
-        node.kill()
+        node.drain()
     expect_output("0 damaged", *VERIFY)
+
+
+def check_changed_initial_value():
+    """As with a new index, the queries work as soon as the last old node has left."""
+    old = start_moving("old", NEW, 101)
+    new = Node("new", *program(REDEFINED), *IN_CLUSTER, "await")
+    new.await_log("NotReady")
+    old.drain()
+    new.await_log("ready: 5")
+    new.kill()
 
 
 if not shutil.which("sqlite3"):
@@ -139,6 +152,7 @@ check_results(sqlite)
 accounts = run(*sqlite, "SELECT name FROM janus_types WHERE type = 'queries.Account'")
 check_tools(sqlite, "sqlite", accounts, "text")
 check_upgrade(sqlite, "SELECT name FROM sqlite_master")
+check_changed_initial_value()
 
 server = Server().create().start()
 os.environ["PGTZ"] = "UTC"
@@ -146,6 +160,7 @@ configure(store=server.url())
 check_results(server.psql())
 check_tools(server.psql(), "postgresql", "janus_grains", "jsonb")
 check_upgrade(server.psql(), "SELECT indexname FROM pg_indexes")
+check_changed_initial_value()
 
 for encoding in "LATIN1", "SQL_ASCII":
     server.sql(f"CREATE DATABASE in_{encoding} ENCODING '{encoding}' TEMPLATE template0")

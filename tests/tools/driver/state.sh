@@ -204,7 +204,14 @@ grain Price implements Msg do
     @index var city: String := "none"
     receive do | Show => do city = "Oslo" when small == 0.5; small += 1.0 end end
 end
+@lifecycle(expiry: 1.days)
+grain Shelf[T](code: String) implements Msg do
+    var count: i64
+    var item: ?T
+    receive do | Show => count += 1 end
+end
 func main() -> !void do
+    Shelf[i64]("7").ask(.Show)? when args().is_empty()
     Price().ask(.Show)? when args().is_empty()
     println(Price.by_city("Oslo")?.len, " ", Price.by_city("none")?.len)
 end
@@ -224,5 +231,16 @@ expect_output 'small: 3.5
 city: "Oslo"'
 refused "different fields named 'city'" set Price city '"Rome"'
 refused 'not a valid f32' set Price small 1e60
+
+# The key of a generic grain may look like a number. A restore of one grain restarts its expiry.
+shelf=('price.Shelf[i64]' 7)
+sql prices.db "UPDATE grains SET stored_at = 1 WHERE type = '$shelf'"
+run state dump
+mv output old.dump
+run state restore old.dump "${shelf[@]}"
+expect_code 0
+run run first/price.jan
+run state get "${shelf[@]}"
+grep -q ': 6$' output || fail "the restored grain has expired: $(cat output error)"
 
 finish
