@@ -6,8 +6,8 @@
 
 #include "parts/workflows/stored_frame.hpp"
 #include "parts/workflows/stored_workflow.hpp"
-#include "schema/migration_rules.hpp"
 #include "state_diff.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::tool {
 
@@ -35,15 +35,8 @@ std::string find_refusal(StateTypes const& types, std::uint32_t revision, std::s
         return detail::find_migration_problem(types, stored, revision);
     }
     LayoutUse const use = revision > types.revision ? LayoutUse::newer_state : LayoutUse::state;
-    if (auto const conflict = find_conflict(stored, own, use)) {
-        return conflict->text();
-    }
-    TypeChanges const changes = compare_layouts(stored, own, use);
-    auto const absent = std::ranges::find(changes, ReadEffect::skips, &LayoutDifference::reverse);
-    bool const lacks_step =
-        revision < types.revision && absent != changes.end() &&
-        std::ranges::count(changes, ReadEffect::skips, &LayoutDifference::effect) != 0;
-    return lacks_step ? detail::describe_missing_step(revision, absent->place) : "";
+    auto const conflict = find_conflict(stored, own, use);
+    return conflict ? conflict->text() : "";
 }
 
 // Returns whether a row of this revision passes a step that covers the revision `from`.
@@ -90,6 +83,10 @@ StoreCensus::StoreCensus(json::array const& newer)
 
 void StoreCensus::add(std::string const& type, StoreRow const& row)
 {
+    if (type == detail::schema_type && row.has_state) {
+        Schema const release{parse(row.bytes)};
+        return histories_[release.name()].add(release);
+    }
     if (!row.has_fields()) {
         return;
     }
@@ -131,6 +128,9 @@ void StoreCensus::add_all(OpenStore& store, json::array const& schemas)
             add(keys[0].type, found.row);
         }
     };
+    for (Schema const& release : store.schemas()) {
+        histories_[release.name()].add(release);
+    }
     for (json::value const& facts : schemas) {
         Schema const schema{facts};
         if (!facts.as_object().contains("state") || !schema.stores()) {
@@ -144,7 +144,7 @@ void StoreCensus::add_all(OpenStore& store, json::array const& schemas)
         }
         for (json::value const& instance : instances_of_grain(schema)) {
             std::string const type = string_of(instance);
-            if (!store.schema_of(type).facts.is_null()) {
+            if (histories_.contains(schema.name())) {
                 forms_.try_emplace(type);
             }
             store.for_each_page(type, add_page, OpenStore::Rows::with_fields);
@@ -172,6 +172,12 @@ std::optional<StoreCensus::Forms> StoreCensus::forms_of(Schema const& grain) con
     return all;
 }
 
+detail::ReleaseHistory StoreCensus::history_of(Schema const& grain) const
+{
+    auto const found = histories_.find(grain.name());
+    return found != histories_.end() ? found->second : detail::ReleaseHistory();
+}
+
 void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus const* census,
                           std::vector<Difference>& all)
 {
@@ -184,18 +190,30 @@ void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus c
                 now.name();
         }
     }
+    detail::ReleaseHistory const history =
+        census != nullptr ? census->history_of(before) : detail::ReleaseHistory();
+    if (std::string const problem = find_missing_step(types, old_types.revision, history);
+        !forms && !problem.empty()) {
+        all.push_back({.loses_data = true,
+                       .place = now.name(),
+                       .text = "cannot read a state unless the releases in between have used its "
+                               "store (check with --store, or pass --accept): " +
+                               problem,
+                       .needs_review = true});
+    }
     std::map<std::string, std::size_t> refusals;
     for (auto const& [form, count] : forms.value_or(StoreCensus::Forms())) {
-        // The comparison of the schemas covers the old version's own rows.
-        if (form != std::pair(old_types.revision, old_types.encoded_fields)) {
-            refusals[find_refusal(types, form.first, form.second)] += count;
+        std::string reason = find_missing_step(types, form.first, history);
+        // The comparison of the schemas covers the types in the old version's own rows.
+        if (reason.empty() && form != std::pair(old_types.revision, old_types.encoded_fields)) {
+            reason = find_refusal(types, form.first, form.second);
         }
+        refusals[reason] += count;
     }
     refusals.erase("");
     for (auto const& [reason, count] : refusals) {
-        all.push_back({true, now.name(),
-                       fmt::format("cannot read {}, which another release has written: {}",
-                                   count_of_rows(count), reason)});
+        all.push_back(
+            {true, now.name(), fmt::format("cannot read {}: {}", count_of_rows(count), reason)});
     }
 }
 

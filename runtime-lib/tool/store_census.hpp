@@ -8,7 +8,7 @@
 
 #include "open_store.hpp"
 #include "parts/workflows/upgrade_proof.hpp"
-#include "schema/state_types.hpp"
+#include "schema/migration_rules.hpp"
 #include "schema_diff.hpp"
 
 namespace janus::tool {
@@ -36,7 +36,7 @@ public:
     /// Takes the schemas of the new version.
     explicit StoreCensus(json::array const& newer);
 
-    /// Counts the row, whose changes must be folded.
+    /// Counts the row, whose changes must be folded, or records the schema in it.
     void add(std::string const& type, StoreRow const& row);
     /// Counts the rows of each type among the schemas. Throws Problem if the store has never had
     /// one of its workflows, or if a row is damaged.
@@ -45,8 +45,11 @@ public:
     Counts instances_of(Schema const& workflow) const;
     /// Returns nothing if the store has never had the type, because it may be the wrong store.
     std::optional<Forms> forms_of(Schema const& grain) const;
+    /// Returns what the schemas in the store tell about the type.
+    detail::ReleaseHistory history_of(Schema const& grain) const;
 
 private:
+    std::map<std::string, detail::ReleaseHistory> histories_;
     std::map<std::string, detail::StateTypes> new_workflows_;
     std::map<std::string, Counts> by_type_;
     std::map<std::string, Forms> forms_;

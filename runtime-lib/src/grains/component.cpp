@@ -6,6 +6,7 @@
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/shutdown.hpp"
+#include "activation/types/schemas.hpp"
 #include "activation/types/type_names.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
@@ -94,6 +95,7 @@ private:
     {
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
+        runtime.slots.emplace<ReleaseHistories>();
         for (PartKind const* const kind : part_kinds()) {
             kind->attach(runtime);
         }

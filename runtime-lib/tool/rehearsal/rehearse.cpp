@@ -209,9 +209,11 @@ private:
         hand_over_and_back({old_, new_, snapshot, 1, "in the real store"});
         census_.emplace(newer_);
         for (auto const& row : snapshot.rows) {
-            if (StoreRow folded = row.second;
-                is_grain_row(row) &&
-                detail::fold_changes(folded.bytes, &folded.layout) != detail::Folded::damaged) {
+            StoreRow folded = row.second;
+            if (row.first.type == detail::schema_type) {
+                census_->add(row.first.type, folded);
+            } else if (is_grain_row(row) && detail::fold_changes(folded.bytes, &folded.layout) !=
+                                                detail::Folded::damaged) {
                 census_->add(row.first.type, folded);
             }
         }

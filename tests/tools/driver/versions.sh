@@ -44,6 +44,28 @@ expect_run bonus 102 add a
 expect_run first 103 add a
 expect_run bonus 104 add a
 
+# A row is refused, and stays as it is, while the step that it needs is deleted.
+version stepless '@revision(2)' Card coins 'var level = 1'
+expect_run first 1 add dormant
+expect_run stepless '' add dormant
+expect_code 1 'needs `migrate from 1 to 2`, which another release had'
+run schema diff first/club.jan stepless/club.jan --store club.db
+grep -q 'error: club.Card: cannot read 1 row' output || fail "$called finds no row: $(cat output)"
+expect_run stepless 105 add a
+expect_run bonus 102 add dormant
+
+# A revision needs no step if no release had one. A step keeps the fields that it does not mention.
+export JANUS_STORE=raised.db
+expect_run first 1 add a
+expect_run stepless 2 add a
+expect_run first 3 add a
+version counted '' Card visits ''
+expect_run counted 1 add b
+expect_run first 1 add b
+expect_run bonus 102 add b
+expect_run counted 2 add b
+export JANUS_STORE=club.db
+
 # A field that a schema migration has removed is not reset by a rollback; the row is refused.
 expect_run first 1 add b
 expect_run points 2 add b

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "schema/schema.hpp"
+
 namespace janus::detail {
 
 namespace {
@@ -25,7 +27,6 @@ public:
                     return conflict->text(fmt::format("`migrate from {}`", step->from));
                 }
             }
-            tested_.insert(step->tests.begin(), step->tests.end());
             written_.insert(step->writes.begin(), step->writes.end());
             has_stepped_ = true;
         }
@@ -75,49 +76,109 @@ private:
             } else if (readings.empty() || !types_.is_assignable(field.tag)) {
                 return conflict->text() + ", and no `migrate` step converts it";
             }
-        } else if (readings.empty() && !tested_.contains(field.tag)) {
-            return describe_loss("a field");
+        }
+        if (is_left_alone(types_, revision_, field.tag)) {
+            return {};
         }
         for (Reading const& reading : readings) {
             for (LayoutDifference const& part : reading) {
                 if (part.effect == ReadEffect::skips && is_unread_by_all(readings, part.path)) {
-                    return describe_loss(fmt::format("a field inside `{}`", part.place));
+                    return describe_loss(part.place);
                 }
             }
         }
         return {};
     }
 
-    std::string describe_loss(std::string_view what) const
+    std::string describe_loss(std::string_view place) const
     {
-        return fmt::format("it is of revision {}, and has {} that is neither kept nor read by a "
-                           "`migrate` step. Restore the step from that revision, or read the field "
-                           "to discard it; `janusc state get` shows the fields",
-                           revision_, what);
+        return fmt::format("it is of revision {}, and has a field inside `{}` that a `migrate` "
+                           "step would drop without reading it. Read that field, even if only to "
+                           "discard it; `janusc state get` shows the fields",
+                           revision_, place);
     }
 
     StateTypes const& types_;
     Layout const& stored_;
     std::uint32_t const revision_;
     bool has_stepped_ = false;
-    std::set<std::uint32_t> tested_;
     std::set<std::uint32_t> written_;
     std::map<std::uint32_t, std::vector<Reading>> readings_; // of each stored field
 };
 
+using Gap = std::pair<std::uint32_t, std::uint32_t>;
+
+// Returns from which revision to which the program has no step for a row of that revision.
+std::vector<Gap> find_gaps(StateTypes const& types, std::uint32_t revision)
+{
+    std::vector<Gap> gaps;
+    for (StateTypes::Step const* const step : types.steps_from(revision)) {
+        if (revision < step->from) {
+            gaps.emplace_back(revision, step->from);
+        }
+        revision = step->to;
+    }
+    if (revision < types.revision) {
+        gaps.emplace_back(revision, types.revision);
+    }
+    return gaps;
+}
+
 } // namespace
+
+void ReleaseHistory::add(schema::Schema const& release)
+{
+    revisions.insert(static_cast<std::uint32_t>(release.revision()));
+    for (schema::MigrationStep const& step : release.steps()) {
+        if (!step.writes.empty()) {
+            steps.emplace(step.from, step.to);
+        }
+    }
+}
+
+bool has_all_steps(StateTypes const& types, std::uint32_t revision)
+{
+    return revision >= types.revision || find_gaps(types, revision).empty();
+}
+
+// A step that leads beyond the program's revision belongs to a release that was rolled back.
+std::string find_missing_step(StateTypes const& types, std::uint32_t revision,
+                              ReleaseHistory const& history)
+{
+    for (auto const& [begin, end] : find_gaps(types, revision)) {
+        for (auto const& [from, to] : history.steps) {
+            if (begin <= from && from < end && to <= types.revision) {
+                return fmt::format("it is of revision {}, and needs `migrate from {} to {}`, which "
+                                   "another release had. Restore that step",
+                                   revision, from, to);
+            }
+        }
+        for (std::uint32_t next = begin + 1; next <= end && next < types.revision; ++next) {
+            if (!history.revisions.contains(next)) {
+                return fmt::format("it is of revision {}, and the store does not know whether "
+                                   "revision {} had a step. Restore that step, or write `migrate "
+                                   "from {} to {} do end` if there was none",
+                                   revision, next, begin, end);
+            }
+        }
+    }
+    return {};
+}
+
+bool is_left_alone(StateTypes const& types, std::uint32_t revision, std::uint32_t tag)
+{
+    return types.is_frame(tag) ||
+           std::ranges::none_of(types.steps_from(revision), [&](StateTypes::Step const* step) {
+               return LayoutType(step->reads).has_member(tag) ||
+                      std::ranges::count(step->tests, tag) != 0 ||
+                      std::ranges::count(step->writes, tag) != 0;
+           });
+}
 
 std::string find_migration_problem(StateTypes const& types, Layout const& stored,
                                    std::uint32_t revision)
 {
     return MigrationWalk(types, stored, revision).run();
-}
-
-std::string describe_missing_step(std::uint32_t revision, std::string_view absent)
-{
-    return fmt::format("it is of revision {0}, which has no `{1}` but a field that the program "
-                       "does not know. Restore or write `migrate from {0}`",
-                       revision, absent);
 }
 
 bool is_unread_by_all(std::span<std::vector<LayoutDifference> const> readings,

@@ -15,6 +15,7 @@
 #include "parts/workflows/stored_frame.hpp"
 #include "parts/workflows/stored_workflow.hpp"
 #include "runtime_record.hpp"
+#include "schema/migration_rules.hpp"
 #include "wire/fields.hpp"
 #include "wire/no_references.hpp"
 
@@ -322,21 +323,41 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
     }
 }
 
-TEST_CASE("an older row is refused if the step that would carry its data over is gone")
+TEST_CASE("an older row is refused unless the releases in its store show that it needs no step")
+{
+    using namespace janus::detail;
+    RecordType const fields{{"coins", 5}};
+    Move const first{1, 0, "coins"};
+    Move const second{2, 0, "coins"};
+    auto const problem = [&](std::uint32_t revision, std::vector<Move> const& moves,
+                             std::vector<Version> const& releases) {
+        ReleaseHistory history;
+        for (Version const& release : releases) {
+            history.add(release.schema());
+        }
+        StateTypes const types(Version{fields, revision, moves}.schema());
+        return janus::String(find_missing_step(types, 1, history));
+    };
+    CHECK(problem(2, {}, {{fields}}) == "");
+    CHECK(problem(3, {first, second}, {}) == "");
+    CHECK(problem(3, {second}, {{fields, 2}}) == "");
+    CHECK(problem(2, {}, {{fields, 3, {second}}}) == "");
+    CHECK(problem(2, {}, {{fields, 2, {first}}}).contains("needs `migrate from 1 to 2`"));
+    CHECK(problem(3, {second}, {{fields, 2, {first}}}).contains("needs `migrate from 1 to 2`"));
+    CHECK(problem(3, {first}, {{fields, 3, {second}}}).contains("needs `migrate from 2 to 3`"));
+    CHECK(problem(3, {second}, {{fields}}).contains("whether revision 2 had a step"));
+}
+
+TEST_CASE("a schema migration drops no field that its steps have not read")
 {
     constexpr std::size_t number = 5;
     constexpr std::size_t record = 16;
-    RecordType const coins{{"coins", number}, {"tier", number}};
-    RecordType const points{{"points", number}, {"tier", number}};
-    Move const first{1, 0, "coins"};
-    Move const second{2, 1, "tier"};
-    CHECK_FALSE(load_samples({{coins}}, {{points, 3, {first, second}}}).refuses_some);
-    CHECK_FALSE(load_samples({{coins}}, {{points, 3, {second}}}).loads_some);
-    CHECK_FALSE(load_samples({{coins}}, {{points, 3}}).loads_some);
-    auto const inside = [&](RecordType const& fields) {
-        return RecordType{{"purse", record, fields}, {"tier", number}};
+    auto const inside = [&](char const* name) {
+        return RecordType{{"purse", record, {{name, number}}}, {"tier", number}};
     };
-    CHECK_FALSE(load_samples({{inside(coins)}}, {{inside(points), 3, {second}}}).loads_some);
+    BuiltVersion const older{{inside("coins")}};
+    CHECK(load_samples(older, {{inside("points"), 2, {{1, 1, "tier"}}}}).loads_some);
+    CHECK_FALSE(load_samples(older, {{inside("points"), 2, {{1, 0, "purse"}}}}).loads_some);
 }
 
 TEST_CASE("a variable keeps its value through versions that lack it or have another type for it")

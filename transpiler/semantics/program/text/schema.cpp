@@ -518,7 +518,9 @@ std::string schema_of(Program const& program, Actor const& grain)
         return {};
     }
     SchemaWriter writer;
-    bool const is_published = stores_something(grain) && grain.generics.empty();
+    // The tools cannot use the schema of a generic grain, but later releases must find its steps.
+    bool const is_published =
+        stores_something(grain) && (grain.generics.empty() || grain.options.revision > 1);
     return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
 }
 

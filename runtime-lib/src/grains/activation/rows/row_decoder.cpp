@@ -118,13 +118,28 @@ void RowDecoder::note_writes_of_step(std::uint32_t revision)
     }
 }
 
-// Only the variables of a workflow can still have unknown fields.
 void RowDecoder::forget_migrated_types()
 {
     if (stored_.root >= Layout::first_node) {
-        std::erase_if(stored_.members_of(stored_.root),
-                      [&](Layout::Member const& field) { return !types_->is_frame(field.tag); });
+        std::erase_if(stored_.members_of(stored_.root), [&](Layout::Member const& field) {
+            return !is_left_alone(*types_, row_.revision, field.tag);
+        });
     }
+}
+
+std::string RowDecoder::fields_to_keep() const
+{
+    std::string kept;
+    for (Layout::Member const& field : LayoutType(stored_).members()) {
+        LayoutType const own(types_->fields);
+        if (!own.has_member(field.tag) || types_->is_frame(field.tag) ||
+            std::ranges::count(
+                compare_layouts({stored_, field.type}, own.member(field.tag), LayoutUse::state),
+                ReadEffect::skips, &LayoutDifference::effect) != 0) {
+            kept += find_encoded_field(row_.bytes, field.tag).bytes;
+        }
+    }
+    return kept;
 }
 
 // A row keeps a newer revision, so its writer will not migrate what this program stores in it.
@@ -139,20 +154,15 @@ std::optional<LayoutDifference> RowDecoder::find_conflict_with_program() const
 }
 
 // A field that a newer revision lacks must not get its default, because a schema migration has
-// moved its value elsewhere. In an older revision, an unknown field may still hold that value.
+// moved its value elsewhere.
 std::string RowDecoder::describe_problem(StateReader const& reader,
                                          std::optional<LayoutDifference> const& conflict) const
 {
     if (reader.failed()) {
         return reader.reason();
     }
-    if (row_.revision <= type_.revision && conflict) {
-        return conflict->text() + ". Raise @revision and write a `migrate`";
-    }
     if (row_.revision <= type_.revision) {
-        bool const lacks_step = row_.revision < type_.revision && types_ != nullptr &&
-                                reader.saw_unknown() && !reader.absent_field().empty();
-        return lacks_step ? describe_missing_step(row_.revision, reader.absent_field()) : "";
+        return conflict ? conflict->text() + ". Raise @revision and write a `migrate`" : "";
     }
     std::string difference;
     if (conflict && conflict->kind != LayoutDifference::Kind::added) {

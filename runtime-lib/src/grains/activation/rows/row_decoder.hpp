@@ -57,6 +57,10 @@ public:
         return has_stepped;
     }
 
+    /// Returns the encoded fields that `migrate` has left alone, and that are unknown or may have
+    /// unknown parts. The caller must decode them again to keep those.
+    std::string fields_to_keep() const;
+
     /// Reads the fields as they are. `reader` holds the row's bytes.
     template <class Object> void decode(Object& object, StateReader& reader) const
     {

@@ -3,6 +3,7 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
@@ -13,17 +14,15 @@ namespace janus::detail {
 
 namespace {
 
-PolledTask<LoadResult> load_with_retries(GrainContext const& grain, Store& store)
+// `request` takes the callback for the result.
+template <class Result, class Request>
+PolledTask<Result> read_with_retries(GrainContext const& grain, Request request)
 {
     StoreRetry retry(grain, StoreAccess::read);
     for (;;) {
-        Completion<LoadResult> reply(grain.cell());
-        if (GrainRoute* const route = grain.route()) {
-            route->load(row_of(grain), reply.callback());
-        } else {
-            store.load(row_of(grain), grain.store_gate().load().counted(reply.callback()));
-        }
-        LoadResult result = co_await reply;
+        Completion<Result> reply(grain.cell());
+        request(reply.callback());
+        Result result = co_await reply;
         if (!is_transient(result)) {
             grain.note_store_success(StoreAccess::read);
             co_return result;
@@ -61,8 +60,22 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
     if (store == nullptr) {
         co_return loaded;
     }
-    PolledTask<LoadResult> loading = load_with_retries(grain, *store);
+    auto loading = read_with_retries<LoadResult>(grain, [&grain, store](auto done) {
+        if (GrainRoute* const route = grain.route()) {
+            route->load(row_of(grain), std::move(done));
+        } else {
+            store->load(row_of(grain), grain.store_gate().load().counted(std::move(done)));
+        }
+    });
     result = co_await loading;
+    if (result.status == StoreStatus::done && may_lack_step(grain.type(), result.row)) {
+        auto checking = read_with_retries<StepCheck>(grain, [&grain, store, &result](auto done) {
+            grain.runtime().get<ReleaseHistories>().check(*store, grain.type(), result.row.revision,
+                                                          std::move(done));
+        });
+        StepCheck checked = co_await checking;
+        loaded.missing_step = std::move(checked.problem);
+    }
     co_return loaded;
 }
 

@@ -15,6 +15,7 @@ struct LoadedRow {
     bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
     bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
     bool is_transferred = false; ///< Unsaved changes have come with a migration.
+    std::string missing_step = {}; ///< Explains why the row must be refused, or is empty.
 };
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`

@@ -11,7 +11,6 @@
 #include "activation/rows/row_decoder.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
-#include "codec/encoded_fields.hpp"
 #include "commit/grain_bugs.hpp"
 #include "memory/prefault.hpp"
 #include "message/runtime.hpp"
@@ -64,18 +63,19 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
-bool migrate_schema(RowDecoder& decoder, StoreRow const& row, GrainState& state)
+bool migrate_schema(GrainType const& type, RowDecoder& decoder, StoreRow const& row,
+                    GrainState& state)
 {
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
     read_hidden_fields(reader, state);
     if (!decoder.migrate(*state.object)) {
         return false;
     }
-    // No step can read the variables of a workflow, so their unknown fields must not be dropped.
-    if (state.types != nullptr && state.types->is_workflow) {
-        StateReader frame(find_encoded_field(row.bytes, StateTypes::frame_tag).bytes);
-        state.object->decode(frame);
-        state.keep_unknown_fields(frame);
+    if (std::string const fields = decoder.fields_to_keep(); !fields.empty()) {
+        StateReader kept(std::string_view(fields), type.unknown);
+        state.object->decode(kept);
+        throw_if_unreadable(type, kept.reason());
+        state.keep_unknown_fields(kept);
         state.kept_layout = decoder.layout_to_keep();
     }
     return true;
@@ -124,11 +124,12 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
         throw_if_unreadable(type, reader.reason());
         return type.initial_state_varies;
     }
+    throw_if_unreadable(type, loaded.missing_step);
     state.row.stored_at = stored.stored_at.timestamp();
     std::optional<StoreRow> const fitted = fit_workflow(stored, state.types, *state.object);
     StoreRow const& row = fitted ? *fitted : stored;
     RowDecoder decoder(type, state.types, row);
-    if (row.revision < type.revision && migrate_schema(decoder, row, state)) {
+    if (row.revision < type.revision && migrate_schema(type, decoder, row, state)) {
         return type.upgraded_state_varies;
     }
     PrefaultedHeap const heap(row.bytes.size());

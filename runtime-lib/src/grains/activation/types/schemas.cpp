@@ -5,8 +5,10 @@
 #include <janus/grain.hpp>
 
 #include "activation/grain_host.hpp"
+#include "schema/migration_rules.hpp"
 #include "schema/schema.hpp"
 #include "schema/state_types.hpp"
+#include "seams/lock.hpp"
 #include "store/checksum.hpp"
 
 namespace janus {
@@ -19,7 +21,8 @@ std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
     return all;
 }
 
-// The schema of a generic grain or of one without rows serves only to compute layouts.
+// The schema of a grain without rows, or of the first revision of a generic grain, serves only to
+// compute layouts.
 bool is_published(std::string_view json)
 {
     return json.find(R"("unpublished": true)") == json.npos;
@@ -129,6 +132,156 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
             }
         });
     }
+}
+
+bool detail::may_lack_step(GrainType const& type, StoreRow const& row)
+{
+    if (!row.has_fields() || row.revision >= type.revision) {
+        return false;
+    }
+    StateTypes const* const types = state_types_of(type);
+    return types != nullptr && !has_all_steps(*types, row.revision);
+}
+
+// Reads the history of one type. Checks that arrive meanwhile share its requests and their outcome.
+class detail::ReleaseHistories::Entry {
+public:
+    explicit Entry(GrainType const& type)
+        : types_(*state_types_of(type)),
+          prefix_(std::string(type.name.substr(0, type.name.find('['))) + ' ')
+    {}
+
+    void check(Store& store, std::uint32_t revision, std::function<void(StepCheck)> done)
+    {
+        bool is_first = false;
+        {
+            LockGuard const guard(lock_);
+            waiters_.emplace_back(revision, std::move(done));
+            is_first = pending_ == 0 && !is_known_;
+            pending_ += is_first ? 2 : 1;
+        }
+        if (is_first) {
+            list(store, prefix_);
+        }
+        end_request();
+    }
+
+private:
+    using Waiters = std::vector<std::pair<std::uint32_t, std::function<void(StepCheck)>>>;
+
+    void list(Store& store, std::string from)
+    {
+        constexpr std::size_t page = 256;
+        StoreKey const first{std::string(schema_type), std::move(from)};
+        store.list_type(first, page, [this, &store](ListResult found) {
+            std::erase_if(found.keys, [&](StoreKey const& key) {
+                return key.type != schema_type || !key.key.starts_with(prefix_);
+            });
+            bool const has_more = found.keys.size() == page;
+            {
+                LockGuard const guard(lock_);
+                note(found.status, found.failure);
+                pending_ += found.keys.size() + (has_more ? 1 : 0);
+            }
+            for (StoreKey const& key : found.keys) {
+                store.read(key, [this](LoadResult const& read) { add(read); });
+            }
+            if (has_more) {
+                list(store, found.keys.back().key + '\0');
+            }
+            end_request();
+        });
+    }
+
+    void add(LoadResult const& read)
+    {
+        {
+            LockGuard const guard(lock_);
+            note(read.status, read.failure);
+            if (read.status == StoreStatus::done && read.row.has_state) {
+                parse(read.row);
+            }
+        }
+        end_request();
+    }
+
+    void parse(StoreRow const& row)
+    try {
+        is_damaged_ = is_damaged_ || row.checksum != checksum_of(row.bytes);
+        history_.add({schema::parse(row.bytes)});
+    } catch (std::exception const&) {
+        is_damaged_ = true;
+    }
+
+    void note(StoreStatus status, StoreFailure const& failure)
+    {
+        if (failure.is_row_specific) {
+            is_damaged_ = true;
+        } else if (status != StoreStatus::done) {
+            outcome_ = {StoreStatus::unavailable, failure};
+        }
+    }
+
+    void end_request()
+    {
+        std::vector<StepCheck> results;
+        Waiters waiters;
+        {
+            LockGuard const guard(lock_);
+            if (--pending_ != 0) {
+                return;
+            }
+            waiters.swap(waiters_);
+            for (auto const& [revision, done] : waiters) {
+                results.push_back(judge(revision));
+            }
+            is_known_ = outcome_.status == StoreStatus::done && !is_damaged_;
+            outcome_ = {};
+            is_damaged_ = false;
+        }
+        for (std::size_t i = 0; i < waiters.size(); ++i) {
+            waiters[i].second(std::move(results[i]));
+        }
+    }
+
+    StepCheck judge(std::uint32_t revision) const
+    {
+        if (outcome_.status != StoreStatus::done) {
+            return outcome_;
+        }
+        return {.problem = is_damaged_ ? "it is of an older revision, and a damaged schema in the "
+                                         "store may hide its step; see `janusc state verify`"
+                                       : find_missing_step(types_, revision, history_)};
+    }
+
+    StateTypes const& types_;
+    std::string const prefix_; // of the keys of the schemas
+    Lock lock_;
+    ReleaseHistory history_;
+    StepCheck outcome_;       // of the requests in progress
+    std::size_t pending_ = 0; // the requests to the store, and the calls of `check` in progress
+    bool is_damaged_ = false;
+    bool is_known_ = false;
+    Waiters waiters_;
+};
+
+struct detail::ReleaseHistories::State {
+    Lock lock;
+    std::map<GrainType const*, Entry> entries;
+};
+
+detail::ReleaseHistories::ReleaseHistories() : state_(std::make_unique<State>()) {}
+detail::ReleaseHistories::~ReleaseHistories() = default;
+
+void detail::ReleaseHistories::check(Store& store, GrainType const& type, std::uint32_t revision,
+                                     std::function<void(StepCheck)> done)
+{
+    Entry* entry = nullptr;
+    {
+        LockGuard const guard(state_->lock);
+        entry = &state_->entries.try_emplace(&type, type).first->second;
+    }
+    entry->check(store, revision, std::move(done));
 }
 
 } // namespace janus
