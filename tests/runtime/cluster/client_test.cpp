@@ -363,7 +363,7 @@ TEST_CASE("a node drops a client that sends anything outside the allow-list", "[
         FrameKind::reply,         FrameKind::cancel,         FrameKind::watch,
         FrameKind::ended,         FrameKind::piece,          FrameKind::message,
         FrameKind::client_locate, FrameKind::client_release, FrameKind::client_describe,
-        FrameKind::client_find,   FrameKind::withdrawal};
+        FrameKind::client_find,   FrameKind::withdrawal,     FrameKind::call_check};
     std::vector<std::string> frames;
     // The range includes kinds that do not exist yet.
     for (auto kind = static_cast<int>(FrameKind::message); kind < 40; ++kind) {

@@ -30,6 +30,8 @@
 #include "parts/workflows/stored_workflow.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "peer/actors/actor_frames.hpp"
+#include "peer/deadlock_check.hpp"
+#include "placement/barrier.hpp"
 #include "placement/cached_subscriptions.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "rebalancing/exchange_frame.hpp"
@@ -309,13 +311,13 @@ void add_other_documents(Samples& samples)
 Samples all_samples()
 {
     Samples samples;
-    samples.add_frames<Hello, Received, ProbeFrame, ReplyFrame, SignalFrame, ControlFrame,
-                       MailboxFrame, TypesFrame, CancelFrame, WatchFrame, EndedFrame, ExchangeFrame,
-                       GroupCandidates, GroupMembers, GroupPublish, GroupQuery, GroupAck,
-                       GroupMessage, GroupKeys, GroupList, StartActorFrame, ChildCommandFrame,
-                       ActorReportFrame, SessionFrame, InspectionFrame, StatusFrame, LocateFrame,
-                       ReleaseFrame, DescribeFrame, DescriptionFrame, RevokeCachedFrame,
-                       ReleaseCachedFrame, FindFrame, FoundFrame, WithdrawalFrame>();
+    samples.add_frames<
+        Hello, Received, ProbeFrame, ReplyFrame, SignalFrame, ControlFrame, MailboxFrame,
+        TypesFrame, CancelFrame, WatchFrame, EndedFrame, ExchangeFrame, GroupCandidates,
+        GroupMembers, GroupPublish, GroupQuery, GroupAck, GroupMessage, GroupKeys, GroupList,
+        StartActorFrame, ChildCommandFrame, ActorReportFrame, SessionFrame, InspectionFrame,
+        StatusFrame, LocateFrame, ReleaseFrame, DescribeFrame, DescriptionFrame, RevokeCachedFrame,
+        ReleaseCachedFrame, FindFrame, FoundFrame, WithdrawalFrame, CallCheckFrame, ArrivalFrame>();
     samples.add_records<MessageHead, NodeReport, StoredPosts, StoredReplies, StoredWorkflow,
                         PastStep, JoinNotice, Reminder, CopyLocation, PreparedSession, LedgerEntry,
                         Member, ClusterSettings>();

@@ -43,6 +43,9 @@ janus::Behaviour Worker::run(janus::Mailbox<PortMsg>& inbox)
         PortMsg& message = co_await inbox.next();
         auto& count = janus::as<PortMsg::Count>(message);
         if (count.by == crash) {
+            if (record.before_crash) {
+                record.before_crash();
+            }
             throw janus::EscapedError(janus::Error("crash"));
         }
         if (count.by == pause) {

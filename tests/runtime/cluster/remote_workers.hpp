@@ -1,6 +1,7 @@
 #pragma once
 // Actors and a supervisor for the tests of actors on other nodes, and the workload that uses them.
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,6 +25,7 @@ struct Record {
     std::map<std::int64_t, int> handled; // how often each number was received
     std::vector<std::string> events;     // such as "start a" and "stop a shutdown"
     std::string problem;
+    std::function<void()> before_crash; // runs in the turn of the worker
 
     // Returns the node of each living incarnation of the worker.
     std::vector<std::string> nodes_of(std::string const& name) const;

@@ -3,6 +3,7 @@
 
 #include <catch2.hpp>
 
+#include "remote_workers.hpp"
 #include "sample_grains.hpp"
 
 namespace transparency_test {
@@ -97,8 +98,8 @@ Task<> note_reply(Notes& notes, janus::ActorRef<RelayMsg> to, janus::Reply<std::
     notes.push_back(reply.is_ok() ? std::to_string(*reply) : reply.error().name().to_std());
 }
 
-// A cluster with three scripted actors, which all run on the first node or each on its own.
-template <class M> struct Trio {
+// A cluster with scripted actors, which all run on the first node or each on its own.
+template <class M, std::size_t size = 3> struct Trio {
     explicit Trio(bool is_spread) : step_(is_spread ? 1 : 0)
     {
         for (std::size_t i = 0; i < handlers.size(); ++i) {
@@ -128,17 +129,17 @@ template <class M> struct Trio {
         return notes;
     }
 
-    std::array<typename Scripted<M>::Handler, 3> handlers;
+    std::array<typename Scripted<M>::Handler, size> handlers;
     Notes notes;
-    world_test::Grains sim{1, 3};
+    world_test::Grains sim{1, size};
 
 private:
     std::size_t const step_;
-    std::array<Address, 3> actors_;
+    std::array<Address, size> actors_;
 };
 
 // Makes the first actor ask the second, and reply with 7 to every request.
-void ask_second(Trio<RelayMsg>& trio)
+template <std::size_t size> void ask_second(Trio<RelayMsg, size>& trio)
 {
     trio.handlers[0] = [&trio](RelayMsg& message) -> Task<> {
         if (auto* const request = janus::get_if<Relay>(&message.value)) {
@@ -197,8 +198,11 @@ TEST_CASE("an ask to an actor that already has its reply is no deadlock", "[clus
         };
         CHECK(trio.play() == Notes{"1", "7", "NoReply"});
     }
-    SECTION("the Reply takes another way")
+    SECTION("the Reply takes another way, which may be slower")
     {
+        if (GENERATE(false, true)) {
+            trio.sim.world.cut(1, 0, milliseconds(700));
+        }
         trio.handlers[1] = [&](RelayMsg& message) -> Task<> {
             auto asking = trio.ref(1, 2).ask(Relay{});
             Task<> pausing = pause_for(milliseconds(100));
@@ -226,6 +230,36 @@ TEST_CASE("an ask to an actor that already has its reply is no deadlock", "[clus
     }
 }
 
+TEST_CASE("a cycle is no deadlock if a caller in its middle has its reply", "[cluster]")
+{
+    bool const is_spread = GENERATE(false, true);
+    Trio<RelayMsg, 4> trio(is_spread);
+    ask_second(trio);
+    trio.handlers[1] = [&](RelayMsg& message) -> Task<> {
+        Task<> asking = note_reply(trio.notes, trio.ref(1, 2), {});
+        co_await asking;
+        Task<> pausing = pause_for(milliseconds(900));
+        co_await pausing;
+        janus::as<Relay>(message).reply.send(1);
+    };
+    trio.handlers[2] = [&](RelayMsg& message) -> Task<> {
+        auto asking = trio.ref(2, 3).ask(Relay{});
+        Task<> pausing = pause_for(milliseconds(100));
+        co_await pausing;
+        janus::as<Relay>(message).reply.send(2);
+        auto const ignored = co_await asking;
+        CHECK(ignored.is_error());
+    };
+    trio.handlers[3] = [&](RelayMsg&) -> Task<> {
+        Task<> pausing = pause_for(milliseconds(500));
+        co_await pausing;
+        Task<> asking = note_reply(trio.notes, trio.ref(3, 0), {});
+        co_await asking;
+    };
+    CHECK(trio.play() == Notes{"2", "1", "7"});
+    CHECK(trio.sim.finish() == "");
+}
+
 TEST_CASE("a cancelled timer is withdrawn from the mailbox of a busy receiver", "[cluster]")
 {
     bool const is_spread = GENERATE(false, true);
@@ -249,15 +283,31 @@ TEST_CASE("a cancelled timer is withdrawn from the mailbox of a busy receiver", 
 TEST_CASE("a producer does not pause for a consumer that waits for its reply", "[cluster]")
 {
     bool const is_spread = GENERATE(false, true);
+    bool const has_middle_stage = GENERATE(false, true);
+    bool const sends_in_task = GENERATE(false, true);
+    CAPTURE(is_spread, has_middle_stage, sends_in_task);
     Trio<RelayMsg> trio(is_spread);
+    auto const produce = [&]() -> Task<> {
+        for (int i = 0; i < 30; ++i) {
+            auto sending = trio.ref(0, has_middle_stage ? 2 : 1).send_when_ready(RelayMsg::Begin{});
+            co_await sending;
+        }
+    };
     trio.handlers[0] = [&](RelayMsg& message) -> Task<> {
         if (auto* const request = janus::get_if<Relay>(&message.value)) {
             request->reply.send(1);
-            co_return;
+        } else if (sends_in_task) {
+            auto const task = janus::spawn_task([&] { return produce(); });
+            auto joining = task.join();
+            co_await joining;
+        } else {
+            Task<> producing = produce();
+            co_await producing;
         }
-        for (int i = 0; i < 30; ++i) {
-            trio.ref(0, 1).send(RelayMsg::Begin{});
-        }
+    };
+    trio.handlers[2] = [&](RelayMsg&) -> Task<> {
+        trio.ref(2, 1).send(RelayMsg::Begin{});
+        co_return;
     };
     trio.handlers[1] = [&](RelayMsg&) -> Task<> {
         Task<> pausing = pause_for(milliseconds(trio.notes.empty() ? 1'000 : 1));
@@ -295,6 +345,53 @@ TEST_CASE("the end of a grain is reported with its reason, after its last large 
     trio.ref(0, 0).tell(PortMsg::Count{});
     trio.sim.pass(seconds(5));
     CHECK(trio.notes == Notes{"result", "down error(why)"});
+}
+
+TEST_CASE("the end of a remote child reaches a third node after its last message", "[cluster]")
+{
+    Trio<PortMsg> trio(true);
+    remote_test::record = {};
+    janus::SupervisorRef team;
+    trio.sim.world.node(0).run([&]() -> Task<> {
+        janus::List<janus::ChildSpec> const children{
+            janus::child_on<remote_test::Worker>(janus::NodeChoice::named("node-2"), "w", "w")};
+        auto starting = janus::start<remote_test::Team>(children, janus::Strategy::one_for_one, 5);
+        team = co_await starting;
+    });
+    auto const child = team.child<PortMsg>("w");
+    Address far_child = child.address();
+    trio.sim.world.peers(0).exported().add(far_child);
+    far_child.cell = &trio.sim.world.peers(2).cell_for(trio.sim.world.peers(0).self());
+    trio.handlers[2] = [&](PortMsg& message) -> Task<> {
+        if (janus::which(message) == PortMsg::Case::Load) {
+            trio.notes.push_back("result");
+        } else {
+            janus::monitor(janus::ActorRef<PortMsg>(far_child));
+        }
+        co_return;
+    };
+    remote_test::record.before_crash = [&] { trio.ref(1, 2).send(PortMsg::Load{}); };
+    trio.ref(2, 2).tell(PortMsg::Count{});
+    trio.sim.pass(seconds(1));
+    trio.sim.world.cut(1, 2, milliseconds(500));
+    child.tell(PortMsg::Count{remote_test::Worker::crash, {}});
+    trio.sim.pass(seconds(3));
+    remote_test::record.before_crash = nullptr;
+    CHECK(trio.notes == Notes{"result", "down error(crash)"});
+}
+
+TEST_CASE("a grain stays where it is while a message waits that cannot travel", "[cluster]")
+{
+    world_test::Grains sim(1, 2);
+    REQUIRE(sim.move(1, "node-1") == "");
+    sim.flood(1, 0, 1, 500);
+    std::int64_t seen = 0;
+    auto const note = [&seen](std::int64_t count) { return seen = count; };
+    sim.world.node(0).grain<Tally>(1).tell(PortMsg::Work{note, {}});
+    CHECK(sim.move(1, "node-2") == "busy");
+    sim.pass(seconds(1));
+    CHECK(seen == 1);
+    CHECK(sim.move(1, "node-2") == "");
 }
 
 TEST_CASE("an actor is dead if its node had ended before this node joined", "[cluster]")

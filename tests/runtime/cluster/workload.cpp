@@ -14,6 +14,10 @@ janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
 {
     for (;;) {
         PortMsg& message = co_await inbox.next();
+        if (auto* const work = janus::get_if<PortMsg::Work>(&message.value)) {
+            work->reply.send(work->task(count));
+            continue;
+        }
         auto& [number, reply] = janus::as<PortMsg::Count>(message);
         if (pause != 0) {
             auto sleeping = janus::sleep(janus::milliseconds(pause));

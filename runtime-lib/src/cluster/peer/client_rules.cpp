@@ -33,6 +33,7 @@ bool may_client_send(PeerContext const& context, Frame const& frame)
     case FrameKind::reply:
     case FrameKind::cancel:
     case FrameKind::withdrawal:
+    case FrameKind::call_check:
     case FrameKind::watch:
     case FrameKind::ended:
     case FrameKind::client_locate:

@@ -64,6 +64,8 @@ enum class FrameKind : std::uint8_t {
     client_find, // this kind and the next are in client/client_frames.hpp
     client_found,
     withdrawal,
+    call_check, // see deadlock_check.hpp
+    arrival,    // see placement/barrier.hpp
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept
@@ -149,7 +151,6 @@ struct ChainedCaller {
     // its number. Both are 0 if that call is the message's own request.
     std::uint64_t callee = 0;
     std::uint64_t call = 0;
-    std::uint64_t reply = 0; // the call in this message that replies to the caller, or 0
 
     friend bool operator==(ChainedCaller const&, ChainedCaller const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -159,7 +160,6 @@ struct ChainedCaller {
         archive& stored_field("is_sender_stalled", is_sender_stalled, "#3");
         archive& stored_field("callee", callee, "#4");
         archive& stored_field("call", call, "#5");
-        archive& stored_field("reply", reply, "#6");
     }
 };
 
@@ -283,11 +283,13 @@ struct MailboxFrame {
 
     ActorName actor;
     std::uint8_t state = not_full;
+    List<ActorName> stages = {}; // see `stages_after`
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("actor", actor);
         archive& boost::serialization::make_nvp("state", state);
+        archive& boost::serialization::make_nvp("stages", stages);
     }
 };
 

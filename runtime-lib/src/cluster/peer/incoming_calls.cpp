@@ -25,6 +25,12 @@ void IncomingCalls::open(std::uint64_t number, ReplySlot& slot)
     pending_replies_.fetch_add(1);
 }
 
+SharedRequest IncomingCalls::find(std::uint64_t number) const
+{
+    auto const call = calls_.find(number);
+    return call != calls_.end() ? share(*call->second.slot) : SharedRequest();
+}
+
 void IncomingCalls::cancel(std::uint64_t number)
 {
     if (auto const call = calls_.find(number); call != calls_.end()) {

@@ -25,6 +25,8 @@ public:
 
     /// Records a call that has just been decoded.
     void open(std::uint64_t number, ReplySlot& slot);
+    /// Returns the slot of a call whose reply has not been queued, or null.
+    SharedRequest find(std::uint64_t number) const;
     /// Abandons a call, because its caller has stopped waiting. The reply is still sent.
     void cancel(std::uint64_t number);
     /// Closes a call whose reply has been queued on the link.

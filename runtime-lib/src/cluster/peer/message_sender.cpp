@@ -88,7 +88,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     head.is_admitted = options.is_admitted;
     ReplySlot* const request = is_plain_send(*envelope) ? nullptr : request_slot(envelope->slot);
     if (request != nullptr) {
-        head.callers = export_callers(*request, message.calls, context_.references);
+        head.callers = export_callers(*request, context_.references);
         head.is_admitted = is_admitted_mark(*request);
         head.withdrawal =
             Withdrawals::is_withdrawable(*request) ? context_.references.new_call() : 0;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "peer/deadlock_check.hpp"
 #include "peer/peer.hpp"
 #include "peer/remote_chain.hpp"
 
@@ -28,6 +29,7 @@ Peers::Peers(Runtime& runtime, Net& net, std::string cluster)
 {
     Peer::add_own_frames(frames_);
     frames_.add<ControlFrame>(&on_control_frame);
+    frames_.add<CallCheckFrame>(&on_call_check);
     runtime_.remote_actors = this;
 }
 
@@ -200,6 +202,16 @@ bool Peers::check_alive(Address actor) noexcept
 bool Peers::waits_for(Address actor, ReplySlot const& request) noexcept
 {
     return is_remote_caller(actor, request, *this);
+}
+
+void Peers::add_stages_after(Address actor, std::vector<Address>& stages)
+{
+    handle_of(*actor.cell).peer->backpressure().add_stages_after(actor, stages);
+}
+
+bool Peers::try_begin_deadlock_check(Address to, Envelope const& request) noexcept
+{
+    return try_check_cycle(*this, to, request);
 }
 
 void Peers::request_abandoned(Cell& peer) noexcept

@@ -135,6 +135,8 @@ private:
     bool is_full_on_its_host(Address grain) noexcept override;
     bool check_alive(Address actor) noexcept override;
     bool waits_for(Address actor, ReplySlot const& request) noexcept override;
+    void add_stages_after(Address actor, std::vector<Address>& stages) override;
+    bool try_begin_deadlock_check(Address to, Envelope const& request) noexcept override;
     void request_abandoned(Cell& peer) noexcept override;
     void local_actor_ended(Address actor) noexcept override;
 

@@ -1,5 +1,6 @@
 #include "peer/remote_calls.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "peer/cluster_bugs.hpp"
@@ -33,6 +34,18 @@ SharedRequest RemoteCalls::find_open(std::uint64_t call) const
     LockGuard const guard(lock_);
     auto const found = outgoing_.find(call);
     return found != outgoing_.end() ? share(*found->second.call.slot()) : SharedRequest();
+}
+
+std::vector<std::uint64_t> RemoteCalls::find_calls(std::vector<SharedRequest> const& slots) const
+{
+    std::vector<std::uint64_t> numbers;
+    LockGuard const guard(lock_);
+    for (auto const& [number, outgoing] : outgoing_) {
+        if (std::ranges::count(slots, outgoing.call.slot(), &SharedRequest::get) != 0) {
+            numbers.push_back(number);
+        }
+    }
+    return numbers;
 }
 
 void RemoteCalls::on_reply(ReplyFrame const& frame)

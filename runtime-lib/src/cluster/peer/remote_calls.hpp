@@ -31,6 +31,8 @@ public:
     void withdraw(std::uint64_t call) { take(call); }
     /// Returns the slot of a call that has no reply yet, or null. Any thread may call it.
     SharedRequest find_open(std::uint64_t call) const;
+    /// Returns the numbers of the open calls that have one of the slots. Any thread may call it.
+    std::vector<std::uint64_t> find_calls(std::vector<SharedRequest> const& slots) const;
     void on_reply(ReplyFrame const& frame);
     /// Schedules a scan for calls whose callers have stopped waiting.
     void schedule_scan();
@@ -74,7 +76,7 @@ private:
     PeerContext const& context_;
     SendQueue& queue_;
     OutgoingCalls outgoing_;
-    mutable Lock lock_; // held by `find_open`, and while `outgoing_` gains or loses a call
+    mutable Lock lock_; // held by other threads, and while `outgoing_` gains or loses a call
     IncomingCalls incoming_;
     FrameCalls frames_{context_.cell};
     Withdrawals withdrawals_{context_, queue_};

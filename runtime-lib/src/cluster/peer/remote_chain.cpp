@@ -5,6 +5,7 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
+#include "message/call_chain.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 
@@ -27,6 +28,7 @@ struct RemoteLink final : ReplySlot {
     }
 
     ChainedCaller caller;
+    CallOrigin origin; // set only in the most recent link of a received chain
 };
 
 std::optional<ChainedCaller> caller_of(ReplySlot const& link, PeerReferences& table)
@@ -65,20 +67,13 @@ SharedRequest find_departed_request(ChainedCaller const& caller, PeerContext con
 
 } // namespace
 
-List<ChainedCaller> export_callers(ReplySlot const& request, std::span<RemoteCall const> calls,
-                                   PeerReferences& table)
+List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table)
 {
     List<ChainedCaller> callers;
-    std::uint64_t reply = 0;
     for (ReplySlot const* link = &request;
-         link != nullptr && !link->has_reply() && callers.len() < max_chain_length;
+         link != nullptr && is_awaited(*link) && callers.len() < max_chain_length;
          link = link->parent) {
-        if (auto const call = std::ranges::find(calls, link, &RemoteCall::slot);
-            link != &request && call != calls.end()) {
-            reply = call->number();
-        }
         if (std::optional<ChainedCaller> caller = caller_of(*link, table)) {
-            caller->reply = std::exchange(reply, 0);
             callers.push(*std::move(caller));
         }
     }
@@ -91,31 +86,37 @@ void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,
 {
     auto const own_call = std::ranges::find(calls, &request, &ValueReader::Call::slot);
     JANUS_ASSERT(request.parent == nullptr && own_call != calls.end());
-    auto const add_reply_to = [&](ChainedCaller const& caller) {
-        auto const call = std::ranges::find(calls, caller.reply, &ValueReader::Call::number);
-        // A slot that has a parent is in the chain already, and must not make it a loop.
-        if (request.parent != nullptr && call != calls.end() && call->slot != nullptr &&
-            call->slot->parent == nullptr) {
-            call->slot->parent = std::exchange(request.parent, share(*call->slot).release());
-        }
-    };
     std::int64_t count = 0;
     for (; count < std::min(callers.len(), max_chain_length); ++count) {
         if (callers[count].actor.node == context.self) {
             request.parent = find_departed_request(callers[count], context).release();
-            add_reply_to(callers[count]);
             break;
         }
     }
-    while (count-- > 0) {
-        auto* const link = new RemoteLink(callers[count]);
+    auto const add_link = [&](ChainedCaller const& caller) {
+        auto* const link = new RemoteLink(caller);
         if (link->caller.call == 0) {
             link->caller.callee = context.self;
             link->caller.call = own_call->number;
         }
         link->parent = std::exchange(request.parent, link);
-        add_reply_to(callers[count]);
+    };
+    if (count == 0 && request.parent != nullptr) {
+        add_link({}); // stands for the node that has passed the request on
     }
+    while (count-- > 0) {
+        add_link(callers[count]);
+    }
+    if (request.parent != nullptr) {
+        static_cast<RemoteLink*>(request.parent)->origin = {&context.handle, own_call->number};
+    }
+}
+
+CallOrigin const* origin_in(ReplySlot const& link) noexcept
+{
+    return link.operations == &RemoteLink::own_operations
+               ? &static_cast<RemoteLink const&>(link).origin
+               : nullptr;
 }
 
 bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peers)
@@ -131,7 +132,7 @@ bool is_remote_caller(Address actor, ReplySlot const& request, Peers const& peer
         GrainName const grain = grains->name_of(actor.generation);
         return name.type.view() == grain.type && name.key.view() == grain.key;
     };
-    for (ReplySlot const* link = &request; link != nullptr && !link->has_reply();
+    for (ReplySlot const* link = &request; link != nullptr && is_awaited(*link);
          link = link->parent) {
         if (link->operations == &RemoteLink::own_operations &&
             is_named(static_cast<RemoteLink const*>(link)->caller.actor)) {

@@ -1,8 +1,8 @@
 #pragma once
 // Sends the chain of waiting callers along with a request, so that deadlocks are detected across
 // nodes too; see call_chain.hpp. A received chain is only a copy, whose callers may have got their
-// replies since. It is therefore joined to the real slots wherever this node has them: those of its
-// own callers, and those of the `Reply` values in the message.
+// replies since. It is therefore joined to the real slots of this node's own callers, and it proves
+// no deadlock without the check of deadlock_check.hpp.
 
 #include <span>
 
@@ -15,10 +15,18 @@
 
 namespace janus::detail {
 
+/// The call with which a request has reached this node.
+struct CallOrigin {
+    PeerHandle const* peer = nullptr;
+    std::uint64_t call = 0;
+};
+
+/// Returns the origin of a request, if `link` is its parent and stands for a remote caller.
+/// Returns null for a link of this node.
+CallOrigin const* origin_in(ReplySlot const& link) noexcept;
 /// Returns the waiting callers that can receive requests, each with its node, most recent first.
-/// `calls` are those of the request's message. Call it in the peer's turn.
-List<ChainedCaller> export_callers(ReplySlot const& request, std::span<RemoteCall const> calls,
-                                   PeerReferences& table);
+/// Call it in the peer's turn.
+List<ChainedCaller> export_callers(ReplySlot const& request, PeerReferences& table);
 /// Attaches the chain to the request of a message that has just been decoded. Call it in the peer's
 /// turn.
 void import_callers(ReplySlot& request, List<ChainedCaller> const& callers,

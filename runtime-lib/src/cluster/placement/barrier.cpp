@@ -1,5 +1,6 @@
 #include "placement/barrier.hpp"
 
+#include "peer/peer.hpp"
 #include "placement/route.hpp"
 
 namespace janus::detail {
@@ -9,14 +10,33 @@ Barrier::~Barrier()
     peers_.tell(target_, {.kind = GrainControl::proceed, .exchange = offer_});
 }
 
-void Barrier::follow_messages(Token const& token, std::vector<Address> const& receivers)
+void Barrier::follow_messages(Peers& peers, Token const& token,
+                              std::vector<Address> const& receivers)
 {
     for (Address const receiver : receivers) {
         if (is_elsewhere(receiver)) {
-            token->peers_.keep_until_acked(*receiver.cell, token);
+            peers.keep_until_acked(*receiver.cell, token);
         } else {
             post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token); });
         }
+    }
+}
+
+// The messages do not wait for a full mailbox, because their receiver may be waiting for the asker.
+void on_arrival_frame(Peer& peer, ArrivalFrame const& frame)
+{
+    if (frame.is_reply) {
+        return peer.calls().frames().on_reply(frame);
+    }
+    ArrivalFrame const reply{.number = frame.number, .is_reply = true};
+    Barrier::Token const token(nullptr, [asker = peer.context().handle, reply](void const*) {
+        asker.post([reply](Peer& own) { own.send_frame(BulkLane::features, to_frame(reply)); });
+    });
+    Address const receiver = peer.context().references.import_actor(frame.receiver, {});
+    if (receiver.is_grain()) {
+        post_to_route(receiver, [token](Route& route) { route.flush_mailbox(token); });
+    } else if (receiver.cell != nullptr && is_elsewhere(receiver)) {
+        peer.context().peers.keep_until_acked(*receiver.cell, token);
     }
 }
 

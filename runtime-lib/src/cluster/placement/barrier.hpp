@@ -13,7 +13,7 @@ namespace janus::detail {
 
 class Barrier {
 public:
-    using Token = std::shared_ptr<Barrier const>;
+    using Token = std::shared_ptr<void const>;
 
     /// `target` is the grain's address on the target node, and `offer` numbers the migration.
     Barrier(Placement& placement, Address target, std::uint64_t offer)
@@ -25,7 +25,8 @@ public:
 
     /// Sends a copy of `token` after the messages to each receiver. The copy is released once these
     /// messages are in the mailbox on the receiver's host.
-    static void follow_messages(Token const& token, std::vector<Address> const& receivers);
+    static void follow_messages(Peers& peers, Token const& token,
+                                std::vector<Address> const& receivers);
 
 private:
     Peers& peers_;
@@ -33,5 +34,25 @@ private:
     std::uint64_t const offer_;
     WorkCounter::Token const in_flight_; // makes a drain wait for `proceed`
 };
+
+/// Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
+struct ArrivalFrame {
+    static constexpr FrameKind kind = FrameKind::arrival;
+
+    std::uint64_t number = 0;
+    ActorName receiver = {};
+    bool is_reply = false;
+
+    std::uint64_t& call_number() noexcept { return number; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("number", number);
+        archive& boost::serialization::make_nvp("receiver", receiver);
+        archive& boost::serialization::make_nvp("is_reply", is_reply);
+    }
+};
+
+/// Handles the question or its reply. Call it in the peer's turn.
+void on_arrival_frame(Peer& peer, ArrivalFrame const& frame);
 
 } // namespace janus::detail

@@ -8,6 +8,8 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/cluster_thresholds.hpp"
+#include "wire/message_codec.hpp"
+#include "wire/no_references.hpp"
 
 namespace janus::detail {
 
@@ -32,6 +34,24 @@ std::string_view metric_label(Migration const& migration)
     default:
         return "requested";
     }
+}
+
+// Returns whether the migration would drop a waiting message, and need not take place.
+bool would_drop_message(Migration const& migration, Cell const& cell)
+{
+    if (migration.reason == PlacementReason::drain || migration.reason == PlacementReason::trial ||
+        migration.reason == PlacementReason::revision) {
+        return false;
+    }
+    NoReferences references;
+    for (Envelope* message = cell.queue; message != nullptr; message = message->next) {
+        ReplySlot const* const slot = request_slot(message->slot);
+        if ((slot == nullptr || !slot->is_abandoned()) &&
+            encode_message(*message, references).type == nullptr) {
+            return true;
+        }
+    }
+    return false;
 }
 
 } // namespace
@@ -77,6 +97,10 @@ PolledTask<Location> MigrationSource::run()
     // All messages from other nodes are in the mailbox now. Later ones come from this node, and are
     // forwarded like any other once the grain has its new host.
     absorb(context_.cell());
+    if (would_drop_message(*migration_, context_.cell())) {
+        hosting_->postpone_rebalancing();
+        co_return abort("busy");
+    }
     if (has_message(context_.cell()) || context_.state) {
         transfer_state();
         transfer_mailbox();
@@ -91,7 +115,7 @@ PolledTask<Location> MigrationSource::run()
     // be waiting for this grain.
     std::vector<Address> const receivers = context_.receivers.take();
     if (!runtime.should_inject(bugs::overtakes_itself)) {
-        Barrier::follow_messages(barrier, receivers);
+        Barrier::follow_messages(context_.placement.peers, barrier, receivers);
     }
 
     hosting_.reset();

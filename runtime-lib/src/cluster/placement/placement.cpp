@@ -11,6 +11,12 @@ constexpr std::size_t max_remembered_outsiders = 128;
 
 } // namespace
 
+Placement::Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease)
+    : host(its_host), peers(its_peers), lease(its_lease), chooser(host.runtime(), lease, overdue)
+{
+    peers.frames().add<ArrivalFrame>(&on_arrival_frame);
+}
+
 std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
 {
     return std::make_unique<Route>(*this, grain);

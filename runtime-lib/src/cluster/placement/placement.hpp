@@ -21,10 +21,7 @@ std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view
 
 class Placement final : public GrainRoutes {
 public:
-    Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease)
-        : host(its_host), peers(its_peers), lease(its_lease),
-          chooser(host.runtime(), lease, overdue)
-    {}
+    Placement(GrainHost& its_host, Peers& its_peers, Lease const& its_lease);
 
     std::unique_ptr<GrainRoute> open(GrainActivation& grain) override;
     std::uint64_t membership_version() override { return membership()->view; }

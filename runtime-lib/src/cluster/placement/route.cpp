@@ -365,6 +365,14 @@ void Route::follow_mailbox(Barrier::Token token)
     context_.pending().tokens.push_back(std::move(token));
 }
 
+void Route::flush_mailbox(Barrier::Token token)
+{
+    if (state_as<Hosting>() == nullptr) {
+        context_.pending().is_flushing = true;
+        follow_mailbox(std::move(token));
+    }
+}
+
 void Route::ended(ExitReason const& reason)
 {
     if (Hosting* const here = state_as<Hosting>()) {

@@ -56,10 +56,13 @@ bool Subscription::forward(RouteContext& context)
         context.reply_to_host_queries(id_.node);
         forward_commands(context);
     }
-    if (!forward_mailbox(context.cell(), host_, context.placement.ignores_backpressure)) {
+    bool const is_flushing = pending != nullptr && pending->is_flushing;
+    if (!forward_mailbox(context.cell(), host_,
+                         is_flushing || context.placement.ignores_backpressure)) {
         return false;
     }
     if (pending != nullptr) {
+        pending->is_flushing = false;
         for (Barrier::Token& token : std::exchange(pending->tokens, {})) {
             context.placement.peers.keep_until_acked(*host_.cell, std::move(token));
         }
@@ -93,7 +96,7 @@ bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure)
 {
     while (has_message(cell)) {
         if (!ignores_backpressure && !has_capacity(host)) {
-            cell.runtime->add_waiting_sender(*host.cell, cell);
+            cell.runtime->add_waiting_sender(host, cell);
             if (!has_capacity(host)) {
                 return false;
             }

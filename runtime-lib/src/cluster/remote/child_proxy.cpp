@@ -2,7 +2,10 @@
 // the actor, forwards its messages, and ends when and why the actor ends. The supervisor therefore
 // applies the same rules as to a local child, and references to the child survive a change of node.
 
+#include <atomic>
+#include <memory>
 #include <optional>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -15,6 +18,7 @@
 #include "message/delivery.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "peer/cluster_bugs.hpp"
+#include "placement/barrier.hpp"
 #include "remote/node_chooser.hpp"
 #include "remote/remote_start.hpp"
 
@@ -103,6 +107,8 @@ public:
                     co_return;
                 }
                 if (progress().end == StartProgress::End::exited) {
+                    ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+                    co_await arriving;
                     throw PropagatedExit{progress().reason};
                 }
                 start_.reset();
@@ -170,6 +176,8 @@ public:
             ConditionWait ending(cell_, plain_wait, [this] { return progress().has_ended(); });
             co_await ending;
         }
+        ConditionWait arriving(cell_, plain_wait, [this] { return have_arrived(); });
+        co_await arriving;
         adopt_exit_reason();
     }
 
@@ -182,6 +190,32 @@ private:
     bool must_stop_forwarding() const noexcept
     {
         return progress().has_ended() || progress().is_host_draining || is_halting();
+    }
+
+    // Returns whether the messages of the ended actor have reached those who monitor this proxy,
+    // and asks the host about each new one. A plain actor of this node needs no question, because
+    // its messages take the same link as the report of the end.
+    bool have_arrived()
+    {
+        constexpr Duration arrival_timeout = seconds(5); // a cut link must not prevent a restart
+        if (progress().end != StartProgress::End::exited) {
+            return true;
+        }
+        ColdState const& cold_state = *cell_.cold_state;
+        PeerContext const& host =
+            static_cast<RemoteHome const&>(*cold_state.home).peer.peer->context();
+        for (auto const& [number, watcher] : cold_state.monitors) {
+            if ((is_elsewhere(watcher) || watcher.is_grain()) && followed_.insert(number).second) {
+                ++*open_questions_;
+                auto const on_end = [open = open_questions_, &cell = cell_](auto const&) {
+                    --*open;
+                    wake(cell);
+                };
+                ArrivalFrame const question{.receiver = host.references.name_of(watcher)};
+                host.peers.call<ArrivalFrame>(host.node, question, arrival_timeout, on_end);
+            }
+        }
+        return *open_questions_ == 0;
     }
 
     Duration time_until_kill() const
@@ -254,6 +288,8 @@ private:
     ChosenNode chosen_;
     std::optional<RemoteStart> start_; // empty until a node has been asked
     std::string_view reported_error_;  // the cause of waiting that was logged last
+    std::set<std::uint64_t> followed_; // the monitors about whose watchers the host was asked
+    std::shared_ptr<std::atomic<int>> const open_questions_ = std::make_shared<std::atomic<int>>(0);
     bool is_timeout_paused_ = false;
 };
 

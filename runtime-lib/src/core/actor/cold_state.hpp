@@ -27,6 +27,7 @@
 #include "actor/linked_actors.hpp"
 #include "actor/scope.hpp"
 #include "actor/stop_grace.hpp"
+#include "message/shared_request.hpp"
 #include "message/signal.hpp"
 #include "scheduler/strand.hpp"
 
@@ -100,6 +101,8 @@ struct ColdState : Pooled {
     Notice noticing;                                 // being delivered
     // Overfilled by the last handler; wait for its capacity before the next message
     Address full_target;
+    // A request to one of this cell's callers, until whose reply the cell does not pause
+    SharedRequest blocked_request;
 
     std::uint64_t incarnation = 0; // the number of incarnations that have ended
     // Identifies the present incarnation to the functions that use its state. Made on demand.

@@ -24,6 +24,10 @@ public:
         cold_state_of(sender).full_target = target;
         end_turn_soon(sender); // makes the next receive suspend, so that the turn checks the target
     }
+    SharedRequest& blocked_request(Cell& cell) noexcept override
+    {
+        return cold_state_of(cell).blocked_request;
+    }
     void report_stuck_turn(StuckTurn const& turn) override { detail::report_stuck_turn(turn); }
     void abandon(Cell& cell) noexcept override { detail::abandon(cell); }
 };

@@ -6,6 +6,7 @@
 #include <janus/detail/message/cell.hpp>
 
 #include "message/mailbox/backpressure.hpp"
+#include "message/shared_request.hpp"
 
 namespace janus::detail {
 
@@ -22,6 +23,8 @@ public:
     virtual bool is_told_to_stop(Cell const& cell) noexcept = 0;
     // Called when the running actor has overfilled the mailbox of `target`.
     virtual void pause_before_next_message(Cell& sender, Address target) noexcept = 0;
+    // Returns `ColdState::blocked_request`. Call it in the cell's turn.
+    virtual SharedRequest& blocked_request(Cell& cell) noexcept = 0;
     // Logs a turn that does not end. Call it on another thread than that of the turn.
     virtual void report_stuck_turn(StuckTurn const& turn) = 0;
     // Destroys a remaining actor without running its hooks. Call it after the threads have stopped.

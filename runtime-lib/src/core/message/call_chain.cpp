@@ -19,12 +19,6 @@ namespace janus::detail {
 
 namespace {
 
-bool was_made_by(ReplySlot const& request, Address actor) noexcept
-{
-    return request.waiter_generation == actor.generation &&
-           (request.waiter == actor.cell || actor.is_grain());
-}
-
 std::string actor_text(Cell const& cell)
 {
     std::string_view const name = shown_name(cell.kind.load(std::memory_order_relaxed)->name);
@@ -34,13 +28,18 @@ std::string actor_text(Cell const& cell)
 
 } // namespace
 
+bool was_made_by(ReplySlot const& request, Address actor) noexcept
+{
+    return request.waiter_generation == actor.generation &&
+           (request.waiter == actor.cell || actor.is_grain());
+}
+
 bool closes_cycle(ReplySlot const& request, Address to) noexcept
 {
     ReplySlot const* link = &request;
     while (!was_made_by(*link, to)) {
         link = link->parent;
-        // A caller that already has its reply is no longer waiting.
-        if (link == nullptr || link->has_reply()) {
+        if (link == nullptr || !is_awaited(*link)) {
             return false;
         }
     }

@@ -42,6 +42,12 @@ private:
     ReplySlot* request_;
 };
 
+// Returns whether the request's caller still waits, and no reply is on its way on this node.
+inline bool is_awaited(ReplySlot const& request) noexcept
+{
+    return request.state.load() == ReplySlot::open && !request.is_abandoned();
+}
+bool was_made_by(ReplySlot const& request, Address actor) noexcept;
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.
 bool closes_cycle(ReplySlot const& request, Address to) noexcept;
 // Returns the durable message whose handler waits, directly or indirectly, for the request. Both

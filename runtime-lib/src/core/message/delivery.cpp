@@ -553,8 +553,11 @@ void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept
             post(to, envelope);
             return;
         }
-        drop_silently(envelope, AskError{AskError::Deadlock{cycle_text(slot, to)}});
-        return;
+        RemoteActors* const remote = cell->runtime->remote_actors;
+        if (remote == nullptr || !remote->try_begin_deadlock_check(to, *envelope)) {
+            drop_silently(envelope, AskError{AskError::Deadlock{cycle_text(slot, to)}});
+            return;
+        }
     }
     if (envelope->operations->is_for_runtime && try_refuse_exposed_request(to, envelope))
         [[unlikely]] {

@@ -3,10 +3,13 @@
 // knowledge lags by the time that a report takes to arrive. Any thread may use it. Except where
 // noted, `actor` is an address for which `is_elsewhere` is true.
 
+#include <vector>
+
 #include <janus/detail/message/address.hpp>
 
 namespace janus::detail {
 
+struct Envelope;
 struct ReplySlot;
 
 class RemoteActors {
@@ -26,6 +29,12 @@ public:
     /// Returns whether the actor is among the request's callers on other nodes. `actor` may also be
     /// a grain's address on this node.
     virtual bool waits_for(Address actor, ReplySlot const& request) noexcept = 0;
+    /// Appends what the actor's node has reported as `stages_after(actor)`.
+    virtual void add_stages_after(Address actor, std::vector<Address>& stages) = 0;
+    /// Returns false if this node alone proves the cycle that a request closes at the local actor
+    /// `to`. Otherwise it asks the other nodes, and the caller delivers the request. If they
+    /// confirm the cycle before the handler has started, the request fails with `Deadlock`.
+    virtual bool try_begin_deadlock_check(Address to, Envelope const& request) noexcept = 0;
     /// Called when a request that was forwarded through this peer is abandoned.
     virtual void request_abandoned(Cell& peer) noexcept = 0;
     /// Called at least once after an actor of this node has closed its mailbox for good.

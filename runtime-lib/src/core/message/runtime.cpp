@@ -253,24 +253,47 @@ bool Runtime::wake_run_waiters() noexcept
     return !waiters.empty();
 }
 
-void Runtime::add_waiting_sender(Cell& target, Cell& sender)
+void Runtime::add_waiting_sender(Address target, Cell& sender)
 {
     LockGuard guard(waiting_senders_lock_);
-    waiting_senders_[&target].push_back(&sender);
-    last_waited_for_[&sender] = &target;
-    target.backpressure.store(true, std::memory_order_seq_cst);
+    waiting_senders_[target.cell].push_back(&sender);
+    last_waited_for_[&sender] = target;
+    target.cell->backpressure.store(true, std::memory_order_seq_cst);
 }
 
 bool Runtime::is_waiting_sender(Cell const& target, Cell const& sender) noexcept
 {
-    return awaited_by(sender) == &target;
+    return awaited_by(sender).cell == &target;
 }
 
-Cell* Runtime::awaited_by(Cell const& sender) noexcept
+Address Runtime::awaited_by(Cell const& sender) noexcept
 {
     LockGuard guard(waiting_senders_lock_);
     auto const last = last_waited_for_.find(&sender);
-    return last != last_waited_for_.end() ? last->second : nullptr;
+    return last != last_waited_for_.end() ? last->second : Address{};
+}
+
+void Runtime::add_paused_callee(Cell const& caller, Cell& sender)
+{
+    LockGuard guard(waiting_senders_lock_);
+    std::vector<Cell*>& callees = paused_callees_[&caller];
+    if (std::ranges::find(callees, &sender) == callees.end()) {
+        callees.push_back(&sender);
+    }
+}
+
+void Runtime::wake_paused_callees(Cell const& caller) noexcept
+{
+    std::vector<Cell*> callees;
+    {
+        LockGuard guard(waiting_senders_lock_);
+        if (auto found = paused_callees_.extract(&caller)) {
+            callees = std::move(found.mapped());
+        }
+    }
+    for (Cell* const callee : callees) {
+        wake(*callee);
+    }
 }
 
 bool Runtime::has_waiting_sender(Cell& target, Cell const& sender) noexcept
@@ -292,7 +315,7 @@ void Runtime::release_waiting_senders(Cell& target) noexcept
         }
         for (Cell const* const sender : released) {
             if (auto const last = last_waited_for_.find(sender);
-                last != last_waited_for_.end() && last->second == &target) {
+                last != last_waited_for_.end() && last->second.cell == &target) {
                 last_waited_for_.erase(last);
             }
         }

@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/list.hpp>
@@ -88,10 +89,13 @@ public:
     }
 
     // -- senders that wait for capacity in a mailbox
-    void add_waiting_sender(Cell& target, Cell& sender);
+    void add_waiting_sender(Address target, Cell& sender);
     bool is_waiting_sender(Cell const& target, Cell const& sender) noexcept;
-    /// Returns the cell for whose capacity the sender is waiting, or null.
-    Cell* awaited_by(Cell const& sender) noexcept;
+    /// Returns the actor for whose capacity the sender is waiting, or an empty address.
+    Address awaited_by(Cell const& sender) noexcept;
+    /// Records a paused sender for which `caller` waits, until `wake_paused_callees`.
+    void add_paused_callee(Cell const& caller, Cell& sender);
+    void wake_paused_callees(Cell const& caller) noexcept;
     /// Works like `is_waiting_sender` for a sender with several targets, but takes linear time.
     bool has_waiting_sender(Cell& target, Cell const& sender) noexcept;
     void release_waiting_senders(Cell& target) noexcept;
@@ -227,8 +231,9 @@ private:
     Runnable* free_cells_ = nullptr; // in addition to the workers' own free lists
 
     Lock waiting_senders_lock_;
-    std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_; // by target
-    std::unordered_map<Cell const*, Cell*> last_waited_for_;        // by sender
+    std::unordered_map<Cell*, std::vector<Cell*>> waiting_senders_;      // by target
+    std::unordered_map<Cell const*, Address> last_waited_for_;           // by sender
+    std::unordered_map<Cell const*, std::vector<Cell*>> paused_callees_; // by caller
 
     Lock idle_lock_;
     std::vector<Cell*> idle_waiters_;

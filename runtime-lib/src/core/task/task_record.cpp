@@ -202,7 +202,10 @@ void TaskRecord::cancel() noexcept
 void TaskRecord::add_waiter(Cell& cell)
 {
     if (link_ != nullptr && &cell == link_->waiter) {
-        link_->state.store(ReplySlot::open, std::memory_order_release);
+        link_->state.store(ReplySlot::open);
+        if (!is_done() && (cell_.cell->idleness.load() & may_be_paused) != 0) {
+            wake(*cell_.cell); // its pause now holds up the spawner too
+        }
     }
     LockGuard guard(lock_);
     waiters_.push_back(&cell);

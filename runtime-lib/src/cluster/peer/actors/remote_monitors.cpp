@@ -120,10 +120,12 @@ void RemoteMonitors::on_signal(SignalFrame const& frame)
 
 void RemoteMonitors::on_monitor(SignalFrame const& frame, Address target, Address watcher)
 {
-    if (target.cell == nullptr) {
+    if (target.cell != nullptr) {
+        context_.references.report_end_of(target);
+    } else if (!watcher.is_grain()) {
         return send_noproc(SignalFrame::What::down, frame);
     }
-    context_.references.report_end_of(target);
+    // The `down` for a grain follows the messages that wait in its route, even if it says `noproc`.
     std::uint64_t const number = context_.runtime.new_monitor();
     watched_.emplace(number, Monitor{watcher, target, frame.monitor});
     local_numbers_[frame.monitor] = number;

@@ -39,15 +39,32 @@ MailboxFrame::State Backpressure::state_of(Address receiver) const noexcept
     return found == full_.end() ? MailboxFrame::not_full : found->second.state;
 }
 
-void Backpressure::on_report(MailboxFrame const& frame)
+void Backpressure::add_stages_after(Address receiver, std::vector<Address>& stages) const
 {
-    Address const receiver = context_.import_remote(frame.actor);
-    if (receiver.cell != nullptr && frame.state <= MailboxFrame::full) {
-        set_state(receiver, static_cast<MailboxFrame::State>(frame.state));
+    LockGuard const guard(lock_);
+    if (auto const found = full_.find(receiver_key(receiver)); found != full_.end()) {
+        stages.insert(stages.end(), found->second.stages.begin(), found->second.stages.end());
     }
 }
 
-void Backpressure::set_state(Address receiver, MailboxFrame::State state)
+void Backpressure::on_report(MailboxFrame const& frame)
+{
+    Address const receiver = context_.import_remote(frame.actor);
+    if (receiver.cell == nullptr || frame.state > MailboxFrame::full) {
+        return;
+    }
+    std::vector<Address> stages;
+    for (std::int64_t i = 0; i < frame.stages.len() && !context_.is_client_link(); ++i) {
+        if (Address const stage = context_.references.import_actor(frame.stages[i], {});
+            stage.cell != nullptr) {
+            stages.push_back(stage);
+        }
+    }
+    set_state(receiver, static_cast<MailboxFrame::State>(frame.state), std::move(stages));
+}
+
+void Backpressure::set_state(Address receiver, MailboxFrame::State state,
+                             std::vector<Address> stages)
 {
     FullGrains& full_grains = context_.peers.totals().full_grains;
     LockGuard const guard(lock_);
@@ -55,7 +72,7 @@ void Backpressure::set_state(Address receiver, MailboxFrame::State state)
     // The new state is counted before the former state is removed, so that a sender never sees a
     // mailbox that stays full as having capacity.
     if (state != MailboxFrame::not_full) {
-        full_.emplace(receiver_key(receiver), FullMailbox{receiver, state});
+        full_.emplace(receiver_key(receiver), FullMailbox{receiver, state, std::move(stages)});
         overfilled_count_ += state == MailboxFrame::overfilled ? 1 : 0;
         full_grains.add(receiver);
     }

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstdint>
 #include <unordered_map>
+#include <vector>
 
 #include <janus/detail/message/mailbox_level.hpp>
 
@@ -27,6 +28,8 @@ public:
     bool is_queue_full() const noexcept;
     /// Returns whether the other node has reported that the receiver's mailbox is full.
     bool is_mailbox_full(Address receiver) const noexcept;
+    /// See `RemoteActors::add_stages_after`.
+    void add_stages_after(Address receiver, std::vector<Address>& stages) const;
     std::size_t full_mailbox_count() const noexcept { return full_count_.load(); }
     std::size_t unacked_bytes() const noexcept { return unacked_bytes_.load(); }
     /// Returns the unacknowledged bytes together with those of `count_posted`.
@@ -56,11 +59,12 @@ public:
 
 private:
     MailboxFrame::State state_of(Address receiver) const noexcept;
-    void set_state(Address receiver, MailboxFrame::State state);
+    void set_state(Address receiver, MailboxFrame::State state, std::vector<Address> stages = {});
 
     struct FullMailbox {
         Address receiver;
         MailboxFrame::State state;
+        std::vector<Address> stages;
     };
 
     PeerContext const& context_;

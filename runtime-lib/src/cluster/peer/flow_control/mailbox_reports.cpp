@@ -27,7 +27,7 @@ void MailboxReports::report_if_full(Address receiver, ActorName const& name, boo
     reported = {receiver, name, state};
     queue_.send(MailboxFrame{name, state});
     if (pauses_senders) {
-        context_.runtime.add_waiting_sender(*receiver.cell, context_.cell);
+        context_.runtime.add_waiting_sender(receiver, context_.cell);
     }
     scan_.start(scan_delay(reported_.size()));
 }
@@ -51,7 +51,7 @@ bool MailboxReports::should_scan() const noexcept
 void MailboxReports::scan()
 {
     for (auto entry = reported_.begin(); entry != reported_.end();) {
-        auto& [receiver, name, state, excess_bytes] = entry->second;
+        auto& [receiver, name, state, excess_bytes, stages] = entry->second;
         if (has_capacity(receiver)) {
             queue_.send(MailboxFrame{name, MailboxFrame::not_full});
             entry = reported_.erase(entry);
@@ -65,12 +65,32 @@ void MailboxReports::scan()
             excess_bytes = 0;
             queue_.send(MailboxFrame{name, state});
         }
+        if (state == MailboxFrame::overfilled && !context_.is_client_link()) {
+            report_stages(entry->second);
+        }
         ++entry;
     }
     scan_.stop();
     if (!reported_.empty()) {
         scan_.start(scan_delay(reported_.size()));
     }
+}
+
+void MailboxReports::report_stages(Reported& reported)
+{
+    std::vector<Address> stages = stages_after(reported.receiver);
+    if (stages == reported.stages) {
+        return;
+    }
+    MailboxFrame frame{reported.name, reported.state};
+    for (Address const stage : stages) {
+        ActorName name = context_.references.name_of(stage);
+        if (name.key.view().size() <= max_stage_key_bytes) {
+            frame.stages.push(std::move(name));
+        }
+    }
+    queue_.send(frame);
+    reported.stages = std::move(stages);
 }
 
 void MailboxReports::on_node_lost()

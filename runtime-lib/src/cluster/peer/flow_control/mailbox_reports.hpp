@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "peer/link/send_queue.hpp"
 #include "peer/peer_context.hpp"
@@ -41,10 +42,14 @@ private:
         ActorName name;
         MailboxFrame::State state = MailboxFrame::not_full;
         std::size_t excess_bytes = 0;
+        std::vector<Address> stages = {};
     };
+
+    static constexpr std::size_t max_stage_key_bytes = 1 << 20; // keeps a report within a frame
 
     bool should_scan() const noexcept;
     void scan();
+    void report_stages(Reported& reported);
 
     PeerContext const& context_;
     SendQueue& queue_;

@@ -1,5 +1,8 @@
 #include "message/mailbox/backpressure.hpp"
 
+#include <algorithm>
+#include <memory>
+
 #include <janus/detail/message/actor_kind.hpp>
 
 #include "message/actor_life.hpp"
@@ -7,9 +10,11 @@
 #include "message/grain_directory.hpp"
 #include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
+#include "message/mailbox/waiting_requests.hpp"
 #include "message/node_directory.hpp"
 #include "message/remote_actors.hpp"
 #include "message/runtime.hpp"
+#include "message/signal.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
@@ -51,50 +56,89 @@ Address if_full(Address to) noexcept
     return is_full ? to : Address{};
 }
 
-// Returns whether the sender's mailbox holds a request for which `caller` waits. Call it in the
-// sender's turn.
-bool holds_request_of(Cell const& sender, Address caller) noexcept
+// Returns a request in the cell's mailbox without whose reply the target cannot gain capacity, or
+// null. Call it in the cell's turn.
+ReplySlot* find_blocking_request(Cell const& cell, Address target)
 {
-    RemoteActors* const remote = sender.runtime->remote_actors;
-    auto const has_request = [&](Envelope const* envelope, Envelope const* end) {
-        for (; envelope != end; envelope = envelope->next) {
-            ReplySlot const* const request = request_slot(envelope->slot);
-            if (request != nullptr && request->operations->is_request && !request->is_abandoned() &&
-                (closes_cycle(*request, caller) ||
-                 (remote != nullptr && remote->waits_for(caller, *request)))) {
-                return true;
-            }
-        }
-        return false;
-    };
-    // Other senders remove envelopes from the inbox of a mailbox that drops its oldest messages.
-    bool const owns_inbox =
-        sender.kind.load(std::memory_order_relaxed)->limits.policy != MailboxPolicy::drop_oldest;
-    return has_request(sender.queue, nullptr) ||
-           (owns_inbox && has_request(newest(sender.inbox.load()), sender.in_place));
+    RemoteActors* const remote = cell.runtime->remote_actors;
+    std::vector<Address> stages = stages_after(target);
+    stages.push_back(target);
+    return find_waiting_request(cell, [&](ReplySlot const& request) {
+        return std::ranges::any_of(stages, [&](Address stage) {
+            return closes_cycle(request, stage) ||
+                   (remote != nullptr && remote->waits_for(stage, request));
+        });
+    });
 }
 
-// Returns whether the target cannot gain capacity before the sender has replied to a request. The
-// sender sets its flag and then reads its mailbox, and a caller does the opposite, so at least one
-// of them notices the other.
-bool owes_reply(Cell& sender, Address target) noexcept
+// Returns whether the cell may have a request in its mailbox, and makes it notice the next one. A
+// caller adds its request and then reads the flag, so at least one of the two sees the other.
+bool watch_for_requests(Cell& cell) noexcept
 {
-    constexpr int max_stages = 16; // ends the search in a cycle of paused actors
-    if ((sender.idleness.fetch_or(may_be_paused) & was_asked) == 0) {
+    return (cell.idleness.fetch_or(may_be_paused) & was_asked) != 0;
+}
+
+// Makes a caller that waits for the sender search its mailbox, and tell the sender what it finds.
+void post_search(Address caller, Address sender, Address target)
+{
+    post_call(caller, make_call([sender, target](Cell const& cell) {
+                  if (ReplySlot* const found = find_blocking_request(cell, target)) {
+                      auto request = std::make_shared<SharedRequest>(share(*found));
+                      post_call(sender, make_call([request](Cell& own) {
+                                    own.runtime->life().blocked_request(own) = std::move(*request);
+                                }));
+                  }
+              }));
+}
+
+// Returns whether a pause would keep the target from ever gaining capacity, because the target
+// waits for a reply from the sender or from one of the sender's callers.
+bool blocks_reply(Cell& sender, Address target) noexcept
+{
+    if (watch_for_requests(sender) && find_blocking_request(sender, target) != nullptr) {
+        return true;
+    }
+    if (sender.request == 0) {
         return false;
     }
-    for (int stage = 0; stage < max_stages && target.cell != nullptr; ++stage) {
-        if (holds_request_of(sender, target)) {
-            return true;
+    SharedRequest& blocked = sender.runtime->life().blocked_request(sender);
+    if (blocked != nullptr && is_awaited(*blocked)) {
+        return true;
+    }
+    blocked.reset();
+    for (ReplySlot const* link = request_slot(sender.request); link != nullptr && is_awaited(*link);
+         link = link->parent) {
+        Cell* const caller = link->waiter;
+        if (caller != nullptr && caller != &sender && caller->kind.load()->protocols != nullptr) {
+            sender.runtime->add_paused_callee(*caller, sender);
+            if (watch_for_requests(*caller)) {
+                post_search(address_of(*caller), address_of(sender), target);
+            }
         }
-        Cell* const next =
-            is_elsewhere(target) ? nullptr : sender.runtime->awaited_by(*target.cell);
-        target = next != nullptr && !is_elsewhere({next}) ? address_of(*next) : Address{};
     }
     return false;
 }
 
 } // namespace
+
+std::vector<Address> stages_after(Address actor)
+{
+    constexpr std::size_t max_stages = 16; // ends the search in a cycle of paused actors
+    Runtime& runtime = *actor.cell->runtime;
+    std::vector<Address> stages;
+    while (!is_elsewhere(actor) && stages.size() < max_stages) {
+        actor = runtime.awaited_by(*actor.cell);
+        if (actor.cell == nullptr) {
+            return stages;
+        }
+        stages.push_back(actor);
+    }
+    if (is_elsewhere(actor)) {
+        runtime.remote_actors->add_stages_after(actor, stages);
+    }
+    stages.resize(std::min(stages.size(), max_stages));
+    return stages;
+}
 
 bool has_capacity(Address address, Level more) noexcept
 {
@@ -148,7 +192,7 @@ bool pauses_for(Cell const* sender, Address target) noexcept
 
 bool capacity_or_wait(Cell& sender, Address target) noexcept
 {
-    if (has_capacity(target) || !pauses_for(&sender, target) || owes_reply(sender, target)) {
+    if (has_capacity(target) || !pauses_for(&sender, target) || blocks_reply(sender, target)) {
         return true;
     }
     // Release our own senders only now. If they were released earlier, they could keep refilling
@@ -156,7 +200,7 @@ bool capacity_or_wait(Cell& sender, Address target) noexcept
     if (is_waited_for(sender) && is_half_empty(sender)) {
         sender.runtime->release_waiting_senders(sender);
     }
-    sender.runtime->add_waiting_sender(*target.cell, sender);
+    sender.runtime->add_waiting_sender(target, sender);
     sender.runtime->metrics.backpressure_waits.increment();
     // Recheck, because the target may meanwhile have gained capacity or begun to wait for this
     // sender. A redundant wake-up is harmless.
@@ -206,6 +250,7 @@ void note_request(Cell& cell) noexcept
     if ((cell.idleness.fetch_or(was_asked) & may_be_paused) != 0) {
         cell.idleness.fetch_and(static_cast<std::uint8_t>(~may_be_paused));
         wake(cell);
+        cell.runtime->wake_paused_callees(cell);
     }
 }
 

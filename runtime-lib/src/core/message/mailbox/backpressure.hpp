@@ -2,7 +2,10 @@
 // Backpressure makes senders wait while a mailbox is full. To prevent deadlock, an actor never
 // starts to wait while other senders wait for it. It first works off half of its mailbox and
 // releases them. An actor that sends to itself never waits. Nor does an actor wait for a receiver
-// that is waiting for its reply, directly or through other full mailboxes.
+// that is waiting for its reply or for that of one of its callers, directly or through other full
+// mailboxes.
+
+#include <vector>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
@@ -14,6 +17,8 @@ namespace janus::detail {
 // would stay paused while it is flooded.
 bool pauses_for(Cell const* sender, Address target) noexcept;
 
+// Returns the actor for whose capacity `actor` has paused, the one for which that has, and so on.
+std::vector<Address> stages_after(Address actor);
 // Returns whether the mailbox can take `more` within its limits, or the actor is gone.
 bool has_capacity(Address address, Level more = one_message) noexcept;
 // Returns true if the target has capacity or the sender must not wait. Otherwise registers the
@@ -29,7 +34,7 @@ inline bool must_note_request(Cell const& cell) noexcept
 {
     return (cell.idleness.load() & (was_asked | may_be_paused)) != was_asked;
 }
-// Wakes the cell if it has paused, so that it can check whether it pauses for the caller.
+// Wakes the cell and its paused callees, so that they can check whether they pause for the caller.
 void note_request(Cell& cell) noexcept;
 // Wakes the waiting senders if the target has capacity or is gone. Call it in the target's turn.
 void release_senders(Cell& target) noexcept;
