@@ -265,7 +265,12 @@ private:
         std::string const times = time_parameters_of(statement);
         String const key = times.empty() ? statement.code : statement.code + String('\0' + times);
         if (auto const known = prepared_.find(key); known != prepared_.end()) {
-            return known->second.get();
+            // A new index may allow a better rewriting.
+            if (times.empty() ||
+                sqlite3_stmt_status(known->second.get(), SQLITE_STMTSTATUS_REPREPARE, 0) == 0) {
+                return known->second.get();
+            }
+            prepared_.erase(known);
         }
         // A transaction that begins as a reader would fail at its first write instead of waiting.
         Prepared made =

@@ -1,10 +1,13 @@
 #include "sql/sqlite_times.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <set>
 #include <tuple>
 
 #include <sqlite3.h>
+
+#include <janus/values/parse_error.hpp>
 
 #include "sql/errors.hpp"
 #include "sql/sqlite_operands.hpp"
@@ -61,19 +64,54 @@ public:
         }
     }
 
+    // A column gets its bounds only if an index uses them. Otherwise every row is checked anyway.
     std::string rewritten() const
     {
-        std::string_view const text = statement_.code.view();
+        std::string const ranges = bounds_.empty() ? "" : ranges_in_plan({});
+        Conditions kept;
+        for (auto const& [column, bounds] : bounds_) {
+            Conditions plain;
+            Conditions probing = kept;
+            for (Bound const& bound : bounds) {
+                plain[bound.last] += condition_of(bound, "");
+                probing[bound.last] += condition_of(bound, probes_of(bound));
+            }
+            if (ranges_in_plan(plain) != ranges && !ranges_in_plan(probing).empty()) {
+                kept = probing;
+            }
+        }
+        return copy(0, code_.tokens.size(), kept);
+    }
+
+private:
+    using Operand = SqliteOperand;
+    using Operands = std::vector<Operand const*>;
+    using Conditions = std::map<Operand const*, std::string>; // by the operand that they follow
+    static constexpr std::size_t nowhere = SqliteOperands::nowhere;
+
+    /// A limit for the text of a column, which follows from its comparison with a time.
+    struct Bound {
+        Operand const* column;
+        Operand const* time;
+        Operand const* last; // of the comparison
+        bool is_lower;
+    };
+
+    /// Returns the text of these tokens, with the checks and the conditions added.
+    std::string copy(std::size_t begin, std::size_t end, Conditions const& conditions) const
+    {
         std::map<char const*, std::string> additions;
         for (Operand const* const operand : checked_) {
-            std::string_view const span = text_of(*operand);
-            additions[span.data() + span.size()].insert(0, ") COLLATE janus_time ");
-            additions[span.data()] += " janus_time(";
+            if (operand->begin >= begin && operand->end <= end) {
+                std::string_view const span = text_of(*operand);
+                auto const condition = conditions.find(operand);
+                additions[span.data()] += " janus_time(";
+                additions[span.data() + span.size()].insert(
+                    0, ") COLLATE janus_time " +
+                           (condition != conditions.end() ? condition->second : ""));
+            }
         }
-        for (auto const& [last, bounds] : bounds_) {
-            additions[text_of(*last).data() + text_of(*last).size()].insert(
-                std::string_view(") COLLATE janus_time ").size(), bounds);
-        }
+        std::string_view const text = code_.text(begin, end);
         std::string made;
         char const* copied = text.data();
         for (auto const& [place, added] : additions) {
@@ -81,11 +119,6 @@ public:
         }
         return made.append(copied, text.data() + text.size());
     }
-
-private:
-    using Operand = SqliteOperand;
-    using Operands = std::vector<Operand const*>;
-    static constexpr std::size_t nowhere = SqliteOperands::nowhere;
 
     std::string_view text_of(Operand const& one) const { return code_.text(one.begin, one.end); }
 
@@ -330,10 +363,6 @@ private:
                 (one.end == one.begin + 3 && code_.is(one.begin + 1, {"."})));
     }
 
-    // No index can serve the function. However, every form begins with a date that is at most one
-    // day from that in UTC, so a condition on a column implies bounds for its text. They must admit
-    // numbers, also those written as text, because an index would otherwise hide them from the
-    // check.
     void add_bounds(Operands const& sides, Operand const& time)
     {
         Operand const& left = *sides.front();
@@ -345,7 +374,7 @@ private:
             !is_column(column) || !code_.is(left.begin - 1, {"WHERE", "ON", "AND", "OR", "("}) ||
             (last.end < code_.tokens.size() &&
              !code_.is(last.end, {")", "AND", "OR", "WHERE", "GROUP", "ORDER", "LIMIT", "RETURNING",
-                                  "UNION", "JOIN", "LEFT"})) ||
+                                  "UNION", "JOIN", "LEFT", "INNER", ";"})) ||
             !bounded_.insert(&time).second) {
             return;
         }
@@ -353,25 +382,104 @@ private:
         bool const is_lower =
             is_between ? &time != &last : code_.is(left.end, {">", ">="}) == (&time == &last);
         if (is_equality || is_lower) {
-            bounds_[&last] +=
-                fmt::format(" AND (likelihood({0} >= coalesce(date({1}, '-1 day'), ''), 0.01) OR "
-                            "likelihood({0} < '1970-', 0.0001)) ",
-                            text_of(column), text_of(time));
+            bounds_[text_of(column)].push_back({&column, &time, &last, true});
         }
         if (is_equality || !is_lower) {
-            bounds_[&last] += fmt::format(" AND {} < coalesce(date({}, '+2 days'), ':') ",
-                                          text_of(column), text_of(time));
+            bounds_[text_of(column)].push_back({&column, &time, &last, false});
         }
+    }
+
+    // No index can serve the function. However, every form begins with a date that is at most one
+    // day from that in UTC.
+    std::string condition_of(Bound const& bound, std::string_view probes) const
+    {
+        return fmt::format(fmt::runtime(bound.is_lower
+                                            ? " AND {} >= coalesce({}date({}, '-1 day'), '') "
+                                            : " AND {} < coalesce({}date({}, '+2 days'), ':') "),
+                           text_of(*bound.column), probes, text_of(*bound.time));
+    }
+
+    // A bound would hide from the check what is not a time, and an OR would cost the order of the
+    // index. Each probe therefore runs the query on a range beyond the bound in which such values
+    // lie, and yields NULL unless the check fails. Numbers and small digits come before 1970. Words
+    // and blobs come after ':', and `2026/03/01` or `20260301` after the months of their year.
+    std::string probes_of(Bound const& bound) const
+    {
+        auto const probe = [&](char const* range) {
+            std::string const condition =
+                fmt::format(fmt::runtime(range), text_of(*bound.column), text_of(*bound.time));
+            return fmt::format("(SELECT nullif(count(*), count(*)) FROM ({})), ",
+                               query_around(*bound.last, {{bound.last, condition}}));
+        };
+        return bound.is_lower ? probe(" AND likelihood({0} < '1970-', 0.000001) ")
+                              : probe(" AND likelihood({0} >= ':', 0.000001) ") +
+                                    probe(" AND likelihood({0} >= strftime('%Y-2', {1}), 0.000001) "
+                                          "AND {0} < strftime('%Y:', {1}) ");
+    }
+
+    /// Returns a SELECT of the rows that are filtered by the WHERE or ON with this operand. The
+    /// result may be invalid.
+    std::string query_around(Operand const& part, Conditions const& conditions) const
+    {
+        Operand const* outer = &part;
+        while (outer != nullptr && outer->clause == nowhere && outer->opener != nowhere) {
+            outer = code_.enclosing(outer->opener);
+        }
+        if (outer == nullptr || !code_.is(outer->clause, {"WHERE", "ON"})) {
+            return "";
+        }
+        std::size_t begin = nowhere, set = nowhere, from = nowhere;
+        std::size_t at = outer->opener == nowhere ? 0 : outer->opener + 1;
+        auto const advance = [&] { at = code_.is(at, {"(", "CASE"}) ? code_.end_of(at) : at + 1; };
+        for (; at < outer->begin; advance()) {
+            begin = code_.is(at, {"SELECT", "DELETE", "UPDATE"}) ? at : begin;
+            set = code_.is(at, {"SET"}) ? at : set;
+            from = code_.is(at, {"FROM"}) && !code_.is(at - 1, {"DISTINCT"}) ? at : from;
+        }
+        while (at < code_.tokens.size() && !code_.is(at + 1, {"CONFLICT"}) &&
+               !code_.is(at, {")", ";", "GROUP", "ORDER", "LIMIT", "UNION", "INTERSECT", "EXCEPT",
+                              "RETURNING"})) {
+            advance();
+        }
+        if (!code_.is(begin, {"UPDATE"})) {
+            return begin == nowhere              ? ""
+                   : code_.is(begin, {"SELECT"}) ? copy(begin, at, conditions)
+                                                 : "SELECT 1 " + copy(begin + 1, at, conditions);
+        }
+        std::size_t const table = begin + (code_.is(begin + 1, {"OR"}) ? 3 : 1);
+        return table == set ? ""
+                            : fmt::format("SELECT 1 FROM {} {}", code_.text(table, set),
+                                          from != nowhere ? ", " + copy(from + 1, at, conditions)
+                                                          : copy(outer->clause, at, conditions));
+    }
+
+    /// Returns the steps of the plan that search a range, or nothing if SQLite refuses the text.
+    std::string ranges_in_plan(Conditions const& conditions) const
+    {
+        std::size_t const begin = !code_.is(0, {"EXPLAIN"}) ? 0 : code_.is(1, {"QUERY"}) ? 3 : 1;
+        std::string const text =
+            "EXPLAIN QUERY PLAN " + copy(begin, code_.tokens.size(), conditions);
+        sqlite3_stmt* plan = nullptr;
+        sqlite3_prepare_v2(connection_, text.c_str(), -1, &plan, nullptr);
+        std::string ranges;
+        while (plan != nullptr && sqlite3_step(plan) == SQLITE_ROW) {
+            auto const* const step = reinterpret_cast<char const*>(sqlite3_column_text(plan, 3));
+            if (step != nullptr && (std::strstr(step, "<?") || std::strstr(step, ">?"))) {
+                ranges += step;
+            }
+        }
+        sqlite3_finalize(plan);
+        return ranges;
     }
 
     sqlite3* const connection_;
     SqlStatement const& statement_;
     SqliteOperands const code_;
-    std::size_t parameter_ = 0;                    // the token whose time is being followed
-    std::vector<Operands> comparisons_;            // the operands that are compared with each other
-    std::set<Operand const*> checked_;             // the operands that must be times
-    std::set<Operand const*> bounded_;             // the times from which bounds have been made
-    std::map<Operand const*, std::string> bounds_; // by the operand that they follow
+    std::size_t parameter_ = 0;         // the token whose time is being followed
+    std::vector<Operands> comparisons_; // the operands that are compared with each other
+    std::set<Operand const*> checked_;  // the operands that must be times
+    std::set<Operand const*> bounded_;  // the times from which bounds have been made
+    std::map<std::string_view, std::vector<Bound>> bounds_; // by the text of the column
 };
 
 } // namespace
