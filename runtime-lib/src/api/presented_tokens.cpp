@@ -8,6 +8,7 @@ namespace janus::detail {
 
 PresentedTokens::PresentedTokens(HttpRequest const& request)
 {
+    search(request.path);
     search(request.query);
     for (auto const& [name, value] : request.headers) {
         search(value);
@@ -17,16 +18,16 @@ PresentedTokens::PresentedTokens(HttpRequest const& request)
 // The claims of a token are the base64 of a JSON object, between two dots.
 void PresentedTokens::search(String const& text)
 {
-    constexpr double max_seconds = 1e11; // beyond the year 5000
-    List<String> const parts = text.split(".");
+    constexpr double max_seconds = 9e9; // within the range of a `Duration`
+    List<String> const parts = url_decode(text).split(".");
     for (std::int64_t at = 1; at + 1 < parts.len(); ++at) {
         Bytes const claims = base64_decode(parts[at]).unwrap_or(Bytes());
         Option<JsonValue> const claim =
             JsonValue::parse(claims.view()).unwrap_or(JsonValue()).get("exp");
         double const expiry = claim.unwrap_or(JsonValue()).as_number().unwrap_or(0);
         if (expiry > 0 && expiry < max_seconds) {
-            expiries_.push_back(
-                Timestamp::from_milliseconds(static_cast<std::int64_t>(expiry * 1'000)));
+            // Whole seconds keep forged tokens from causing more than one check a second.
+            expiries_.push_back(Timestamp() + seconds(static_cast<std::int64_t>(expiry)));
         }
     }
 }

@@ -13,7 +13,7 @@ namespace janus::detail {
 class PresentedTokens {
 public:
     PresentedTokens() = default;
-    /// Searches the headers and the query.
+    /// Searches the path, the query and the headers.
     explicit PresentedTokens(HttpRequest const& request);
 
     /// Returns the first moment after `time` at which a verifier may begin to refuse a token.

@@ -220,14 +220,11 @@ Task<Caller> SocketActor::identify()
     Duration const began_at = front_end_time();
     Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
     Timestamp const latest = now() + max_identity_age;
-    Option<Timestamp> const claimed = tokens_.next_expiry(now());
-    expiry = Timestamp::from_microseconds(INT64_MAX);
+    expiry = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
     auto identifying = identify_caller(settings_.identify, request_);
     Caller caller = co_await identifying;
     identified_at_ = began_at;
-    bool const has_verified = expiry->micros() != INT64_MAX;
-    Timestamp const end = std::min(has_verified ? *expiry : claimed.unwrap_or(latest), latest);
-    identity_expires_at_ = front_end_time() + std::min(end - now(), max_identity_age);
+    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
     co_return caller;
 }
 

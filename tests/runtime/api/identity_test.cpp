@@ -6,6 +6,7 @@
 #include <janus/sql.hpp>
 
 #include "activation/rows/query_error.hpp"
+#include "api/presented_tokens.hpp"
 #include "site.hpp"
 
 namespace api_test {
@@ -127,6 +128,20 @@ TEST_CASE("a view ends when its token expires, and resumes with a new one", "[ap
     ann.token = token();
     site.connect(ann, 0);
     CHECK(std::tuple(view.status, view.last_delta) == std::tuple("live", R"({"total":1})"));
+}
+
+TEST_CASE("the expiry of a token is found in each part of a request", "[api]")
+{
+    // The claims are {"exp":100.5}, and the dots are percent-encoded.
+    String const token = "t=e30%2EeyJleHAiOjEwMC41fQ%2Ex";
+    auto const request = GENERATE_REF(janus::HttpRequest{.path = token}, //
+                                      janus::HttpRequest{.query = token},
+                                      janus::HttpRequest{.headers = {{"cookie", token}}});
+    janus::detail::PresentedTokens const tokens(request);
+    janus::Timestamp const expiry = janus::Timestamp() + seconds(100);
+    CHECK(tokens.next_expiry(expiry - seconds(9)) == expiry);
+    CHECK(tokens.next_expiry(expiry + milliseconds(100)) == expiry + seconds(1));
+    CHECK(!tokens.next_expiry(expiry + seconds(300)));
 }
 
 TEST_CASE("only a verdict of identify becomes status 401", "[api]")
