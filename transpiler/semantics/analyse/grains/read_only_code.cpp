@@ -111,8 +111,11 @@ std::optional<Violation> find_stored_code(Actor const& grain, Expr const& node)
 {
     auto const is_plain = [](Expr const* initial) { return initial && named_function(*initial); };
     std::string_view name;
-    if (node.kind == ExprKind::global && as<GlobalRef>(node).global->mutable_) {
-        name = as<GlobalRef>(node).global->name;
+    if (node.kind == ExprKind::global) {
+        Global const& global = *as<GlobalRef>(node).global;
+        if (global.mutable_ || !is_plain(global.initial)) {
+            name = global.name;
+        }
     } else if (node.kind == ExprKind::local) {
         for (std::size_t at = 0; at < grain.state_locals.size(); ++at) {
             Local const* const field = grain.state_locals[at];
