@@ -3,6 +3,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -144,15 +145,121 @@ bool borrows_variable(Expr const& argument)
     return local ? local->mutable_ : variable_of(*viewed).kind == ExprKind::global;
 }
 
+/// Finds the parts of a deferred call that are evaluated at once.
+struct EarlyOperands {
+    void add_call(Expr& call)
+    {
+        if (call.kind == ExprKind::call) {
+            auto const& made = as<Call>(call);
+            for (std::size_t at = 0; at < made.arguments.size(); ++at) {
+                add(made.arguments[at],
+                    (at == 0 && made.function->mutates_self) || borrows(*made.function, at));
+            }
+        } else if (call.kind == ExprKind::intrinsic) {
+            for (Expr*& argument : as<IntrinsicCall>(call).arguments) {
+                if (argument && argument->kind == ExprKind::construct_case) {
+                    for (Expr*& field : as<ConstructCase>(*argument).fields) {
+                        add(field); // the message itself is built later, when its Reply is known
+                    }
+                } else {
+                    add(argument);
+                }
+            }
+        } else if (call.kind == ExprKind::call_value) {
+            auto& made = as<CallValue>(call);
+            add(made.callee);
+            for (std::size_t at = 0; at < made.arguments.size(); ++at) {
+                add(made.arguments[at], borrows(resolve(made.callee->type), at));
+            }
+        } else if (call.kind == ExprKind::option_chain) {
+            add_chain(as<OptionChain>(call));
+        } else if (call.kind == ExprKind::propagate) {
+            add_call(*as<Propagate>(call).operand);
+        } else if (call.kind == ExprKind::convert) {
+            add_call(*as<Convert>(call).operand);
+        }
+    }
+
+    /// In `option?.method(x)`, the option is treated like the receiver of the method.
+    void add_chain(OptionChain& chain)
+    {
+        EarlyOperands rest{resolve, contents};
+        rest.contents.push_back(chain.local);
+        rest.add_call(*chain.body);
+        if (!rest.changes_content && !uses_content(chain.operand)) {
+            chain.local->stands_for = nullptr;
+        }
+        add(chain.operand, rest.changes_content && chain.local->stands_for);
+        changes_content = changes_content || rest.changes_content;
+        slots.insert(slots.end(), rest.slots.begin(), rest.slots.end());
+    }
+
+    /// A place that the call changes stays a place, and only its indices are evaluated.
+    void add(Expr*& argument, bool is_changed = false)
+    {
+        if (!argument) {
+            return;
+        }
+        bool const is_late = uses_content(argument);
+        if (!is_changed && !is_late && !borrows_variable(*argument)) {
+            return slots.push_back(&argument);
+        }
+        changes_content = changes_content || (is_late && is_changed);
+        std::vector<Expr*> parts;
+        for (Expr const* part = argument; part && !is_content(*part); part = around(*part)) {
+            parts.push_back(const_cast<Expr*>(part));
+        }
+        std::for_each(parts.rbegin(), parts.rend(), [&](Expr* part) {
+            if (part->kind == ExprKind::index) {
+                add(as<Index>(*part).index);
+            } else if (is_late && !around(*part)) {
+                add_call(*part);
+            }
+        });
+    }
+
+    bool is_content(Expr const& node) const
+    {
+        return node.kind == ExprKind::local &&
+               std::ranges::count(contents, as<LocalRef>(node).local) != 0;
+    }
+
+    bool uses_content(Expr* whole) const
+    {
+        struct Search final : Visitor {
+            explicit Search(EarlyOperands const& its_owner) : owner(its_owner) {}
+            void visit(Expr*& slot) override
+            {
+                is_found = is_found || owner.is_content(*slot);
+                for_each_child(*slot, *this);
+            }
+
+            EarlyOperands const& owner;
+            bool is_found = false;
+        } search(*this);
+        if (!contents.empty()) {
+            search.visit(whole);
+        }
+        return search.is_found;
+    }
+
+    std::function<TypeRef(TypeRef)> resolve;
+    std::vector<Local const*> contents = {}; ///< The contents of the options of enclosing `?.`.
+    std::vector<Expr**> slots = {};          ///< In the order of evaluation.
+    bool changes_content = false;
+};
+
 } // namespace
 
 std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
 {
+    EarlyOperands early{[this](TypeRef type) { return resolve(type); }};
+    early.add_call(call);
     std::vector<Let*> evaluated;
-    auto const evaluate = [&](Expr*& argument) {
-        bool const comes = argument && resolve(argument->type)->kind != TypeKind::never;
-        if (!comes || has_stable_value(*argument)) {
-            return;
+    for (Expr** const slot : early.slots) {
+        Expr*& argument = *slot;
+        if (resolve(argument->type)->kind == TypeKind::never || has_stable_value(*argument)) {
+            continue;
         }
         auto* let = statement_node<Let>(StmtKind::let, argument->span);
         let->local = environment_.make_local("", argument->span, argument->type);
@@ -160,43 +267,6 @@ std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
         let->value = argument;
         argument = local_ref(let->local, argument->span);
         evaluated.push_back(let);
-    };
-    // A place that the call changes stays a place, and only its indices are evaluated.
-    auto const prepare = [&](Expr*& argument, bool is_changed) {
-        if (!is_changed && !(argument && borrows_variable(*argument))) {
-            return evaluate(argument);
-        }
-        std::vector<Index*> indices;
-        for (Expr const* part = argument; part; part = around(*part)) {
-            if (part->kind == ExprKind::index) {
-                indices.push_back(&as<Index>(const_cast<Expr&>(*part)));
-            }
-        }
-        std::for_each(indices.rbegin(), indices.rend(), [&](Index* one) { evaluate(one->index); });
-    };
-    if (call.kind == ExprKind::call) {
-        auto const& made = as<Call>(call);
-        for (std::size_t at = 0; at < made.arguments.size(); ++at) {
-            prepare(made.arguments[at],
-                    (at == 0 && made.function->mutates_self) || borrows(*made.function, at));
-        }
-    } else if (call.kind == ExprKind::intrinsic) {
-        for (Expr*& argument : as<IntrinsicCall>(call).arguments) {
-            if (argument && argument->kind == ExprKind::construct_case) {
-                for (Expr*& field : as<ConstructCase>(*argument).fields) {
-                    evaluate(field); // the message itself is built later, when its Reply is known
-                }
-            } else {
-                evaluate(argument);
-            }
-        }
-    } else if (call.kind == ExprKind::call_value) {
-        auto& made = as<CallValue>(call);
-        TypeRef const callee = resolve(made.callee->type);
-        evaluate(made.callee);
-        for (std::size_t at = 0; at < made.arguments.size(); ++at) {
-            prepare(made.arguments[at], borrows(callee, at));
-        }
     }
     return evaluated;
 }
