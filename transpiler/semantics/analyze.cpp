@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/aliasing/shared_variables.hpp"
 #include "semantics/analyse/aliasing/stored_objects.hpp"
+#include "semantics/analyse/effects/decoded_types.hpp"
 #include "semantics/analyse/effects/function_accesses.hpp"
 #include "semantics/analyse/effects/global_order.hpp"
 #include "semantics/analyse/effects/recursion.hpp"
@@ -70,6 +71,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
     if (!diagnostics.has_errors()) {
         mask_logged_secrets(*program);
         translate_workflows(environment);
+        check_decoded_types_of_workflows(*program, diagnostics);
         check_tasks_of_workflows(*program, diagnostics);
         mark_end_of_startup(*program, environment.scalar(TypeKind::void_));
         check_stack_use(*program, find_recursion(*program), diagnostics);

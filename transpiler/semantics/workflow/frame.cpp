@@ -3,8 +3,20 @@
 #include <fmt/format.h>
 
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
 
 namespace janus::semantics::workflow {
+
+/// Returns whether a default calls a function, which a blank value must not do.
+template <class Fields> static bool has_computed_default(Fields const& fields)
+{
+    return std::ranges::any_of(fields, [](Field const& field) {
+        return field.initial && any_node(*field.initial, [](Expr& node) {
+                   return node.kind == ExprKind::call_value || node.kind == ExprKind::intrinsic ||
+                          node.kind == ExprKind::call;
+               });
+    });
+}
 
 /// Returns whether a member of this type can be reset and encoded while its variable is out of
 /// scope. Any other member is an option, in which collections have no journals.
@@ -16,6 +28,10 @@ static bool has_blank_value(TypeTable& types, TypeRef type)
             (variants &&
              (variants->recursive || (!variants->builtin && !variants->cpp_name.empty()) ||
               variants->cases.empty() || variants->cases[0].number.value_or(0) != 0))) {
+            return RejectPart{};
+        }
+        if ((part.type->structure && has_computed_default(part.type->structure->fields)) ||
+            (variants && has_computed_default(variants->cases[0].fields))) {
             return RejectPart{};
         }
         bool const is_empty = part.type->kind == TypeKind::option ||

@@ -5,6 +5,7 @@
 #include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/workflow.hpp"
 
 #include <fmt/format.h>
 
@@ -48,6 +49,11 @@ public:
         for (Field const& field : actor.state) {
             if (actor.grain && (!field.transient || is_session_field(field))) {
                 search(field.type);
+            }
+        }
+        if (actor.workflow && actor.workflow->translated) {
+            for (WorkflowStep const& step : actor.workflow->translated->steps) {
+                search(step.type);
             }
         }
     }
@@ -227,6 +233,16 @@ void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics
     }
     for (Actor const& actor : program.actors) {
         check.add(actor);
+    }
+}
+
+void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics)
+{
+    DecodedTypeCheck check{program, diagnostics};
+    for (Actor const& actor : program.actors) {
+        if (actor.workflow) {
+            check.add(actor);
+        }
     }
 }
 

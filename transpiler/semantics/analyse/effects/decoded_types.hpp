@@ -17,4 +17,7 @@ std::string use_of_variable(Program& program, ReachedNode reached);
 /// the workflows have been translated, because their variables then belong to their state.
 void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics);
 
+/// Does the same for stored variables and the results of steps, which `translate_workflows` finds.
+void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
+
 } // namespace janus::semantics
