@@ -81,7 +81,9 @@ public:
     {
         return detail::then(this->rejected_by(std::move(keep)), [this](List<T> const& rejected) {
             for (T const& element : rejected) {
-                remove(element);
+                if (!remove(element)) {
+                    detail::require_findable(element);
+                }
             }
         });
     }

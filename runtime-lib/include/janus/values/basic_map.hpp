@@ -13,6 +13,7 @@
 #include <janus/values/sequence.hpp>
 #include <janus/values/shared.hpp>
 #include <janus/values/stack.hpp>
+#include <janus/values/table_keys.hpp>
 
 namespace janus {
 
@@ -245,7 +246,9 @@ public:
         return detail::then(this->rejected_by(std::move(keep)),
                             [this](List<value_type> const& rejected) {
                                 for (value_type const& entry : rejected) {
-                                    remove(std::get<0>(entry));
+                                    if (remove(std::get<0>(entry)).is_none()) {
+                                        detail::require_findable(std::get<0>(entry));
+                                    }
                                 }
                             });
     }

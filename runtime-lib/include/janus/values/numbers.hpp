@@ -11,6 +11,7 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/hash.hpp>
 #include <janus/values/index.hpp>
+#include <janus/values/order.hpp>
 #include <janus/values/placeholder.hpp>
 
 namespace janus {
@@ -29,15 +30,16 @@ template <Number T> constexpr T abs(T x, detail::Place where = detail::Place::cu
     }
 }
 
-/// Returns the smaller value, or `a` if they are equal.
+/// Returns the smaller value, or `a` if they are equal. Here and in the next two functions, NaN
+/// comes after all numbers, as in sorting.
 template <class T> constexpr T min(T a, std::type_identity_t<T> b)
 {
-    return b < a ? b : a;
+    return detail::comes_before(b, a) ? b : a;
 }
 /// Returns the larger value, or `a` if they are equal.
 template <class T> constexpr T max(T a, std::type_identity_t<T> b)
 {
-    return a < b ? b : a;
+    return detail::comes_before(a, b) ? b : a;
 }
 
 /// Returns -1 if `a < b`, 1 if `b < a`, and otherwise 0.
@@ -45,10 +47,11 @@ template <class T> constexpr std::int64_t compare(T const& a, std::type_identity
 {
     if constexpr (requires { operator<=>(a, b); }) { // An `impl Ord` must run only once.
         auto const order = operator<=>(a, b);
-        return order < 0 ? -1 : order > 0 ? 1 : 0;
-    } else {
-        return a < b ? -1 : b < a ? 1 : 0;
+        if (order <= 0 || order > 0) {
+            return order < 0 ? -1 : order > 0 ? 1 : 0;
+        }
     }
+    return detail::comes_before(a, b) ? -1 : detail::comes_before(b, a) ? 1 : 0;
 }
 
 /// Returns `hash_of(value)` as a signed integer.

@@ -145,7 +145,11 @@ constexpr T rem_euclid(T a, std::type_identity_t<T> b,
                        std::source_location where = std::source_location::current())
 {
     T const rest = janus::remainder(a, b, where);
-    return rest < T{} ? static_cast<T>(b < T{} ? rest - b : rest + b) : rest;
+    T const moved = rest < T{} ? static_cast<T>(b < T{} ? rest - b : rest + b) : rest;
+    if constexpr (std::is_floating_point_v<T>) { // The sum may have been rounded up to the divisor.
+        return moved == b || moved == -b ? T{} : moved;
+    }
+    return moved;
 }
 
 /// Returns the number of bits that are set in the two's complement of `value`.

@@ -17,7 +17,7 @@ template <class T>
 concept PartlyOrdered = std::same_as<std::compare_three_way_result_t<T>, std::partial_ordering>;
 
 // Returns `a < b`, except that NaN comes after every number, so that floats have a total order.
-template <class T> bool comes_before(T const& a, T const& b)
+template <class T> constexpr bool comes_before(T const& a, T const& b)
 {
     if constexpr (std::is_floating_point_v<T>) {
         return a < b || (__builtin_isnan(b) && !__builtin_isnan(a));

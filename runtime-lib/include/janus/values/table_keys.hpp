@@ -6,6 +6,7 @@
 
 #include <janus/string.hpp>
 #include <janus/values/hashers.hpp>
+#include <janus/values/panic.hpp>
 
 namespace janus::detail {
 
@@ -25,6 +26,15 @@ template <class Key>
         }
     }
     return stored == key;
+}
+
+// Called for a key that `retain` has rejected and then not found.
+template <class Key> void require_findable(Key const& key)
+{
+    if (!detail::is_same_key(key, key)) {
+        panic("P004", "`retain` cannot remove a key that is unequal to itself, such as NaN; "
+                      "put the other entries into a new collection");
+    }
 }
 
 } // namespace janus::detail

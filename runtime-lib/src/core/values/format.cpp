@@ -99,14 +99,46 @@ std::string digits_of(u128 magnitude, unsigned base, char const* digits)
     return text;
 }
 
+std::string with_decimals(std::string const& whole, std::string fraction, std::size_t decimals)
+{
+    fraction.resize(decimals, '0');
+    return decimals == 0 ? whole : whole + '.' + fraction;
+}
+
+// Writes an integer as `1.5e+03` from its digits, because a `double` would lose some of them. A tie
+// is rounded to an even digit, as for a float.
+std::string with_exponent(std::string digits, std::size_t decimals)
+{
+    std::size_t exponent = digits.size() - 1;
+    if (std::size_t at = decimals + 1; at < digits.size()) {
+        bool const is_tie = digits[at] == '5' && digits.find_last_not_of('0') == at;
+        if (is_tie ? (digits[at - 1] - '0') % 2 == 1 : digits[at] >= '5') {
+            for (; at > 0 && digits[at - 1] == '9'; --at) {
+                digits[at - 1] = '0';
+            }
+            if (at == 0) {
+                digits.insert(0, 1, '1');
+                ++exponent;
+            } else {
+                ++digits[at - 1];
+            }
+        }
+    }
+    return fmt::format("{}e+{:02}", with_decimals(digits.substr(0, 1), digits.substr(1), decimals),
+                       exponent);
+}
+
 } // namespace
 
 String format_integer(bool negative, u128 magnitude, std::string_view text)
 {
     Spec const spec = parse_spec(text);
     if (spec.type == 'f' || spec.type == 'e' || spec.digits >= 0) {
-        double const value = static_cast<double>(magnitude);
-        return format_float(negative ? -value : value, text);
+        std::size_t const decimals = spec.digits >= 0 ? static_cast<std::size_t>(spec.digits) : 6;
+        std::string const digits = digits_of(magnitude, 10, "0123456789");
+        std::string const number = spec.type == 'e' ? with_exponent(digits, decimals)
+                                                    : with_decimals(digits, "", decimals);
+        return padded((negative ? "-" : "") + number, spec, '>');
     }
     unsigned const base = spec.type == 'x' || spec.type == 'X' ? 16
                           : spec.type == 'b'                   ? 2

@@ -266,3 +266,12 @@ TEST_CASE("every collection returns its last element as an option", "[values][ra
     CHECK_FALSE(janus::range(5, 3).last().is_some());
     CHECK_FALSE(janus::range_until(0, 0).last().is_some());
 }
+
+TEST_CASE("retain panics instead of keeping a key that it cannot find")
+{
+    double const nan = __builtin_nan("");
+    janus::Set<double> set{nan};
+    CHECK_THROWS_AS(set.retain([](double) { return false; }), janus::Panic);
+    janus::HashMap<double, bool> map{{nan, true}};
+    CHECK_THROWS_AS(map.retain([](auto const&...) { return false; }), janus::Panic);
+}
