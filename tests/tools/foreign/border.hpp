@@ -149,6 +149,10 @@ inline bool use_alone(Box& box)
     --users;
     return is_alone;
 }
+template <class T> bool use_any(T const& box)
+{
+    return use_alone(box);
+}
 inline long with_box(Box&, std::function<long(int)> const& function)
 {
     return function(0);

@@ -26,8 +26,9 @@ bool can_be_narrowed(TypeRef type)
 
 bool holds_cpp_object(TypeRef type)
 {
-    return any_part(type,
-                    [](TypeRef part) { return part->extern_type && is_single_threaded(part); });
+    return any_part(type, [](TypeRef part) {
+        return part->kind == TypeKind::parameter || (part->extern_type && is_single_threaded(part));
+    });
 }
 
 class CppWrapper {

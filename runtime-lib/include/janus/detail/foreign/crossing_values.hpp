@@ -13,6 +13,7 @@
 #include <janus/detail/foreign/cpp_result.hpp>
 #include <janus/detail/seams/lock.hpp>
 #include <janus/values/foreign.hpp>
+#include <janus/values/stack.hpp>
 #include <janus/values/value_shape.hpp>
 
 namespace janus {
@@ -27,6 +28,9 @@ struct ObjectLock {
     std::atomic<void const*> holder{nullptr}; // identifies the thread that holds `lock`
     std::size_t depth = 0;
 };
+
+// Is set by the first `make_object_lock`. Until then no argument of a generic call needs a search.
+extern std::atomic<bool> has_object_locks;
 
 // An archive that calls `function` for each field, even for one that has no encoding.
 template <class Function> struct AllFields {
@@ -70,8 +74,10 @@ template <class T, class Function> void for_each_leaf(T const& value, Function c
     } else if constexpr (TupleShape<T>) {
         std::apply([&enter](auto const&... parts) { (enter(parts), ...); }, value);
     } else if constexpr (Sum<T>) {
+        detail::check_nesting_of<T>();
         detail::visit_case(value, enter);
     } else if constexpr (Record<T>) {
+        detail::check_nesting_of<T>();
         AllFields<decltype(enter)> fields{enter};
         detail::pass_fields(value, fields);
     } else {
@@ -88,6 +94,9 @@ public:
     /// Waits until no other thread is in a call with one of the objects.
     template <class... Arguments> explicit ObjectLocks(Arguments const&... arguments)
     {
+        if (!detail::has_object_locks.load(std::memory_order_relaxed)) {
+            return;
+        }
         auto const collect = [this]<class T>(T const& leaf) {
             if constexpr (detail::is_instance<Foreign, T>) {
                 if (leaf.lock_) {
