@@ -24,7 +24,7 @@ template <class T> Option<std::string> encode(T const& value)
 template <class T> Option<T> decode(std::string_view bytes, Unknown policy = Unknown::skip)
 {
     StateReader reader(bytes, policy);
-    T value{};
+    T value = reader.make<T>();
     bool const found = reader.read_single(value);
     return found ? Option<T>(std::move(value)) : Option<T>();
 }

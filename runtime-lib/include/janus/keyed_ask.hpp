@@ -37,7 +37,7 @@ template <class Outcome> Outcome decode_keyed_reply(Result<Bytes> const& reply)
         return Outcome(reply.error());
     }
     using Value = typename Outcome::value_type;
-    Value value{};
+    auto value = detail::default_to_decode<Value>();
     if (!detail::load_reply(reply->view(), &value, wire_type<Value>)) {
         return Outcome(AskError{AskError::NoReply{}});
     }

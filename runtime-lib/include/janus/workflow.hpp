@@ -137,7 +137,7 @@ void workflow_require_success();
 template <class T> Result<T, Error> workflow_outcome()
 {
     using Value = typename Result<T, Error>::value_type;
-    Value value{};
+    auto value = detail::default_to_decode<Value>();
     if (Option<Error> error = detail::read_step_outcome(&value, detail::wire_type<Value>)) {
         return failure(*std::move(error));
     }

@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <type_traits>
 
+#include <janus/values/panic.hpp>
+
 namespace janus {
 
 namespace detail {
 
 /// Says which computed defaults the constructors on this thread leave out.
-enum class SkippedDefaults : std::uint8_t { none, encoded, all };
+enum class SkippedDefaults : std::uint8_t { none, panicking, encoded, all };
 
 [[gnu::tls_model("initial-exec")]] extern thread_local constinit SkippedDefaults skipped_defaults;
 
@@ -40,6 +42,13 @@ template <class T> T placeholder_to_decode()
     return detail::without_defaults<T>(SkippedDefaults::encoded);
 }
 
+/// Works like `placeholder_to_decode`, but leaves out only the defaults that panic. It serves the
+/// decoders that also read types written in C++, whose absent members keep their initial values.
+template <class T> T default_to_decode()
+{
+    return detail::without_defaults<T>(SkippedDefaults::panicking);
+}
+
 /// Assigns its computed default to the field at this address.
 using FieldDefault = void (*)(void* field);
 
@@ -57,10 +66,17 @@ template <class T> constexpr T placeholder()
 /// Used by generated code. Returns the default of a field, unless a placeholder is being made.
 template <class T> T field_default(T (*compute)())
 {
-    if (detail::skipped_defaults != detail::SkippedDefaults::none) {
-        return T{};
+    if (detail::skipped_defaults == detail::SkippedDefaults::none) {
+        return compute();
     }
-    return compute();
+    if (detail::skipped_defaults == detail::SkippedDefaults::panicking) {
+        try {
+            detail::DefaultsScope const scope(detail::SkippedDefaults::none);
+            return compute();
+        } catch (Panic const&) { // The decoder computes the default again if the field is absent.
+        }
+    }
+    return T{};
 }
 
 /// Works like `field_default`, for a field that no decoder fills in, such as a function.

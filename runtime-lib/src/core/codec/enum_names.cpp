@@ -9,9 +9,17 @@ namespace {
 
 constexpr std::uint32_t unnamed_tag = 0;
 
+bool are_declared(EnumNames const& names, u128 bits)
+{
+    for (EnumNames::Case const& flag : names.cases) {
+        bits &= ~u128{flag.bits};
+    }
+    return bits == 0;
+}
+
 // Only single bits are written by name. A case that combines several bits could otherwise make a
 // value unreadable for a version that knows all the bits, but not the combination.
-void append_flags(std::string& out, EnumNames const& names, std::uint64_t bits)
+bool append_flags(std::string& out, EnumNames const& names, std::uint64_t bits)
 {
     for (EnumNames::Case const& flag : names.cases) {
         if (std::has_single_bit(flag.bits) && (bits & flag.bits) != 0) {
@@ -23,17 +31,14 @@ void append_flags(std::string& out, EnumNames const& names, std::uint64_t bits)
         append_varint(out, unnamed_tag);
         append_varint(out, bits);
     }
+    return bits == 0 || are_declared(names, bits);
 }
 
 bool read_unnamed_flags(ByteCursor& from, EnumNames const& names, std::uint64_t& bits)
 {
-    std::uint64_t declared = 0;
-    for (EnumNames::Case const& flag : names.cases) {
-        declared |= flag.bits;
-    }
     u128 const unnamed = from.varint();
     bits |= static_cast<std::uint64_t>(unnamed);
-    return !from.failed() && (unnamed & ~u128{declared}) == 0;
+    return !from.failed() && are_declared(names, unnamed);
 }
 
 } // namespace
@@ -48,18 +53,17 @@ std::uint32_t EnumNames::tag_of(std::uint64_t bits) const
     return found != cases.end() ? found->tag : unnamed_tag;
 }
 
-void EnumNames::append(std::string& out, std::uint64_t bits) const
+bool EnumNames::append(std::string& out, std::uint64_t bits) const
 {
     std::size_t const start = out.size();
     out += '\0';
+    bool is_known = false;
     if (is_flags) {
-        append_flags(out, *this, bits);
+        is_known = append_flags(out, *this, bits);
     } else {
         std::uint32_t const tag = tag_of(bits);
         append_varint(out, tag);
-        if (tag == unnamed_tag) {
-            append_varint(out, bits);
-        }
+        is_known = tag != unnamed_tag;
     }
     std::size_t const size = out.size() - start - 1;
     if (size < 0x80) {
@@ -69,6 +73,7 @@ void EnumNames::append(std::string& out, std::uint64_t bits) const
         append_varint(length, size);
         out.replace(start, 1, length);
     }
+    return is_known;
 }
 
 bool EnumNames::read(ByteCursor& from, std::uint64_t& bits) const

@@ -80,6 +80,7 @@ double with_same_digits(float number)
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
     : table_(table), record_{bytes}, rest_(bytes), memory_max_(memory_allowed_for(bytes.size()))
 {
+    skipped = SkippedDefaults::panicking;
     if (bytes.size() > max_message_bytes) {
         fail(too_large);
     }
@@ -140,6 +141,7 @@ void ValueReader::charge(std::size_t bytes)
 [[gnu::always_inline]] inline void ValueReader::read_field(std::string_view name, std::uint32_t tag,
                                                            void* value, WireType const& type)
 {
+    FieldDefault const computed_default = std::exchange(next_default, nullptr);
     if (failed()) {
         return;
     }
@@ -149,6 +151,8 @@ void ValueReader::charge(std::size_t bytes)
     } else if (find(tag, found)) {
         ByteCursor from(found.value);
         read_value(found.kind, from, value, type);
+    } else if (computed_default != nullptr) {
+        computed_default(value); // See `default_to_decode`.
     } else if (!failed() && !may_be_missing(name, value, type)) {
         fail("is missing and has no default");
     }

@@ -93,7 +93,10 @@ WireKind ValueWriter::write_value(void const* value, WireType const& type)
         append_varint(bytes_, encoded_integer(value, type));
         return type.kind;
     case WireForm::enumeration:
-        type.enumeration->append(bytes_, static_cast<std::uint64_t>(load_bits(value, type.size)));
+        if (!type.enumeration->append(bytes_,
+                                      static_cast<std::uint64_t>(load_bits(value, type.size)))) {
+            fail("is a value that its enum does not declare");
+        }
         return type.kind;
     case WireForm::floating:
         append_fixed(bytes_, static_cast<std::uint64_t>(load_bits(value, type.size)),

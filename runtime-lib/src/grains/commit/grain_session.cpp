@@ -132,7 +132,8 @@ std::string GrainSession::encoded()
     if (writer.failed()) {
         throw EscapedError(Error(
             "StorageFailed",
-            "the session nests too deep to be replicated, or holds an error of more than 64 MiB"));
+            "the session nests too deep to be replicated, or holds an error of more than 64 MiB "
+            "or an enum value without a case"));
     }
     if (unknown_.is_empty()) {
         return writer.take();

@@ -43,7 +43,8 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
     if (writer.failed()) {
         throw EscapedError(
             Error("StorageFailed",
-                  "the state nests too deep to be stored, or holds an error of more than 64 MiB"));
+                  "the state nests too deep to be stored, or holds an error of more than 64 MiB "
+                  "or an enum value without a case"));
     }
     if (unknown.is_empty()) {
         return writer.take();

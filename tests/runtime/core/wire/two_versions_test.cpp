@@ -41,6 +41,36 @@ template <class To, class From> bool is_refused_as(From const& value)
     return sent_as<To>(value).is_error() && janus::decode<To>(*janus::encode(value)).is_none();
 }
 
+template <class T> bool is_not_encoded(T const& value)
+{
+    two_nodes::Pair nodes;
+    janus::detail::ValueWriter writer(nodes.a);
+    writer.write("#1", value);
+    return writer.failed() && janus::encode(value).is_none() &&
+           janus::detail::encode_key(value).is_none();
+}
+
+// Janus generates this for `struct Login { token: i64 = required(), port: i64 = 80 }`.
+struct Login {
+    static std::int64_t required() { janus::panic("", "a token is required"); }
+    std::int64_t token = janus::field_default(required);
+    std::int64_t port = 80;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        janus::offer_default<required>(archive);
+        archive& boost::serialization::make_nvp("token", token);
+        archive& boost::serialization::make_nvp("port", port);
+    }
+};
+
+template <bool has_token> struct OtherLogin {
+    std::int64_t number = 7;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp(has_token ? "token" : "port", number);
+    }
+};
+
 // The form that `OldAction` takes when a later version gives one of its cases a field.
 struct ActionWithFields {
     struct Refund {
@@ -79,7 +109,21 @@ TEST_CASE("an enum keeps its meaning when cases are inserted or renamed")
     CHECK(becomes(janus::HashMap<NewAction, bool>{{NewAction::GiveBack, true}},
                   janus::HashMap<OldAction, bool>{{OldAction::Refund, true}}));
     CHECK(is_refused_as<OldAction>(NewAction::Hold));
-    CHECK(is_refused_as<OldAction>(static_cast<OldAction>(-5)));
+    CHECK(is_not_encoded(static_cast<OldAction>(-5)));
+}
+
+TEST_CASE("a default that panics is needed only if its field is absent")
+{
+    using Logins = janus::List<Login>;
+    janus::List<OtherLogin<true>> const with_token{OtherLogin<true>{}};
+    for (Logins const& read : {sent_as<Logins>(with_token).unwrap(),
+                               janus::decode<Logins>(*janus::encode(with_token)).unwrap()}) {
+        CHECK(read[0].token == 7);
+        CHECK(read[0].port == 80);
+    }
+    janus::List<OtherLogin<false>> const without_token{OtherLogin<false>{}};
+    CHECK_THROWS_AS(sent_as<Logins>(without_token), janus::Panic);
+    CHECK_THROWS_AS(janus::decode<Logins>(*janus::encode(without_token)), janus::Panic);
 }
 
 TEST_CASE("flags keep their meaning when a flag is inserted")
@@ -90,7 +134,7 @@ TEST_CASE("flags keep their meaning when a flag is inserted")
                   janus::flags_or(OldRights::Read, OldRights::Write)));
     CHECK(becomes(NewRights::All, NewRights::All)); // the bit 8 has no name
     CHECK(is_refused_as<OldRights>(NewRights::List));
-    CHECK(is_refused_as<NewRights>(static_cast<NewRights>(16)));
+    CHECK(is_not_encoded(static_cast<NewRights>(16)));
 }
 
 TEST_CASE("a stored enum may be a number, but an enum in a message may not")

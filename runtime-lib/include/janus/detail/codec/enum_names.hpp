@@ -4,7 +4,7 @@
 //
 // An enum is encoded like a case of a sum that has no fields: as the tag of the case's name. Flags
 // are encoded as the tags of the bits that are set. The tag 0 is followed by a number, and stands
-// for a value or for bits that have no name of their own.
+// for bits that have no name of their own.
 
 #include <array>
 #include <cstddef>
@@ -56,8 +56,9 @@ struct EnumNames {
 
     // Returns the tag of an enum's value, or 0 if the value has no name.
     std::uint32_t tag_of(std::uint64_t bits) const;
-    // Appends the encoding of a value, including its length prefix.
-    void append(std::string& out, std::uint64_t bits) const;
+    // Appends the encoding of a value, including its length prefix. Returns false if the value is
+    // not made of these cases, which only foreign code can cause. `read` would refuse it.
+    bool append(std::string& out, std::uint64_t bits) const;
     // Reads a value from the bytes after the length prefix, and returns false if it is not made of
     // these cases. Whatever follows an enum's tag stays in `from`; another version of the program
     // may have given the case fields.

@@ -24,8 +24,11 @@ public:
 
     template <class T> T get(std::string_view name) const
     {
-        T value{};
-        if (!read(name, value)) {
+        std::string_view const field = find(detail::field_tag(name));
+        StateReader reader(field, Unknown::skip);
+        T value = reader.make<T>();
+        reader.read_field(detail::field_tag(name), value);
+        if (field.empty() || reader.failed()) {
             refuse(name);
         }
         return value;

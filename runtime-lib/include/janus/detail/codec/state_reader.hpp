@@ -16,6 +16,7 @@
 #include <janus/detail/codec/state_writer.hpp>
 #include <janus/detail/codec/unknown_fields.hpp>
 #include <janus/option.hpp>
+#include <janus/values/placeholder.hpp>
 
 namespace janus {
 
@@ -48,6 +49,18 @@ public:
     template <class T> StateReader& operator>>(boost::serialization::nvp<T> const& field)
     {
         return *this & field;
+    }
+
+    // Returns a default value for this reader to fill in. If the default of one of its fields
+    // panics, that panic is put off until the field turns out to be absent.
+    template <class T> T make()
+    {
+        try {
+            return T{};
+        } catch (Panic const&) {
+            lacks_defaults_ = true;
+            return detail::default_to_decode<T>();
+        }
     }
 
     // Reads the top-level fields into `record`. Call it only once.
@@ -104,6 +117,8 @@ public:
     };
     Option<Rename> const& likely_rename() const { return rename_; }
     UnknownFields take_unknown() { return std::move(unknown_); }
+
+    detail::FieldDefault next_default = nullptr; // see `offer_default`
 
 private:
     using Kind = detail::WireKind;
@@ -185,6 +200,7 @@ private:
     int depth_ = 0;
     bool failed_ = false;
     bool saw_unknown_ = false;
+    bool lacks_defaults_ = false; // `make` has left out a default
 };
 
 } // namespace janus

@@ -48,10 +48,16 @@ template <class Step> [[gnu::noinline]] auto in_own_frame(Step step)
 
 // A default value for the reader to fill in. A large one is on the heap, for the same reason.
 template <class T, bool is_large = (sizeof(T) > 1'024)> struct ValueToRead {
-    T value{};
+    explicit ValueToRead(StateReader& reader) : value(reader.make<T>()) {}
+
+    T value;
 };
 template <class T> struct ValueToRead<T, true> {
-    std::unique_ptr<T> storage{detail::in_own_frame([] { return new T{}; })};
+    explicit ValueToRead(StateReader& reader)
+        : storage(detail::in_own_frame([&reader] { return new T(reader.make<T>()); }))
+    {}
+
+    std::unique_ptr<T> storage;
     T& value = *storage;
 };
 
@@ -92,6 +98,7 @@ template <class T> constexpr std::string_view wanted_name()
 
 template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std::string_view name)
 {
+    detail::FieldDefault const computed_default = std::exchange(next_default, nullptr);
     if (failed_) {
         return;
     }
@@ -101,6 +108,13 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
     if (!find(tag, found)) {
         if (frame_.absent.empty()) {
             frame_.absent = name;
+        }
+        if (lacks_defaults_ && computed_default != nullptr) {
+            computed_default(&value);
+        } else if (lacks_defaults_) {
+            if constexpr (requires { T{}; }) { // This panics if a default inside the field does.
+                detail::in_own_frame([] { static_cast<void>(T{}); });
+            }
         }
         if (!detail::has_no_empty_box(value)) {
             fail("is missing");
@@ -155,12 +169,12 @@ template <class T> void StateReader::read_value(Kind kind, detail::ByteCursor& f
             }
             kind = static_cast<Kind>(inner);
         }
-        ValueToRead<Content> content;
+        ValueToRead<Content> content(*this);
         read_value(kind, from, content.value);
         value.emplace(std::move(content.value));
     } else if constexpr (BoxShape<T>) {
         if (!value) {
-            detail::in_own_frame([&value] { value = T::of_default(); });
+            detail::in_own_frame([&] { value = T(make<typename T::value_type>()); });
         }
         read_value(kind, from, *value);
     } else if constexpr (UniqueShape<T>) {
@@ -292,7 +306,7 @@ template <class T, class Add> void StateReader::read_elements(std::string_view b
         }
         Step const step{step_, {}, i};
         step_ = &step;
-        detail::ValueToRead<T> element;
+        detail::ValueToRead<T> element(*this);
         if (kind == Kind::mixed || (!mixed && (kind == Kind::null || kind == Kind::some))) {
             from.fail();
         } else {
@@ -387,7 +401,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
             return false;
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
-        detail::in_own_frame([&value] { value.value = Payload{}; });
+        detail::in_own_frame([this, &value] { value.value = this->template make<Payload>(); });
         read_nested_record(body, janus::as<Payload>(value));
         return true;
     };
@@ -412,11 +426,11 @@ template <class T> void StateReader::read_result(std::string_view body, T& value
     detail::ByteCursor from(body);
     u128 const side = from.varint();
     if (side == 1) {
-        detail::ValueToRead<typename T::value_type> content;
+        detail::ValueToRead<typename T::value_type> content(*this);
         read_nested_value(from.rest(), content.value);
         detail::in_own_frame([&] { value = T(std::move(content.value)); });
     } else if (side == 2) {
-        typename T::error_type error{};
+        auto error = make<typename T::error_type>();
         read_nested_value(from.rest(), error);
         value = T(janus::failure(std::move(error)));
     } else {

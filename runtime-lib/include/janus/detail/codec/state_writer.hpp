@@ -1,6 +1,7 @@
 #pragma once
 // StateWriter encodes a value. It has the interface of a Boost.Serialization output archive, so
-// that one `serialize` function works for both. `failed()` reports that a value nests too deeply.
+// that one `serialize` function works for both. `failed()` reports that a value nests too deeply,
+// or holds an enum without a declared case.
 // Not thread-safe.
 
 #include <bit>
@@ -144,9 +145,10 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
     if constexpr (std::is_enum_v<T>) {
         if constexpr (NamedEnum<T>) {
             if (enums_ == Enums::by_name) {
-                enum_names<T>.append(bytes_, enum_bits(value));
+                failed_ = !enum_names<T>.append(bytes_, enum_bits(value)) || failed_;
                 return Kind::bytes;
             }
+            failed_ = failed_ || !detail::is_known_value(value);
         }
         return write_value(static_cast<std::underlying_type_t<T>>(value));
     } else if constexpr (std::is_same_v<T, bool> || std::is_same_v<T, char32_t>) {

@@ -25,7 +25,7 @@ template <class E> std::string encode_error_of(HeldError& held)
 
 template <class E> HeldError* decode_error_of(std::string_view bytes)
 {
-    auto held = std::make_unique<TypedError<E>>(E{});
+    auto held = std::make_unique<TypedError<E>>(detail::default_to_decode<E>());
     if (!decode_error_fields(bytes, &held->error, wire_type<E>, type_info<E>::name)) {
         held->value = nullptr;
     }

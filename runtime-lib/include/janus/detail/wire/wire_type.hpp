@@ -209,7 +209,7 @@ template <class T> ReplySlot* create_reply_slot()
 template <class T> void* begin_reply_value(ReplySlot& slot)
 {
     auto& result = static_cast<ReplySlotOf<T>&>(slot).result;
-    result.emplace(typename Result<T>::value_type{});
+    result.emplace(detail::default_to_decode<typename Result<T>::value_type>());
     return &**result;
 }
 
@@ -422,9 +422,10 @@ template <class T> void make_part(void* place, std::size_t index, PartVisitor& v
         }
     } else if constexpr (ResultShape<T>) {
         if (index == 0) {
-            value = T(typename T::value_type{});
+            value = T(detail::without_defaults<typename T::value_type>(visitor.skipped));
         } else {
-            value = T(janus::failure(typename T::error_type{}));
+            using Failed = typename T::error_type;
+            value = T(janus::failure(detail::without_defaults<Failed>(visitor.skipped)));
         }
         show_parts<T>(place, visitor);
     } else {

@@ -121,7 +121,8 @@ void Segment::check_result() const
         StateWriter writer;
         grain_.incarnation().state().object->encode(writer);
         if (writer.failed()) {
-            throw WorkflowStuck{"a variable or a field nests too deeply to be stored"};
+            throw WorkflowStuck{"a variable or a field nests too deeply to be stored, "
+                                "or holds an enum value without a case"};
         }
     }
     // This throws if the commit would, because the code has changed a value of a newer version.
