@@ -1,5 +1,7 @@
 #include "semantics/environment/built_in_traits.hpp"
 
+#include "semantics/program/containment.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,22 +16,27 @@ bool is_built_in(Trait const& trait)
 
 Function const* own_operation(Environment const& environment, TypeRef type, Trait const* trait)
 {
-    std::vector<Function*> const* methods = nullptr;
+    auto const among = [trait](std::vector<Function*> const& methods) -> Function const* {
+        auto const found = std::ranges::find(methods, trait, &Function::implements);
+        return found == methods.end() ? nullptr : *found;
+    };
     if (type->kind == TypeKind::structure) {
-        methods = &type->structure->methods;
-    } else if (type->kind == TypeKind::variants) {
-        methods = &type->variants->methods;
-    } else if (type->kind == TypeKind::unique) {
-        auto const found = environment.other_methods.find(type);
-        methods = found == environment.other_methods.end() ? nullptr : &found->second;
+        return among(type->structure->methods);
     }
-    if (!methods) {
+    if (type->kind == TypeKind::variants) {
+        return among(type->variants->methods);
+    }
+    if (type->kind != TypeKind::unique) {
         return nullptr;
     }
-    auto const found =
-        std::find_if(methods->begin(), methods->end(),
-                     [trait](Function const* method) { return method->implements == trait; });
-    return found == methods->end() ? nullptr : *found;
+    // An impl for `Id[T]` applies to `Id[User]`, but not the other way round.
+    for (auto const& [owner, methods] : environment.other_methods) {
+        if (owner->kind == TypeKind::unique && (owner->open || !type->open) &&
+            may_be_same(owner, type) && among(methods)) {
+            return among(methods);
+        }
+    }
+    return nullptr;
 }
 
 namespace {
@@ -44,6 +51,16 @@ Module const* declaring_module(TypeRef type)
         return type->variants->module;
     }
     return nullptr;
+}
+
+bool declares(Module const* module, TypeRef type)
+{
+    if (type->kind != TypeKind::unique) {
+        return declaring_module(type) == module;
+    }
+    return module && std::ranges::any_of(module->declarations, [type](Declaration const& one) {
+               return one.unique && one.unique->number == type->number;
+           });
 }
 
 } // namespace
@@ -98,7 +115,10 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
             "declare your own trait with the methods that you need"));
         return false;
     }
-    bool const own = impl.type->kind == TypeKind::unique || declaring_module(impl.type);
+    // C++ looks for these impls only in the namespace of the type.
+    bool const is_extern = impl.type->variants && !impl.type->variants->cpp_name.empty();
+    bool const own =
+        impl.type->kind == TypeKind::unique || (declaring_module(impl.type) && !is_extern);
     if (!own) {
         environment.report(
             Diagnostic{
@@ -108,14 +128,17 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
                 .suggest(fmt::format("declare a type of your own: `type Name = unique {}`", type)));
         return false;
     }
-    if (declaring_module(impl.type) && declaring_module(impl.type) != module) {
-        environment.report(Diagnostic{
+    if (!declares(module, impl.type)) {
+        Diagnostic problem{
             Code::S0008, span,
             fmt::format("`{}` can only be implemented for `{}` in the file that declares the type",
-                        trait, type)}
-                               .at(impl.type->structure ? impl.type->structure->span
-                                                        : impl.type->variants->span,
-                                   "declared here"));
+                        trait, type)};
+        if (declaring_module(impl.type)) {
+            problem.at(impl.type->structure ? impl.type->structure->span
+                                            : impl.type->variants->span,
+                       "declared here");
+        }
+        environment.report(std::move(problem));
         return false;
     }
     auto const open = [](TypeRef part) { return part->kind == TypeKind::parameter; };
