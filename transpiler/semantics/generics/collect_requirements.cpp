@@ -160,6 +160,11 @@ void RequirementCollector::add(Function& function)
     if (function.kind == FunctionKind::builtin) {
         return;
     }
+    if (function.blocking) {
+        for (Local const* const parameter : function.parameters) {
+            require(need::BlockingArgument{}, {parameter->type}, parameter->span);
+        }
+    }
     visit_function(function);
     mention(function.result, function.span);
 }

@@ -20,6 +20,9 @@ struct ZeroValue {
 struct Sendable {
     bool is_in_error = false; // the type is that of a field of an error
 };
+/// A copy of an argument of the type can be used on the blocking pool while its caller's strand
+/// keeps running.
+struct BlockingArgument {};
 /// An argument of the type can reach the node on which its actor starts.
 struct RemoteArgument {
     Actor const* actor = nullptr;
@@ -75,12 +78,12 @@ struct UnchangedReceiver {
 
 } // namespace need
 
-using Need =
-    std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
-                 need::CanonicalKey, need::FitsLiteral, need::IntegerOperand, need::Printable,
-                 need::JsonEncodable, need::JsonDecodable, need::SqlValue, need::SqlRow,
-                 need::ErrorType, need::Droppable, need::Bound, need::TraitObject,
-                 need::TraitMethod, need::Instance, need::UnchangedReceiver>;
+using Need = std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument, need::Storable,
+                          need::CanonicalKey, need::FitsLiteral, need::IntegerOperand,
+                          need::Printable, need::JsonEncodable, need::JsonDecodable, need::SqlValue,
+                          need::SqlRow, need::ErrorType, need::Droppable, need::Bound,
+                          need::TraitObject, need::TraitMethod, need::Instance,
+                          need::UnchangedReceiver, need::BlockingArgument>;
 
 struct Requirement {
     Need need;

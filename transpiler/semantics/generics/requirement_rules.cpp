@@ -57,6 +57,29 @@ public:
         return found;
     }
 
+    Problem operator()(need::BlockingArgument) const
+    {
+        // A C++ object is locked during the call, and a closure checks where it runs.
+        auto const rule = [](ValuePart part) -> PartVerdict {
+            TypeRef const held = part.type;
+            if (held->kind == TypeKind::function || held->extern_type ||
+                is_library_type(held, {"ActorRef", "GrainRef"})) {
+                return AcceptPart{};
+            }
+            if (is_single_threaded(held) || held->kind == TypeKind::dyn) {
+                return RejectPart{fmt::format("`{}` refers to data that other tasks may change",
+                                              to_string(held))};
+            }
+            return InspectPart{};
+        };
+        Problem found = because(find_rejected_part(environment_.types, type_, rule), Code::S3002,
+                                "cannot be passed to a `@blocking` function");
+        if (found) {
+            found->suggest("pass a list or another plain value, as `&mut` if C++ changes it");
+        }
+        return found;
+    }
+
     Problem operator()(need::RemoteArgument const& need) const
     {
         auto const reason = why_not_encodable(environment_.types, type_);
