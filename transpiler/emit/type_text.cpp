@@ -343,6 +343,7 @@ std::string facts_of(cpp::DataType const& type)
             list_text(fmt::format("static constexpr std::array<janus::EnumCase<{}>, {}> cases{{{{",
                                   type.qualified, count),
                       items, "}};", 4);
+        facts += type.foreign ? "static constexpr bool is_extern = true;\n" : "";
     }
     facts += stored_cases(type) + message_names_fact(type) + defaults_fact(type);
     // A generic message defines `wire` here, and the definition reads the facts above.

@@ -14,10 +14,12 @@
 
 #include <boost/serialization/array_optimization.hpp>
 #include <boost/serialization/binary_object.hpp>
+#include <boost/serialization/level.hpp>
 #include <boost/serialization/nvp.hpp>
 #include <boost/serialization/serialization.hpp>
 #include <boost/serialization/string.hpp>
 #include <boost/serialization/traits.hpp>
+#include <boost/type_traits/is_enum.hpp>
 
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/serialized.hpp>
@@ -34,6 +36,10 @@ concept JanusClass = std::is_class_v<T> && !ArrayShape<T> &&
                       OptionShape<T> || ResultShape<T> || BoxShape<T> || UniqueShape<T> ||
                       HandleShape<T> || is_instance<Serialized, T> || std::is_same_v<T, Error> ||
                       std::is_same_v<T, Unit> || std::is_same_v<T, Pid>);
+
+/// An enum or flags whose values do not fit the `int` as which Boost saves an enum.
+template <class T>
+concept WideEnum = JanusEnum<std::remove_cv_t<T>> && sizeof(T) > sizeof(int);
 
 template <class Archive> class BoostAdapter;
 
@@ -83,6 +89,8 @@ public:
             }
         } else if constexpr (Integer<T>) {
             wide_integer(value);
+        } else if constexpr (WideEnum<T>) {
+            field("value", value);
         } else if constexpr (ArrayShape<T>) {
             for (auto& element : value) {
                 field("item", element);
@@ -282,14 +290,21 @@ private:
 
 } // namespace janus::detail
 
+/// Makes Boost's archives call `serialize` for a wide enum. They have no other hook for enums.
+template <janus::detail::WideEnum T> struct boost::is_enum<T> : boost::false_type {};
+
 /// Lets the archives of Boost.Serialization store Janus values.
 namespace boost::serialization {
+
+/// Saves a wide enum like a class without a version.
+template <janus::detail::WideEnum T>
+struct implementation_level_impl<T> : mpl::int_<object_serializable> {};
 
 /// Saves or loads a generated type, or a string, option, result or collection of Janus. Throws
 /// `janus::ArchiveError` when it saves an ActorRef or a Reply that is in use, or loads an unknown
 /// case. Fields that hold functions are left out.
 template <class Archive, class T>
-    requires janus::detail::JanusClass<T>
+    requires janus::detail::JanusClass<T> || janus::detail::WideEnum<T>
 void serialize(Archive& archive, T& value, unsigned int const)
 {
     janus::detail::BoostAdapter<Archive>(archive).parts_of(value);

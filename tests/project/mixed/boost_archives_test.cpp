@@ -80,6 +80,13 @@ TEMPLATE_TEST_CASE("generated types and collections round-trip through a Boost a
     CHECK(std::isnan(TestType::loaded(TestType::saved(value), empty).floats[0]));
 }
 
+TEMPLATE_TEST_CASE("flags keep the bits that do not fit an int in a Boost archive", "", Text,
+                   Binary, Xml)
+{
+    CHECK(TestType::loaded(TestType::saved(samples::Wide::last), samples::Wide::a0) ==
+          samples::Wide::last);
+}
+
 TEST_CASE("a C++ class in a message round-trips through XML")
 {
     legacy::Ledger ledger;

@@ -16,6 +16,9 @@
 
 namespace legacy {
 
+// samples.jan declares only the first two cases.
+enum class Currency { euro, pound, yen };
+
 class Ledger {
 public:
     std::map<std::string, std::vector<std::int64_t>> entries;

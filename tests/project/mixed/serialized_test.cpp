@@ -103,3 +103,18 @@ TEST_CASE("a C++ class in a message crosses to another node")
     CHECK(cross("unloadable") == nullptr);
     CHECK(nodes.b.reason == "`archive` cannot be loaded: std::runtime_error: no such account");
 }
+
+TEST_CASE("an extern enum declaration does not change how a C++ class stores that enum")
+{
+    janus::OutputArchive declared;
+    declared << legacy::Currency::pound << legacy::Currency::yen;
+    janus::OutputArchive numbers;
+    numbers << 1 << 2;
+    CHECK(declared.bytes() == numbers.bytes());
+
+    legacy::Currency pound{};
+    legacy::Currency yen{};
+    janus::InputArchive(std::string_view(numbers.bytes())) >> pound >> yen;
+    CHECK(pound == legacy::Currency::pound);
+    CHECK(yen == legacy::Currency::yen);
+}

@@ -54,11 +54,16 @@ template <StdMap T> struct LoadedElement<T> {
     using type = std::pair<typename T::key_type, typename T::mapped_type>;
 };
 
+/// An enum that Janus code declares. An `extern enum` is not one, because the encoding of a C++
+/// class must not depend on whether that declaration exists, or on the cases that it lists.
+template <class T>
+concept JanusEnum = std::is_enum_v<T> && HasTypeInfo<T> && !requires { type_info<T>::is_extern; };
+
 /// Returns a value of the integer type that represents `T`, or nothing if `T` is not a number.
 /// Characters are unsigned, because the sign of `char` differs between platforms.
 template <class T> constexpr auto number_for()
 {
-    if constexpr (std::is_enum_v<T> && !HasTypeInfo<T>) {
+    if constexpr (std::is_enum_v<T> && !JanusEnum<T>) {
         return number_for<std::underlying_type_t<T>>();
     } else if constexpr (std::is_same_v<T, bool>) {
         return std::uint8_t{};
