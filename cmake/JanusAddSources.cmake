@@ -38,6 +38,19 @@ function(janus_keep_tools_out out_dir)
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
 endfunction()
 
+# Removes the outputs of modules that have left the target. The header of one that has moved to a
+# library would hide the library's header. The remaining arguments are the current headers.
+function(janus_remove_stale_outputs out_dir)
+  string(REGEX REPLACE "[[*?]" "[\\0]" pattern "${out_dir}")
+  file(GLOB_RECURSE found "${pattern}/*.jan.hpp")
+  foreach(header IN LISTS found)
+    if(NOT header IN_LIST ARGN)
+      cmake_path(REMOVE_EXTENSION header LAST_ONLY OUTPUT_VARIABLE stem)
+      file(REMOVE "${header}" "${stem}.cpp" "${stem}.d" "${stem}.stamp")
+    endif()
+  endforeach()
+endfunction()
+
 # Gives all functions in the given sources the size limit that g++ uses for `inline` functions.
 # Janus has no `inline`, and its runtime checks make a small function look large.
 function(janus_inline_small_functions)
@@ -245,6 +258,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     list(APPEND units "${stem}.cpp")
     list(APPEND stamps "${stem}.stamp")
   endforeach()
+  janus_remove_stale_outputs("${out_dir}" ${headers})
 
   set(arguments --module-root "${arg_MODULE_ROOT}" "${search_path}" ${arg_OPTIONS})
   if(arg_NO_MAIN)

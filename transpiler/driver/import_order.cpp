@@ -81,7 +81,8 @@ private:
     std::vector<std::size_t> path_;
 };
 
-/// Returns a key that is equal for two module paths exactly if their C++ namespaces are equal.
+} // namespace
+
 std::string namespace_key(std::string_view path)
 {
     std::string key;
@@ -97,8 +98,6 @@ std::string namespace_key(std::string_view path)
     }
     return key;
 }
-
-} // namespace
 
 void report_import_cycles(Loaded& loaded, diagnostics::Diagnostics& diagnostics)
 {

@@ -3,6 +3,7 @@
 //! the modules. See docs/internals/effects.md.
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
+#include "driver/import_order.hpp"
 #include "driver/packages/package_graph.hpp"
 #include "syntax/parser.hpp"
 
@@ -108,6 +109,7 @@ public:
     /// variable, and may be independent programs. Returns the exit code.
     int check()
     {
+        report_namesakes();
         std::map<std::uint32_t, std::vector<std::uint32_t>> groups;
         for (std::uint32_t id = 1; id < all_.size(); ++id) {
             groups[group_of_[id]].push_back(id);
@@ -136,6 +138,28 @@ private:
             group_of_.push_back(source.id());
         }
         return loaded.syntax[known->second];
+    }
+
+    /// A linker silently takes one definition of each name. Copies of one file are the same module.
+    void report_namesakes()
+    {
+        source::SourceSet const& sources = result_.loaded.sources;
+        std::map<std::string, std::uint32_t> known;
+        for (std::uint32_t id = 1; id < all_.size(); ++id) {
+            std::uint32_t const first =
+                known.try_emplace(namespace_key(all_[id].path), id).first->second;
+            if (sources[first].text() != sources[id].text()) {
+                result_.diagnostics.add(
+                    diagnostics::Diagnostic{
+                        diagnostics::Code::S0008,
+                        {id, 0, 0},
+                        fmt::format("`{}` links two different modules called `{}`",
+                                    all_.front().path, all_[id].path)}
+                        .note(fmt::format("the other module is in {}", sources[first].path()))
+                        .suggest("rename one of the files, or give its target a MODULE_ROOT "
+                                 "further up"));
+            }
+        }
     }
 
     void join_groups(std::uint32_t first, std::uint32_t second)
