@@ -65,6 +65,19 @@ TEST_CASE("a node behind a firewall that rejects is evicted only after its lease
     });
 }
 
+TEST_CASE("a grant that arrives late does not prolong a lease", "[cluster]")
+{
+    StoreCluster sim(3, Replication::none);
+    sim.world.store().cut(1);
+    for (std::size_t const other : {0U, 2U}) {
+        sim.world.cut(other, 1, janus::milliseconds(2'200));
+        sim.world.after(janus::milliseconds(600), [&sim, other] { sim.world.cut(1, other); });
+        sim.world.after(janus::milliseconds(2'500), [&sim, other] { sim.world.cut(other, 1); });
+    }
+    CHECK(serves_only_as_member(sim, 1, janus::seconds(6)));
+    CHECK(sim.count(Member::dead) == 1);
+}
+
 TEST_CASE("a step of the server's clock evicts no node that is still serving", "[cluster]")
 {
     check_needs_rule(janus::detail::bugs::trusts_server_clock, [](auto bug) {

@@ -44,6 +44,20 @@ TEST_CASE("a grain continues where it was if the target or a subscriber is silen
     }
 }
 
+TEST_CASE("a grain stays if the target dies before it has confirmed the mailbox", "[cluster]")
+{
+    Grains sim(2, 4);
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.ask(1, 1, 3) == "1");
+    // The target has agreed when it dies, but a subscriber delays the transfer until after that.
+    sim.world.cut(3, 1, janus::milliseconds(700));
+    sim.world.after(janus::milliseconds(500), [&] { sim.world.crash(2, true); });
+    sim.flood(1, 0, 5, 100);
+    CHECK(sim.move(1, "node-3") != "");
+    CHECK(sim.hosted(1) == 1);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a lookup outlasts a store outage, and keeps the sends", "[cluster]")
 {
     Grains sim(3, 2);

@@ -274,6 +274,18 @@ TEST_CASE("a change succeeds with a new backup if the backup dies during the cop
     }
 }
 
+TEST_CASE("a change that a dead backup has missed has two copies when its reply leaves",
+          "[cluster]")
+{
+    OneBasket sim(5, 5);
+    sim.world.crash(sim.backup(), true);
+    REQUIRE(sim.ask(1, sim.add, 1) == "2");
+    sim.world.crash(1, true);
+    sim.wait_seconds(20);
+    CHECK(sim.ask(1, sim.read, sim.world.living().front()) == "2");
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a session that has lost both copies starts from its defaults, and is reported",
           "[cluster]")
 {

@@ -87,6 +87,8 @@ wait "$program"
 
 head -200 dump >short
 refused 'short:201: the dump is damaged or cut off' restore short --store copy.db
+sed 100d dump >altered
+refused 'the dump is damaged or cut off' restore altered --store copy.db
 sed '250s/4d6f/4d6e/' dump >altered
 refused 'altered:250' restore altered --store copy.db
 sed '260s/"stored_at":1/"stored_at":2/' dump >altered

@@ -5,6 +5,8 @@
 #include <future>
 
 #include "../../core/actor/virtual_world.hpp"
+#include "../../sim/sample_cluster.hpp"
+#include "codec/change_log.hpp"
 #include "player.hpp"
 #include "store/forwarding_store.hpp"
 #include "store/view/view_request.hpp"
@@ -99,6 +101,28 @@ TEST_CASE("a large state sets the time of its purge once for each change log", "
     CHECK(stores.appends > 250);
     CHECK(stores.logs > 1);
     CHECK(stores.wrong_purge_times == 0);
+}
+
+TEST_CASE("a grain that is always committing also loses its change log in time", "[purge]")
+{
+    auto settings = world_test::Cluster::settings(2, "none");
+    settings.types = players::program<0>();
+    settings.options.purge_after = janus::seconds(4);
+    world_test::Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    sim.world.run_for(janus::seconds(10)); // until the purge has begun
+    sim.world.store().service_times.reply_delay = janus::milliseconds(200);
+    REQUIRE(sim.world.node(0).run([] { return players::tell_player<0>(2, 1); }));
+    janus::StoreKey const key{"game.Player", *encode_key(std::tuple{std::int64_t{2}})};
+    auto const player = sim.world.node(0).grain<players::Player<0>>(std::int64_t{2});
+    janus::Duration log_age;
+    for (std::int64_t score = 2; score < 200; ++score) {
+        player.tell(score);
+        sim.world.run_for(janus::milliseconds(50));
+        bool const has_log = has_changes(sim.world.store().rows().at(key).bytes);
+        log_age = has_log ? log_age + janus::milliseconds(50) : janus::Duration();
+        REQUIRE(log_age <= janus::seconds(4));
+    }
 }
 
 TEST_CASE("a type whose backfill fails makes the others check their schemas once", "[query]")

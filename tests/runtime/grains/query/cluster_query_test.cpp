@@ -40,6 +40,27 @@ TEST_CASE("a query that ignores an incomplete index is found", "[query][cluster]
 }
 #endif
 
+TEST_CASE("a node without a lease answers no query, because it may miss a failover",
+          "[query][cluster]")
+{
+    auto settings = Cluster::settings(3, "none");
+    settings.types = program<1>();
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.run_until_stable());
+    auto const scores_on = [&](std::size_t node) {
+        return sim.world.node(node).run([] { return find_players<1>(by_score); });
+    };
+    REQUIRE(sim.world.node(0).run([] { return tell_player<1>(1, 1); }));
+    REQUIRE(scores_on(2) == "1=1");
+    for (std::size_t const other : {0U, 1U}) {
+        sim.world.cut(other, 2);
+        sim.world.cut(2, other);
+    }
+    sim.world.run_for(janus::seconds(6));
+    CHECK(scores_on(0) == "1=1");
+    CHECK(scores_on(2) == "StorageFailed");
+}
+
 TEST_CASE("a query waits until every node has written back after a failover", "[query][cluster]")
 {
     auto settings = Cluster::settings(3, "none");

@@ -15,6 +15,7 @@
 #include "platform/byte_range.hpp"
 #include "platform/platform.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "store/store_format.hpp"
 #include "store_calls.hpp"
 #include "temporary_folder.hpp"
 
@@ -90,10 +91,11 @@ TEST_CASE("a store of a newer version is refused and stays as it is", "[store][s
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
     janus::open_sqlite_store(path);
-    run_sql(path, "PRAGMA user_version=99");
+    std::string const next_format = std::to_string(janus::detail::store_format + 1);
+    run_sql(path, ("PRAGMA user_version=" + next_format).c_str());
     run_sql(path, "PRAGMA wal_checkpoint(TRUNCATE)");
     std::string const content = read_file(path);
-    CHECK(says(refusal(path), "newer Janus (store format 99"));
+    CHECK(says(refusal(path), "newer Janus (store format " + next_format));
     CHECK(read_file(path) == content);
 }
 
