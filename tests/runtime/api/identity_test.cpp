@@ -134,9 +134,19 @@ TEST_CASE("the expiry of a token is found in each part of a request", "[api]")
 {
     // The claims are {"exp":100.5}, and the dots are percent-encoded.
     String const token = "t=e30%2EeyJleHAiOjEwMC41fQ%2Ex";
-    auto const request = GENERATE_REF(janus::HttpRequest{.path = token}, //
-                                      janus::HttpRequest{.query = token},
-                                      janus::HttpRequest{.headers = {{"cookie", token}}});
+    janus::HttpRequest request;
+    SECTION("the path")
+    {
+        request.path = token;
+    }
+    SECTION("the query")
+    {
+        request.query = token;
+    }
+    SECTION("a header")
+    {
+        request.headers = {{"cookie", token}};
+    }
     janus::detail::PresentedTokens const tokens(request);
     janus::Timestamp const expiry = janus::Timestamp() + seconds(100);
     CHECK(tokens.next_expiry(expiry - seconds(9)) == expiry);
