@@ -4,6 +4,7 @@
 #include <janus/core.hpp>
 #include <janus/detail/grain/workflow_protocol.hpp>
 #include <janus/grain.hpp>
+#include <janus/workflow.hpp>
 
 namespace order {
 
@@ -70,6 +71,40 @@ struct OrderMsg {
     friend bool operator==(OrderMsg const&, OrderMsg const&) = default;
 };
 
+struct ShipmentRow {
+    janus::String order;
+    std::int64_t number = 0;
+    janus::WorkflowStatus status{};
+    janus::String step;
+    janus::String error;
+
+    friend bool operator==(ShipmentRow const&, ShipmentRow const&) = default;
+    void serialize(auto& archive, unsigned)
+    {
+        archive & boost::make_nvp("order", order);
+        archive & boost::make_nvp("number", number);
+        archive & boost::make_nvp("status", status);
+        archive & boost::make_nvp("step", step);
+        archive & boost::make_nvp("error", error);
+    }
+};
+
+struct OrderRow {
+    janus::String id;
+    janus::WorkflowStatus status{};
+    janus::String step;
+    janus::String error;
+
+    friend bool operator==(OrderRow const&, OrderRow const&) = default;
+    void serialize(auto& archive, unsigned)
+    {
+        archive & boost::make_nvp("id", id);
+        archive & boost::make_nvp("status", status);
+        archive & boost::make_nvp("step", step);
+        archive & boost::make_nvp("error", error);
+    }
+};
+
 }  // namespace order
 
 template <> struct janus::type_info<order::Parcel> {
@@ -90,6 +125,14 @@ template <> struct janus::type_info<order::OrderMsg> {
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
+};
+template <> struct janus::type_info<order::ShipmentRow> {
+    static constexpr std::string_view name = "order.ShipmentRow";
+    static constexpr bool is_plain = true;
+};
+template <> struct janus::type_info<order::OrderRow> {
+    static constexpr std::string_view name = "order.OrderRow";
+    static constexpr bool is_plain = true;
 };
 
 namespace order {

@@ -138,9 +138,9 @@ template <> struct janus::actor_traits<queries::Account>
     static constexpr janus::ViewColumn columns[]{
         {"bank", janus::ColumnType::integer, janus::ColumnRole::key},
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"city", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x25cbfc4f},
         {"balance", janus::ColumnType::integer, janus::ColumnRole::indexed},
-        {"tier", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"tier", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x6ed517ad},
         {"visits", janus::ColumnType::u64, janus::ColumnRole::plain}};
     static constexpr janus::GrainView view{name, "accounts", revision, columns};
     static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.Visit"};
@@ -156,8 +156,8 @@ janus::GrainSchema const Account{"queries.Account", R"json({
         ["visits", "u64"], ["notes", ["list", "String"]]],
   "view": {"name": "accounts",
         "columns": [["bank", "integer", "key"], ["owner", "text", "key"],
-        ["city", "text", "indexed"], ["balance", "integer", "indexed"], ["tier", "text", "indexed"],
-        ["visits", "u64", "plain"]]}, "types": {
+        ["city", "text", "indexed", 1, 634125391], ["balance", "integer", "indexed"],
+        ["tier", "text", "indexed", 1, 1859458989], ["visits", "u64", "plain"]]}, "types": {
     "queries.Tier": ["enum", ["Free", 0, "Free"], ["Gold", 1, "Gold"]]}})json"};
 
 }  // namespace queries::janus_schemas

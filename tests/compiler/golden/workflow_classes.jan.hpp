@@ -59,6 +59,24 @@ struct Other {
     friend bool operator==(Other const&, Other const&) = default;
 };
 
+struct WideRow {
+    janus::String id;
+    janus::WorkflowStatus status{};
+    janus::String step;
+    janus::String error;
+    std::int64_t notes = 0;
+
+    friend bool operator==(WideRow const&, WideRow const&) = default;
+    void serialize(auto& archive, unsigned)
+    {
+        archive & boost::make_nvp("id", id);
+        archive & boost::make_nvp("status", status);
+        archive & boost::make_nvp("step", step);
+        archive & boost::make_nvp("error", error);
+        archive & boost::make_nvp("notes", notes);
+    }
+};
+
 struct PlainRow {
     janus::WorkflowStatus status{};
     janus::String step;
@@ -98,6 +116,10 @@ template <> struct janus::type_info<workflow_classes::Other> {
     static constexpr bool is_plain = true;
     static constexpr std::array<std::string_view, 2> cases{"Ping", "Pong"};
     static janus::WireMessage const wire;
+};
+template <> struct janus::type_info<workflow_classes::WideRow> {
+    static constexpr std::string_view name = "workflow_classes.WideRow";
+    static constexpr bool is_plain = true;
 };
 template <> struct janus::type_info<workflow_classes::PlainRow> {
     static constexpr std::string_view name = "workflow_classes.PlainRow";

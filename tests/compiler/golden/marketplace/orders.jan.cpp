@@ -94,29 +94,29 @@ private:
     janus::Option<janus::String> failure;
 };
 
-janus::WorkflowTable const Order::janus_steps{.hash = 0xa7d13a89b633a0e9,
+janus::WorkflowTable const Order::janus_steps{.hash = 0x07f7eac9c842c404,
     .steps = {
         {.name = "release", .kind = janus::StepKind::ask, .is_deferred = true,
-         .hashes = {0x49c619e70610dde5, 0x265de52bcc9f5118, 0x8cfa20bf744625bf},
+         .hashes = {0x27377c89be768f90, 0xa306a010ee2ef8b4, 0x4b9403f6c3cc7d53},
          .needs = {"fulfil.return.error", "fulfil.for.held.index", "fulfil.for.held.items",
              "fulfil.held"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0x8cfa20bf744625bf}}},
+         .pending = {{"release", 0x4b9403f6c3cc7d53}}},
         {.name = "reserve", .kind = janus::StepKind::ask,
-         .hashes = {0x39cc9f4ea696f0c5, 0, 0xac04000111077d63},
+         .hashes = {0x80421d013c0a6f83, 0, 0x3dc853158c4f54fe},
          .needs = {"fulfil.reserved", "fulfil.for.line.index", "fulfil.for.line.items",
-             "fulfil.line"}, .pending = {{"release", 0xc92b659c366d5696}}},
+             "fulfil.line"}, .pending = {{"release", 0x4cfca9086ca629d8}}},
         {.name = "refund", .kind = janus::StepKind::run, .is_deferred = true,
-         .hashes = {0x555b0040a8b0414e, 0x2ba86803673f55b0, 0x95b5a9f12f10c6e5},
+         .hashes = {0x7bbe7856b830e4d0, 0x2ba86803673f55b0, 0x95b5a9f12f10c6e5},
          .needs = {"fulfil.return.error"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0xae848ada72205443}, {"refund", 0x95b5a9f12f10c6e5}}},
+         .pending = {{"release", 0xf94dc5c2f296d653}, {"refund", 0x95b5a9f12f10c6e5}}},
         {.name = "charge", .kind = janus::StepKind::run,
-         .hashes = {0xa9ace262b6fdfa74, 0xeeeeb83d97cca772, 0x2becc1b51595eeff},
+         .hashes = {0xda644c06529005bf, 0xeeeeb83d97cca772, 0xaa1282d500c736b9},
          .needs = {"fulfil.total"}, .unused = {"fulfil.reserved"},
-         .pending = {{"release", 0x7e1b77429edb68a7}, {"refund", 0x77b5a19a7117fc7a}}},
+         .pending = {{"release", 0x8dd04f27b13e9b01}, {"refund", 0x88ae034c327004b8}}},
         {.name = "pack", .kind = janus::StepKind::sleep,
-         .hashes = {0x4b043b2518f64e18, 0, 0x0a2c66f746e7de1e},
+         .hashes = {0x901514195c62952c, 0, 0x04adea79b9d17d2f},
          .unused = {"fulfil.reserved", "fulfil.total", "fulfil.is_paid"},
-         .pending = {{"release", 0x8302d59655310fe6}, {"refund", 0x0e9d86bdc8636386}}}},
+         .pending = {{"release", 0x4d0bcd86e003b24c}, {"refund", 0xceebb57962bcad7e}}}},
     .deferred = {{.steps = {"release"}, .needs = {"fulfil.reserved"}}, {.steps = {"refund"}}}};
 enum class OrderPosition {
     start, release, reserve, refund, charge, pack, enter_release, enter_refund, enter_charge};

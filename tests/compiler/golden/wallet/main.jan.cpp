@@ -369,7 +369,7 @@ template <> struct janus::actor_traits<main_::Account> : janus::actor_interface<
     using returned = janus::OneOf<main_::AccountMsg, main_::WebhookMsg>;
     static constexpr janus::ViewColumn columns[]{
         {"owner", janus::ColumnType::text, janus::ColumnRole::key},
-        {"city", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"city", janus::ColumnType::text, janus::ColumnRole::indexed, 1, 0x25cbfc4f},
         {"balance", janus::ColumnType::integer, janus::ColumnRole::plain}};
     static constexpr janus::GrainView view{name, "accounts", revision, columns};
 };
@@ -389,7 +389,7 @@ janus::GrainSchema const Account{"main.Account", R"json({
   "state": ["struct", ["city", ["option", "String"]], ["balance", "i64"],
         ["webhook", ["option", "String"]], ["entries", ["list", "String"]]],
   "view": {"name": "accounts",
-        "columns": [["owner", "text", "key"], ["city", "text", "indexed"],
+        "columns": [["owner", "text", "key"], ["city", "text", "indexed", 1, 634125391],
         ["balance", "integer", "plain"]]}, "types": {}})json"};
 
 janus::GrainSchema const Webhook{"main.Webhook", R"json({
