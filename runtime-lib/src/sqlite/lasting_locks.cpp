@@ -161,17 +161,27 @@ int close_for_sqlite(int descriptor)
     return 0;
 }
 
-// All of SQLite's file systems for Unix share one table of system calls.
+// All of SQLite's file systems for Unix share one table of system calls, and so do the runtimes of
+// several plug-ins. The first one serves them all, because only it knows the holders that exist.
 bool try_replace_sqlite_calls()
 {
     sqlite3_vfs* const vfs = sqlite3_vfs_find("unix");
     if (vfs == nullptr) {
         return false;
     }
+    auto const as_call = [](auto* function) {
+        return reinterpret_cast<sqlite3_syscall_ptr>(function);
+    };
     lock_holders();
-    vfs->xSetSystemCall(vfs, "close", reinterpret_cast<sqlite3_syscall_ptr>(&close_for_sqlite));
-    vfs->xSetSystemCall(vfs, "fcntl", reinterpret_cast<sqlite3_syscall_ptr>(&fcntl_for_sqlite));
-    return true;
+    sqlite3_mutex* const mutex = sqlite3_mutex_alloc(SQLITE_MUTEX_STATIC_VFS2);
+    sqlite3_mutex_enter(mutex);
+    bool const is_first = vfs->xGetSystemCall(vfs, "close") == as_call(&::close);
+    if (is_first) {
+        vfs->xSetSystemCall(vfs, "close", as_call(&close_for_sqlite));
+        vfs->xSetSystemCall(vfs, "fcntl", as_call(&fcntl_for_sqlite));
+    }
+    sqlite3_mutex_leave(mutex);
+    return is_first;
 }
 
 } // namespace
