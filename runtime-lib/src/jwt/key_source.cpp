@@ -37,6 +37,7 @@ Task<std::string> download_document(String url, String tls, Deadline deadline)
     headers.set("accept", "application/json, application/jwk-set+json");
     ClientExchange exchange("GET", url, headers, tls);
     exchange.deadline = deadline;
+    exchange.belongs_to_caller = false; // All callers of the node may be waiting for these keys.
     auto connecting = exchange.connect(false);
     co_await connecting;
     auto beginning = exchange.read_head();

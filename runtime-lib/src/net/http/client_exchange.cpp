@@ -71,8 +71,10 @@ Task<> ClientExchange::write(String part, bool is_last)
     if (std::exchange(is_written_, is_written_ || is_last)) {
         fail_because("the request has already been sent");
     }
-    auto storing = wait_for_earlier_commits(WaitsFor::server);
-    co_await storing;
+    if (belongs_to_caller) {
+        auto storing = wait_for_earlier_commits(WaitsFor::server);
+        co_await storing;
+    }
     std::string out = std::exchange(head_, {});
     if (SendObserver* const observer = SendObserver::of_this_turn()) {
         std::string const target = out.substr(0, out.find(" HTTP/1.1"));

@@ -35,6 +35,9 @@ public:
     Deadline deadline = 0;
     std::int64_t timeout = 0;         // milliseconds for each step of an HttpCall
     std::atomic<bool> is_used{false}; // whether a step of an HttpCall is running
+    /// False for a request of the node itself, which need not wait for the commits of the grain
+    /// that happens to make it.
+    bool belongs_to_caller = true;
 
 private:
     // Parses the received bytes. Returns false if more are needed to make progress.
