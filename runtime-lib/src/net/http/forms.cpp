@@ -24,6 +24,18 @@ List<String> urlencoded_values(String const& fields, String const& name)
     return values;
 }
 
+// A shorter text has too few bytes to exceed the limit on fields.
+constexpr std::int64_t min_checked_bytes = 10'000;
+
+bool has_too_many_urlencoded(std::string_view text)
+{
+    if (std::ssize(text) < min_checked_bytes) {
+        return false;
+    }
+    std::string_view const last = detail::first_fields(text, "&").back();
+    return text.data() + text.size() - (last.data() + last.size()) > 1; // more than a final `&`
+}
+
 // Returns nothing if the body is not multipart.
 std::optional<std::vector<detail::FormPart>> form_parts(HttpRequest const& request)
 {
@@ -37,6 +49,24 @@ std::optional<std::vector<detail::FormPart>> form_parts(HttpRequest const& reque
 }
 
 } // namespace
+
+bool detail::has_too_many_fields(HttpRequest const& request)
+{
+    if (has_too_many_urlencoded(request.query.view())) {
+        return true;
+    }
+    if (request.body.len() < min_checked_bytes) {
+        return false;
+    }
+    auto const type = parse_parameters(request.header("content-type").unwrap_or(""));
+    String const kind = type.empty() ? String() : type.front().name;
+    if (Option<String> const boundary = find_parameter(type, "boundary");
+        boundary && kind.starts_with("multipart/")) {
+        return has_too_many_parts(request.body, *boundary);
+    }
+    return kind == "application/x-www-form-urlencoded" &&
+           has_too_many_urlencoded(request.body.view());
+}
 
 HashMap<String, String> HttpRequest::params() const
 {

@@ -121,4 +121,14 @@ std::vector<FormPart> parse_multipart(std::string_view body, std::string_view bo
     return parts;
 }
 
+bool has_too_many_parts(std::string_view body, std::string_view boundary)
+{
+    std::string const marker = std::string("\r\n--").append(boundary);
+    std::optional<Delimiter> next = find_delimiter(body, marker, 0);
+    for (std::size_t count = 0; next && !next->is_last && count < max_parts; ++count) {
+        next = find_delimiter(body, marker, next->end);
+    }
+    return next && !next->is_last;
+}
+
 } // namespace janus::detail

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include <janus/http.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
 
@@ -20,5 +21,10 @@ struct FormPart {
 /// Returns the form fields among the first 10,000 parts of the body, in order. Leaves out a part
 /// without a name, and a last part that no boundary ends. It is pure and accepts any bytes.
 std::vector<FormPart> parse_multipart(std::string_view body, std::string_view boundary);
+/// Returns whether `parse_multipart` would stop before the last part.
+bool has_too_many_parts(std::string_view body, std::string_view boundary);
+
+/// Returns whether the accessors of the request would leave out fields of its query or its form.
+bool has_too_many_fields(HttpRequest const& request);
 
 } // namespace janus::detail

@@ -10,6 +10,7 @@
 #include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
+#include "http/multipart.hpp"
 #include "http/request_metrics.hpp"
 #include "http/request_spans.hpp"
 #include "http/stand_ins.hpp"
@@ -258,6 +259,9 @@ private:
         connection_->idle_since = no_deadline;
         keeps_alive_ = reader.keep_alive();
         reader.message.body = reader.body;
+        if (has_too_many_fields(reader.message)) {
+            throw BadMessage{413, "the query or the form has more than 10,000 fields"};
+        }
         co_return std::move(reader.message);
     }
 
