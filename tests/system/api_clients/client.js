@@ -92,7 +92,7 @@ tests({
       bodies.push(body);
       await new Promise(setImmediate);
       active--;
-      return new Response("1");
+      return new Response("1", { headers: { "Janus-Caller": "ann" } });
     };
     const api = as("ann", { fetch: slow });
     await Promise.all([api.Counter({ x: 1, y: 2 }, 1).add(new Map([["a", new Set([1])]])), api.Counter({ y: 2, z: null, x: 1 }, 1).add(2)]);
@@ -323,7 +323,7 @@ tests({
           else if (parts.length) stream.enqueue(Buffer.from(parts.shift()));
           else stream.close();
         },
-      }, { highWaterMark: 0 }));
+      }, { highWaterMark: 0 }), { headers: { "Janus-Caller": "ann" } });
     };
     let socket, isClosed = false;
     class Slow {

@@ -104,6 +104,18 @@ tests({
     await table.join();
     assert.equal((await failure(table.play({ card: { suit: "Hearts", rank: 1 } })))[0], "NotYours");
   },
+  async "the response of a proxy proves neither that a call has run, nor that it has not"() {
+    const replaced = (...request) =>
+      fetch(...request).then(() => new Response("<h1>Not found</h1>", { status: 404 }));
+    const call = connect({ token: "ann", fetch: replaced }).Counter("proxied", 1).add(1);
+    assert.deepEqual(await failure(call), ["HttpError", 404, true]);
+    for (const token of ["ann", () => "ann"]) {
+      let isAway = true;
+      const maintenance = (...request) =>
+        isAway ? (isAway = false, Response.json({ maintenance: true })) : fetch(...request);
+      assert.equal(await connect({ token, fetch: maintenance }).Counter("proxied", 1).add(0), 1);
+    }
+  },
   async "a call that runs out of time reports the server's last reason"() {
     const { globals, run, respond } = virtualTime();
     const body = JSON.stringify({ error: "Unavailable", message: "", maybeExecuted: false });
@@ -121,7 +133,8 @@ tests({
       }
       close() {}
     }
-    const send = (_, request) => respond(14_000, request, "7");
+    const send = (_, request) =>
+      respond(14_000, request, "7", { headers: { "Janus-Caller": "ann" } });
     const api = connect({ token: "ann", fetch: send, WebSocket: Slow, timeout: 50_000 }, globals);
     assert.equal(await run(api.Cursor().total().get()), 7);
     await run(api.Cursor().add(1).catch(() => {}));

@@ -87,7 +87,10 @@ void add_cors_headers(HttpResponse& response, CorsPolicy const& policy,
         response.headers.set("access-control-allow-credentials", "true");
     }
     if (!policy.options.expose.is_empty()) {
-        response.headers.set("access-control-expose-headers", policy.options.expose.join(", "));
+        // The clients of `http.api` need the headers that it has exposed itself.
+        Option<String> const own = response.header("access-control-expose-headers");
+        String const added = policy.options.expose.join(", ");
+        response.headers.set("access-control-expose-headers", own ? *own + ", " + added : added);
     }
 }
 
