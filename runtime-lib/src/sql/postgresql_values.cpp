@@ -108,6 +108,22 @@ std::int64_t highest_parameter(std::string_view code)
 // Plain SQL cannot raise an error, so the check reads a setting that does not exist. Its name is
 // this prefix and the number of the parameter.
 constexpr std::string_view wrong_parameter_prefix = "janus_wrong_parameter_";
+// The name ends with this if the parameter is a list, and its type is not an array.
+constexpr std::string_view wrong_list_suffix = "_list";
+
+// Returns a character for each parameter, which is 'l' for a list that the server might read as a
+// single value. `ANY` takes only an array, so the most common use of a list needs no check.
+std::string doubtful_lists(SqlStatement const& statement)
+{
+    std::string marks;
+    for (SqlValue const& value : statement.values) {
+        bool const is_doubtful = std::holds_alternative<SqlValue::Elements>(value.content) &&
+                                 !statement.code.to_ascii_lowercase().contains(
+                                     fmt::format(" any(${})", marks.size() + 1));
+        marks += is_doubtful ? 'l' : ' ';
+    }
+    return marks;
+}
 
 } // namespace
 
@@ -129,11 +145,25 @@ void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement
     for (SqlValue const& value : statement.values) {
         requirements += type_requirement(value);
     }
-    if (requirements.find_first_not_of(' ') == requirements.npos) {
+    std::string const lists = doubtful_lists(statement);
+    bool const has_requirement = requirements.find_first_not_of(' ') != requirements.npos;
+    bool const has_list = lists.find('l') != lists.npos;
+    if (has_requirement || has_list) {
+        server.queue("DEALLOCATE ALL");
+        prepare_postgresql_statement(server, "checked", statement);
+    }
+    if (has_list) {
+        server.queue(R"(
+            SELECT current_setting($1::text || n || $2::text)
+            FROM pg_prepared_statements,
+                unnest(parameter_types) WITH ORDINALITY AS parameter(type, n)
+            WHERE substr($3::text, n::int, 1) = 'l'
+                AND (SELECT typcategory FROM pg_type WHERE oid = type) <> 'A')",
+                     {wrong_parameter_prefix, wrong_list_suffix, lists});
+    }
+    if (!has_requirement) {
         return;
     }
-    server.queue("DEALLOCATE ALL");
-    prepare_postgresql_statement(server, "checked", statement);
     // A domain has the send function of its base type.
     server.queue(R"(
         SELECT current_setting($1::text || n)
@@ -175,7 +205,13 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
         parts && code == "42704") {
         std::string_view const rest = std::get<1>(*parts).view();
         std::int64_t number = 0;
-        std::from_chars(rest.data(), rest.data() + rest.size(), number);
+        char const* const end = std::from_chars(rest.data(), rest.data() + rest.size(), number).ptr;
+        if (std::string_view(end, rest.data() + rest.size()).starts_with(wrong_list_suffix)) {
+            return sql_error<SqlError::Rejected>(
+                "PostgreSQL would take the list ${0} for a single value; write `= ANY(${0})` "
+                "instead of `IN (${0})`, cast it to an array, or pass `json.value(…)` for JSON",
+                number);
+        }
         if (type_requirement(parameters.get(number - 1).unwrap_or(SqlValue())) == 'f') {
             return sql_error<SqlError::Rejected>(
                 "PostgreSQL would take the float ${0} for text; write CAST(${0} AS float8)",

@@ -34,9 +34,9 @@ SqlError postgresql_refusal(PostgresError const& error, List<SqlValue> const& pa
 void prepare_postgresql_statement(Pipeline& server, char const* name,
                                   SqlStatement const& statement);
 
-/// Queues statements that fail if the server would read `Bytes` or a float as text, or the
-/// backslashes of a `String` as the escapes of bytea. Queues nothing unless the statement has such
-/// a parameter.
+/// Queues statements that fail if the server would read `Bytes` or a float as text, a list as
+/// anything but an array, or the backslashes of a `String` as the escapes of bytea. Queues nothing
+/// unless the statement has such a parameter.
 void queue_postgresql_type_check(Pipeline& server, SqlStatement const& statement);
 
 } // namespace janus::detail

@@ -7,6 +7,7 @@
 #include <janus/json.hpp>
 
 #include "sql/errors.hpp"
+#include "sql/sqlite_tokens.hpp"
 #include "sql/value_text.hpp"
 
 namespace janus::detail {
@@ -102,6 +103,29 @@ std::int64_t sqlite_parameter_number(sqlite3_stmt* statement, int index)
     return number;
 }
 
+// Returns whether the parameter is by itself one of the values of an `IN`, as in `IN ($1)`,
+// `IN ('a', ($1))` or `IN (SELECT $1)`.
+bool is_value_of_in(std::string_view code, std::string_view parameter)
+{
+    std::vector<SqliteToken> const tokens = sqlite_tokens(code);
+    std::vector<bool> holds_values{false}; // for the statement, and for each open parenthesis
+    for (std::size_t at = 1; at + 1 < tokens.size(); ++at) {
+        SqliteToken const& before = tokens[at - 1];
+        bool const begins_value =
+            holds_values.back() &&
+            (before.is("(") || before.is(",") || before.is("SELECT") || before.is("VALUES"));
+        if (tokens[at].is("(")) {
+            holds_values.push_back(before.is("IN") || begins_value);
+        } else if (tokens[at].is(")") && holds_values.size() > 1) {
+            holds_values.pop_back();
+        } else if (tokens[at].text == parameter && begins_value &&
+                   (tokens[at + 1].is(")") || tokens[at + 1].is(","))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 } // namespace
 
 void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& values)
@@ -112,6 +136,13 @@ void bind_sqlite_parameters(sqlite3_stmt* statement, List<SqlValue> const& value
         needed = std::max(needed, number);
         if (number > values.len()) {
             continue;
+        }
+        if (std::holds_alternative<SqlValue::Elements>(values[number - 1].content) &&
+            is_value_of_in(sqlite3_sql(statement), sqlite3_bind_parameter_name(statement, index))) {
+            throw sql_error<SqlError::Rejected>(
+                "SQLite would take the list ${0} for a single value; "
+                "write IN (SELECT value FROM json_each(${0}))",
+                number);
         }
         try {
             int const code = std::visit(SqliteBinder{statement, index}, values[number - 1].content);
