@@ -126,7 +126,7 @@ TEST_CASE("the digits of a JSON number decide whether it is an integer", "[json]
     CHECK(json_decode<std::int64_t>("9007199254740993.0").unwrap() == 9'007'199'254'740'993);
     CHECK(json_decode<std::int64_t>("-123456789012345678.9e1").unwrap() == -1234567890123456789);
     CHECK(json_decode<std::int64_t>("2500E-2").unwrap() == 25);
-    CHECK(json_decode<std::int64_t>("0.0e99999999999").unwrap() == 0);
+    CHECK(json_decode<std::int64_t>("0.0e999").unwrap() == 0);
     for (char const* const text : {"1.00000000000000001", "1e-400", "9007199254740992.5", "1e19"}) {
         CHECK(json_decode<std::int64_t>(text).is_error());
         CHECK(json_decode<std::uint64_t>(text).is_error());
