@@ -4,6 +4,18 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Even an `AskError` of the workflow becomes `Failed`, so that a caller can tell it from an error
+// of its own ask.
+AskError as_failed(Error const& error)
+{
+    ErrorValue const& value = error.declared_value();
+    return AskError{AskError::Failed{error.name(), value.can_travel() ? value : ErrorValue()}};
+}
+
+} // namespace
+
 // Callers may poll for days, so those that have given up must not accumulate.
 void ResultWaiters::add(ReplySlot& request)
 {
@@ -38,7 +50,6 @@ bool ResultWaiters::has_callers() const
                        [this](Request const& request) { return is_wanted(request); });
 }
 
-// The workflow's own `Timeout` becomes `Failed`, so that a caller can tell it from that of its ask.
 void ResultWaiters::reply(WorkflowInstance const& workflow)
 {
     if (requests_.empty()) {
@@ -47,7 +58,7 @@ void ResultWaiters::reply(WorkflowInstance const& workflow)
     void const* const result = workflow.object_fields().result;
     if (Option<Error> const& error = workflow.stored().error;
         error.is_some() || result == nullptr) {
-        return fail(error.is_some() ? to_ask_error(*error) : AskError{AskError::NoReply{}});
+        return fail(error.is_some() ? as_failed(*error) : AskError{AskError::NoReply{}});
     }
     for (Request& request : std::exchange(requests_, {})) {
         workflow_type_of(grain_.type())->send_result(request.release(), result);
