@@ -212,6 +212,20 @@ private:
         return made;
     }
 
+    /// The runtime calls these two hooks of a grain only if they take all their arguments.
+    static void add_omitted_parameters(ast::HookKind kind, std::vector<cpp::Parameter>& parameters)
+    {
+        std::vector<std::string> all;
+        if (kind == ast::HookKind::on_down) {
+            all = {"janus::Pid", "janus::ExitReason"};
+        } else if (kind == ast::HookKind::on_crash) {
+            all = {"janus::Error"};
+        }
+        while (parameters.size() < all.size()) {
+            parameters.push_back({all[parameters.size()], ""});
+        }
+    }
+
     cpp::Function lower_hook(Hook& hook)
     {
         LocalNames names = names_around(module_, &actor_);
@@ -236,6 +250,9 @@ private:
             body.bind(parameter, cpp::name(name), true);
             made.parameters.push_back(
                 {module_.spell(parameter->type), name, !usage.uses(parameter)});
+        }
+        if (actor_.grain) {
+            add_omitted_parameters(hook.kind, made.parameters);
         }
         made.body = body.lower(*hook.body);
         if (hook.kind == ast::HookKind::on_run) {
