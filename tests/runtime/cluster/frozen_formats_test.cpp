@@ -31,7 +31,6 @@
 #include "parts/workflows/workflows.hpp"
 #include "peer/actors/actor_frames.hpp"
 #include "peer/deadlock_check.hpp"
-#include "placement/barrier.hpp"
 #include "placement/cached_subscriptions.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "rebalancing/exchange_frame.hpp"

@@ -65,7 +65,7 @@ enum class FrameKind : std::uint8_t {
     client_found,
     withdrawal,
     call_check, // see deadlock_check.hpp
-    arrival,    // see placement/barrier.hpp
+    arrival,    // see actor_frames.hpp
 };
 
 constexpr bool is_counted(FrameKind kind) noexcept

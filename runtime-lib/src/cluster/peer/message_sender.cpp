@@ -12,6 +12,7 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/remote_chain.hpp"
 #include "wire/message_types.hpp"
+#include "wire/no_references.hpp"
 
 namespace janus::detail {
 
@@ -171,6 +172,12 @@ void MessageSender::watch_for_abandonment(ReplySlot& request)
             calls_.schedule_scan();
         }
     }
+}
+
+bool can_leave_node(Envelope& message)
+{
+    NoReferences references;
+    return encode_message(message, references).type != nullptr;
 }
 
 } // namespace janus::detail

@@ -84,4 +84,7 @@ private:
     std::atomic<bool> has_unacked_sends_{false};
 };
 
+/// Returns whether the message can be encoded, and leaves it unchanged.
+bool can_leave_node(Envelope& message);
+
 } // namespace janus::detail

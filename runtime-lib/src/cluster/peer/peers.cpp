@@ -100,26 +100,20 @@ void Peers::tell(Address grain, GrainControl control)
     if (control.reason) {
         control.reason = shortened_for_frame(*control.reason);
     }
-    handle_of(*grain.cell).post([grain, control = std::move(control)](Peer& peer) mutable {
-        ControlFrame const frame{peer.context().references.name_of(grain), std::move(control)};
-        if (frame.control.kind == GrainControl::ended) {
-            peer.send_frame_after_all(grain, to_frame(frame));
-        } else {
-            peer.send_frame(grain, to_frame(frame));
-        }
-    });
-}
-
-void Peers::transfer_message(Address grain, OwnedEnvelope message)
-{
-    handle_of(*grain.cell).post([grain, message = std::move(message)](Peer& peer) mutable {
-        peer.send_message(grain, message.release(), {.is_transferred = true});
-    });
+    directory_.of(*grain.cell)
+        .handle.post([grain, control = std::move(control)](Peer& peer) mutable {
+            ControlFrame const frame{peer.context().references.name_of(grain), std::move(control)};
+            if (frame.control.kind == GrainControl::ended) {
+                peer.send_frame_after_all(grain, to_frame(frame));
+            } else {
+                peer.send_frame(grain, to_frame(frame));
+            }
+        });
 }
 
 void Peers::keep_until_acked(Cell& target, std::shared_ptr<void const> token)
 {
-    handle_of(target).post([token = std::move(token)](Peer& peer) mutable {
+    directory_.of(target).handle.post([token = std::move(token)](Peer& peer) mutable {
         peer.queue().keep_until_acked(std::move(token));
     });
 }
@@ -159,17 +153,17 @@ std::map<NodeId, Peer const*> Peers::all() const
 
 bool Peers::has_capacity(Address actor) noexcept
 {
-    return handle_of(*actor.cell).peer->backpressure().has_capacity(actor);
+    return directory_.of(*actor.cell).handle.peer->backpressure().has_capacity(actor);
 }
 
 bool Peers::is_queue_full(Address actor) noexcept
 {
-    return handle_of(*actor.cell).peer->backpressure().is_queue_full();
+    return directory_.of(*actor.cell).handle.peer->backpressure().is_queue_full();
 }
 
 Delivery Peers::predict_try_send(Address actor) noexcept
 {
-    Peer& peer = *handle_of(*actor.cell).peer;
+    Peer& peer = *directory_.of(*actor.cell).handle.peer;
     if (!peer.may_reach(actor) || peer.liveness().has_ended(actor)) {
         return Delivery::dead;
     }
@@ -185,7 +179,7 @@ bool Peers::is_full_on_its_host(Address grain) noexcept
 
 bool Peers::check_alive(Address actor) noexcept
 {
-    PeerHandle const& handle = handle_of(*actor.cell);
+    PeerHandle const& handle = directory_.of(*actor.cell).handle;
     if (!handle.peer->may_reach(actor)) {
         return false;
     }
@@ -206,7 +200,7 @@ bool Peers::waits_for(Address actor, ReplySlot const& request) noexcept
 
 void Peers::add_stages_after(Address actor, std::vector<Address>& stages)
 {
-    handle_of(*actor.cell).peer->backpressure().add_stages_after(actor, stages);
+    directory_.of(*actor.cell).handle.peer->backpressure().add_stages_after(actor, stages);
 }
 
 bool Peers::try_begin_deadlock_check(Address to, Envelope const& request) noexcept
@@ -216,7 +210,7 @@ bool Peers::try_begin_deadlock_check(Address to, Envelope const& request) noexce
 
 void Peers::request_abandoned(Cell& peer) noexcept
 {
-    handle_of(peer).post([](Peer& target) {
+    directory_.of(peer).handle.post([](Peer& target) {
         target.calls().schedule_scan();
         target.calls().withdrawals().request_scan();
     });

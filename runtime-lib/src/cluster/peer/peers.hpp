@@ -83,8 +83,6 @@ public:
     /// Sends a control message to a grain on another node, after all earlier messages to that
     /// grain.
     void tell(Address grain, GrainControl control);
-    /// See GrainDirectory::accept_transferred.
-    void transfer_message(Address grain, OwnedEnvelope message);
     /// Keeps `token` until the peer's node has acknowledged everything sent so far, or is lost.
     void keep_until_acked(Cell& target, std::shared_ptr<void const> token);
 
@@ -142,10 +140,6 @@ private:
 
     void send_framed(NodeId node, std::string frame);
     void call_framed(NodeId node, std::string frame, std::function<void(FrameCalls&)> open);
-    PeerHandle const& handle_of(Cell const& cell) const noexcept
-    {
-        return directory_.of(cell).handle;
-    }
 
     Runtime& runtime_;
     Net& net_;

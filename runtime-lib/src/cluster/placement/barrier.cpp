@@ -17,7 +17,7 @@ void Barrier::follow_messages(Peers& peers, Token const& token,
         if (is_elsewhere(receiver)) {
             peers.keep_until_acked(*receiver.cell, token);
         } else {
-            post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token); });
+            post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, false); });
         }
     }
 }
@@ -34,7 +34,7 @@ void on_arrival_frame(Peer& peer, ArrivalFrame const& frame)
     });
     Address const receiver = peer.context().references.import_actor(frame.receiver, {});
     if (receiver.is_grain()) {
-        post_to_route(receiver, [token](Route& route) { route.flush_mailbox(token); });
+        post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, true); });
     } else if (receiver.cell != nullptr && is_elsewhere(receiver)) {
         peer.context().peers.keep_until_acked(*receiver.cell, token);
     }

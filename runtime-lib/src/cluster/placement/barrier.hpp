@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "peer/actors/actor_frames.hpp"
 #include "placement/placement.hpp"
 
 namespace janus::detail {
@@ -33,23 +34,6 @@ private:
     Address const target_;
     std::uint64_t const offer_;
     WorkCounter::Token const in_flight_; // makes a drain wait for `proceed`
-};
-
-/// Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
-struct ArrivalFrame {
-    static constexpr FrameKind kind = FrameKind::arrival;
-
-    std::uint64_t number = 0;
-    ActorName receiver = {};
-    bool is_reply = false;
-
-    std::uint64_t& call_number() noexcept { return number; }
-    template <class Archive> void serialize(Archive& archive, unsigned)
-    {
-        archive& boost::serialization::make_nvp("number", number);
-        archive& boost::serialization::make_nvp("receiver", receiver);
-        archive& boost::serialization::make_nvp("is_reply", is_reply);
-    }
 };
 
 /// Handles the question or its reply. Call it in the peer's turn.

@@ -8,8 +8,7 @@
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/cluster_thresholds.hpp"
-#include "wire/message_codec.hpp"
-#include "wire/no_references.hpp"
+#include "peer/peer.hpp"
 
 namespace janus::detail {
 
@@ -43,11 +42,9 @@ bool would_drop_message(Migration const& migration, Cell const& cell)
         migration.reason == PlacementReason::revision) {
         return false;
     }
-    NoReferences references;
     for (Envelope* message = cell.queue; message != nullptr; message = message->next) {
         ReplySlot const* const slot = request_slot(message->slot);
-        if ((slot == nullptr || !slot->is_abandoned()) &&
-            encode_message(*message, references).type == nullptr) {
+        if ((slot == nullptr || !slot->is_abandoned()) && !can_leave_node(*message)) {
             return true;
         }
     }
@@ -156,12 +153,15 @@ void MigrationSource::transfer_mailbox()
 {
     Cell& cell = context_.cell();
     Address const target = context_.address_on(offer_.node);
+    PeerHandle const& peer = context_.placement.peers.directory().of(*target.cell).handle;
     // Checking for a message discards the withdrawn ones, such as the timers that have fired.
     while (cell.queue != nullptr && has_message(cell)) {
         OwnedEnvelope message(std::exchange(cell.queue, cell.queue->next));
         count_out(cell, *message);
         end_probe_if_any(cell, *message);
-        context_.placement.peers.transfer_message(target, std::move(message));
+        peer.post([target, sent = std::move(message)](Peer& own) mutable {
+            own.send_message(target, sent.release(), {.is_transferred = true});
+        });
     }
     reply_.reset();
     context_.send(offer_, {GrainControl::transferred});

@@ -47,7 +47,7 @@ struct PendingWork {
     std::vector<Reply<NodeId>> host_queries;
     std::vector<MigrationCall> migration_calls;
     std::vector<Barrier::Token> tokens; // from migrating grains that have sent to this grain
-    bool is_flushing = false;           // see Route::flush_mailbox
+    bool is_flushing = false;           // see Route::follow_mailbox
     std::vector<std::shared_ptr<NodeId>> client_queries; // see Route::find_host
     /// The row's epoch at the moment when this node's monitors and links lost contact with the
     /// host. The next host reports whether an activation has ended in the meantime.

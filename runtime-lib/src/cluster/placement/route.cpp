@@ -360,16 +360,11 @@ void Route::request_migration(PlacementReason reason, NodeId target)
     }
 }
 
-void Route::follow_mailbox(Barrier::Token token)
-{
-    context_.pending().tokens.push_back(std::move(token));
-}
-
-void Route::flush_mailbox(Barrier::Token token)
+void Route::follow_mailbox(Barrier::Token token, bool flushes)
 {
     if (state_as<Hosting>() == nullptr) {
-        context_.pending().is_flushing = true;
-        follow_mailbox(std::move(token));
+        context_.pending().tokens.push_back(std::move(token));
+        context_.pending().is_flushing |= flushes;
     }
 }
 

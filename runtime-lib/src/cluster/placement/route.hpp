@@ -48,9 +48,8 @@ public:
     /// Asks for a migration on behalf of this node. Does nothing unless the grain is hosted here.
     void request_migration(PlacementReason reason, NodeId target = 0);
     /// Keeps the token until the messages that are in the mailbox now have reached the host.
-    void follow_mailbox(Barrier::Token token);
-    /// Works like `follow_mailbox`, but passes these messages on even to a full mailbox.
-    void flush_mailbox(Barrier::Token token);
+    /// If it `flushes` them, they enter even a full mailbox.
+    void follow_mailbox(Barrier::Token token, bool flushes);
 
     GrainActivation& grain() const { return context_.grain; }
     /// Returns null unless this node owns the row, which it also does during parts of a migration.

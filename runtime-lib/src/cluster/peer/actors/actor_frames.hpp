@@ -80,6 +80,23 @@ struct ActorReportFrame {
     }
 };
 
+// Asks a node to reply once the messages that it has sent to `receiver` are in that mailbox.
+struct ArrivalFrame {
+    static constexpr FrameKind kind = FrameKind::arrival;
+
+    std::uint64_t number = 0;
+    ActorName receiver = {};
+    bool is_reply = false;
+
+    std::uint64_t& call_number() noexcept { return number; }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("number", number);
+        archive& boost::serialization::make_nvp("receiver", receiver);
+        archive& boost::serialization::make_nvp("is_reply", is_reply);
+    }
+};
+
 // The exit reason of an actor whose arguments could not be encoded or decoded.
 inline ExitReason bad_arguments()
 {
