@@ -375,7 +375,7 @@ private:
             (last.end < code_.tokens.size() &&
              !code_.is(last.end, {")", "AND", "OR", "WHERE", "GROUP", "ORDER", "LIMIT", "RETURNING",
                                   "UNION", "JOIN", "LEFT", "INNER", ";"})) ||
-            !bounded_.insert(&time).second) {
+            query_around(last, {}).empty() || !bounded_.insert(&time).second) {
             return;
         }
         bool const is_equality = code_.is(left.end, {"=", "=="});
