@@ -162,7 +162,7 @@ Behaviour Grain::deactivate(DeactivationReason reason)
         Saving first(*activation_);
         co_await first;
     }
-    HookArguments given{reason};
+    HookArguments given{reason, activation_->cell().cold_state->exit_reason};
     if (activation_->type().has_migration_hook && activation_->route() != nullptr) {
         if (Option<String> const node = activation_->route()->destination()) {
             given.destination = *node;

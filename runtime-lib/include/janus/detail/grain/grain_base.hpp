@@ -176,6 +176,7 @@ protected:
     enum class Hook : std::uint8_t { start, activate, migrate, deactivate, stop };
     struct HookArguments {
         DeactivationReason reason = {};
+        ExitReason exit_reason = {};
         String destination = {}; // the node that the grain is migrating to
     };
 

@@ -185,7 +185,7 @@ private:
         JANUS_HOOK(migrate)
         JANUS_HOOK(deactivate, given.reason)
         JANUS_HOOK(deactivate)
-        JANUS_HOOK(stop, ExitReason{})
+        JANUS_HOOK(stop, given.exit_reason)
         JANUS_HOOK(stop)
 #undef JANUS_HOOK
         return {};
