@@ -186,6 +186,7 @@ def backfill(service):
     for name in "after", "bad", "good":
         wait_until(lambda: request(service.url(f"shelf/{name}"))[0] == "200 OK", "it is stored")
     for host in service.hosts:
+        host.await_log(r"^port \d+")
         host.drain()
     for name in "after", "bad", "good":
         run(*service.state("set", "quarantine.Shelf", name, "count", 7))

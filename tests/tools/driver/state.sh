@@ -236,13 +236,15 @@ refused 'not a valid f32' set Price small 1e60
 
 # The key of a generic grain may look like a number. A restore of one grain restarts its expiry.
 shelf=('price.Shelf[i64]' 7)
-sql prices.db "UPDATE grains SET stored_at = 1 WHERE type = '$shelf'"
+stored_at() {
+    python3 -c 'import sqlite3, sys; print(*sqlite3.connect("prices.db").execute(
+    "SELECT stored_at FROM grains WHERE type = ?", sys.argv[1:]).fetchone())' "$shelf"
+}
+before=$(stored_at)
 run state dump
-mv output old.dump
-run state restore old.dump "${shelf[@]}"
+mv output prices.dump
+run state restore prices.dump "${shelf[@]}"
 expect_code 0
-run run first/price.jan
-run state get "${shelf[@]}"
-grep -q ': 6$' output || fail "the restored grain has expired: $(cat output error)"
+[ "$(stored_at)" -gt "$before" ] || fail "$called keeps the time of the dump"
 
 finish
