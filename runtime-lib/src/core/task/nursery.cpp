@@ -22,7 +22,7 @@ namespace {
 class Watch {
 public:
     Watch(std::shared_ptr<detail::TaskGroup> const& group, Context const& context)
-        : token_(context.token().child())
+        : parent_(group->parent()), token_(context.token().child())
     {
         auto const cancel = [watched = std::weak_ptr(group)] {
             if (auto const alive = watched.lock()) {
@@ -39,7 +39,11 @@ public:
                 cancel();
             }));
         }
-        token_.on_cancel(Function<void()>(cancel));
+        token_.on_cancel(Function<void()>([cancel, is_open = is_open_] {
+            if (*is_open) {
+                cancel();
+            }
+        }));
     }
     Watch(Watch const&) = delete;
     Watch& operator=(Watch const&) = delete;
@@ -48,9 +52,16 @@ public:
         if (alarm_) {
             alarm_->cancel();
         }
+        // A token that is merely dropped leaves its callback to the context, which may live on.
+        if (detail::current().cell == &parent_) {
+            *is_open_ = false;
+            token_.cancel();
+        }
     }
 
 private:
+    detail::Cell const& parent_;
+    std::shared_ptr<bool> const is_open_ = std::make_shared<bool>(true);
     CancelToken token_;
     std::optional<SpawnedTask<>> alarm_;
 };

@@ -14,6 +14,8 @@
 
 #include <sys/resource.h>
 
+#include <janus/context.hpp>
+#include <janus/nursery.hpp>
 #include <janus/system.hpp>
 
 #include "../actor/probe.hpp"
@@ -23,6 +25,7 @@ using namespace probe;
 namespace {
 
 std::atomic<std::int64_t> allocations{0};
+std::atomic<std::int64_t> releases{0};
 
 } // namespace
 
@@ -39,10 +42,12 @@ std::atomic<std::int64_t> allocations{0};
 }
 [[gnu::noinline]] void operator delete(void* block) noexcept
 {
+    releases.fetch_add(1, std::memory_order_relaxed);
     std::free(block);
 }
 [[gnu::noinline]] void operator delete(void* block, std::size_t) noexcept
 {
+    releases.fetch_add(1, std::memory_order_relaxed);
     std::free(block);
 }
 
@@ -76,6 +81,21 @@ janus::Task<> flood(janus::ActorRef<ProbeMsg> actor, std::int64_t messages)
     static_cast<void>(answer);
 }
 
+// Returns how many blocks remain allocated after `count` nurseries have used one context.
+janus::Task<std::int64_t> blocks_left_by_nurseries(int count)
+{
+    janus::Context const context = janus::Context().with_cancel(janus::CancelToken());
+    std::int64_t const before = allocations.load() - releases.load();
+    for (int i = 0; i < count; ++i) {
+        janus::Nursery const nursery = janus::open_nursery(1, context);
+        janus::ScopeExit<> leaving;
+        auto closing = nursery.close(leaving);
+        janus::NurseryOutcome const outcome = co_await closing;
+        static_cast<void>(outcome);
+    }
+    co_return allocations.load() - releases.load() - before;
+}
+
 // Runs `work` twice, and returns the number of allocations in the second run.
 template <class Work> std::int64_t allocations_of(janus::ActorSystem& system, Work work)
 {
@@ -94,6 +114,12 @@ template <class Work> std::int64_t allocations_of(janus::ActorSystem& system, Wo
 }
 
 } // namespace
+
+TEST_CASE("a closed nursery leaves nothing in its context", "[nursery]")
+{
+    janus::ActorSystem system(options_for(1));
+    CHECK(system.run([] { return blocks_left_by_nurseries(1'000); }) < 100);
+}
 
 TEST_CASE("messages and asks take no memory from the system in steady state", "[memory]")
 {
