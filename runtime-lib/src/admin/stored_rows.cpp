@@ -67,8 +67,8 @@ Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreK
         if (result.status != StoreStatus::done && !result.failure.is_row_specific) {
             throw store_is_unavailable();
         }
-        bool const is_damaged = result.status != StoreStatus::done ||
-                                (result.row.has_state && !StoredState().load(result.row));
+        bool const is_damaged =
+            result.status != StoreStatus::done || !StoredState().load(result.row);
         rows.push_back({std::move(keys[i]), std::move(result.row), is_damaged});
     }
     co_return rows;

@@ -14,7 +14,8 @@ namespace {
 // A row without a state counts too, because its owner may have the grain in memory.
 GrainPresence presence_in(LoadResult const& found)
 {
-    if (found.failure.is_row_specific) {
+    // A row that the store has lost has a checksum, but no state.
+    if (found.failure.is_row_specific || found.row.checksum != 0) {
         return GrainPresence::possible; // the activation reports the damage
     }
     StoreRow const& row = found.row;
