@@ -32,9 +32,10 @@ void Scheduler::start_threads(Settings const& settings)
                                            });
     turn_watch_ = std::make_unique<TurnWatch>(
         *this, TurnWatch::Limits{settings.stuck_after_milliseconds, shutdown_});
+    // This comes first, or the watch could fall asleep and miss the first turn of a worker.
+    active_.store(count, std::memory_order_relaxed);
     turn_watch_thread_ = std::make_unique<WatchThread>([this] { return turn_watch_->look(); },
                                                        TurnWatch::max_queue_wait);
-    active_.store(count, std::memory_order_relaxed);
     LockGuard const guard(spares_lock_);
     for (Worker* const worker : workers_) {
         start_thread(*worker);
