@@ -8,14 +8,6 @@ namespace janus::detail {
 
 namespace {
 
-template <class Unsigned> u128 load_bits_as(void const* value, bool is_signed)
-{
-    Unsigned bits;
-    std::memcpy(&bits, value, sizeof bits);
-    u128 const sign = is_signed ? u128{1} << (8 * sizeof bits - 1) : 0;
-    return (u128{bits} ^ sign) - sign;
-}
-
 template <class Unsigned> void store_bits_as(void* value, u128 bits)
 {
     auto const narrow = static_cast<Unsigned>(bits);
@@ -106,22 +98,6 @@ EntryParts parts_of_entry(void const* entry, WireType const& type)
         parts = {parts.value, parts.value_type, part.value, &part.type};
     });
     return parts;
-}
-
-u128 load_bits(void const* value, std::size_t size, bool is_signed)
-{
-    switch (size) {
-    case 1:
-        return load_bits_as<std::uint8_t>(value, is_signed);
-    case 2:
-        return load_bits_as<std::uint16_t>(value, is_signed);
-    case 4:
-        return load_bits_as<std::uint32_t>(value, is_signed);
-    case 8:
-        return load_bits_as<std::uint64_t>(value, is_signed);
-    default:
-        return load_bits_as<u128>(value, is_signed);
-    }
 }
 
 void store_bits(void* value, std::size_t size, u128 bits)

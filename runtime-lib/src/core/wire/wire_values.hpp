@@ -1,6 +1,8 @@
 #pragma once
 // Reaches the parts of a value through its WireType. Any thread may use these functions.
 
+#include <cstring>
+
 #include <janus/detail/wire/wire_type.hpp>
 
 namespace janus::detail {
@@ -112,8 +114,33 @@ struct EntryParts {
 };
 EntryParts parts_of_entry(void const* entry, WireType const& type);
 
+/// Does the same as `load_bits` for the size of `Unsigned`.
+template <class Unsigned> u128 load_bits_as(void const* value, bool is_signed)
+{
+    Unsigned bits;
+    std::memcpy(&bits, value, sizeof bits);
+    u128 const sign = is_signed ? u128{1} << (8 * sizeof bits - 1) : 0;
+    return (u128{bits} ^ sign) - sign;
+}
+
 /// Returns the bits of an integer or an enum of `size` bytes. A signed number keeps its sign.
-u128 load_bits(void const* value, std::size_t size, bool is_signed = false);
+/// It is inline because it runs for each integer of a remote message.
+inline u128 load_bits(void const* value, std::size_t size, bool is_signed = false)
+{
+    switch (size) {
+    case 1:
+        return load_bits_as<std::uint8_t>(value, is_signed);
+    case 2:
+        return load_bits_as<std::uint16_t>(value, is_signed);
+    case 4:
+        return load_bits_as<std::uint32_t>(value, is_signed);
+    case 8:
+        return load_bits_as<std::uint64_t>(value, is_signed);
+    default:
+        return load_bits_as<u128>(value, is_signed);
+    }
+}
+
 /// Reverses `load_bits`.
 void store_bits(void* value, std::size_t size, u128 bits);
 
