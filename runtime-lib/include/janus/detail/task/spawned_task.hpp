@@ -79,7 +79,11 @@ public:
     void cancel() const noexcept { record_->cancel(); }
     bool is_done() const noexcept { return record_->is_done(); }
     String to_text() const { return String("Task"); }
-    friend bool operator==(SpawnedTask const&, SpawnedTask const&) = default;
+    // A defaulted `==` would instantiate the record, but a `T` that holds this task is incomplete.
+    friend bool operator==(SpawnedTask const& a, SpawnedTask const& b)
+    {
+        return a.record_.get() == b.record_.get();
+    }
 
 private:
     template <class> friend class SpawnedTask;
