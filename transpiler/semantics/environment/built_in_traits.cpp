@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 namespace janus::semantics {
@@ -61,6 +62,48 @@ bool declares(Module const* module, TypeRef type)
     return module && std::ranges::any_of(module->declarations, [type](Declaration const& one) {
                return one.unique && one.unique->number == type->number;
            });
+}
+
+/// Returns a type parameter that is written twice in `type`, or null.
+TypeRef repeated_parameter(TypeRef type, std::set<TypeRef>& seen)
+{
+    if (type->kind == TypeKind::parameter) {
+        return seen.insert(type).second ? nullptr : type;
+    }
+    // The first argument of a unique type is the underlying type, which is not written.
+    for (TypeRef const argument : type->arguments.subspan(type->kind == TypeKind::unique ? 1 : 0)) {
+        if (TypeRef const repeated = repeated_parameter(argument, seen)) {
+            return repeated;
+        }
+    }
+    return nullptr;
+}
+
+/// Checks that the impl applies wherever `own_operation` finds it.
+bool check_type_arguments(Environment& environment, Impl const& impl, Span span)
+{
+    std::string_view const trait = impl.trait->name;
+    auto const open = [](TypeRef part) { return part->kind == TypeKind::parameter; };
+    if (impl.type->kind != TypeKind::unique &&
+        !std::all_of(impl.type->arguments.begin(), impl.type->arguments.end(), open)) {
+        std::string const name(impl.type->structure ? impl.type->structure->name
+                                                    : impl.type->variants->name);
+        environment.report(Diagnostic{
+            Code::S2001, span,
+            fmt::format("`{}` must be implemented for all type arguments of `{}`", trait, name)}
+                               .suggest(fmt::format("write `impl[T] {} for {}[T]`", trait, name)));
+        return false;
+    }
+    std::set<TypeRef> seen;
+    if (TypeRef const repeated = repeated_parameter(impl.type, seen)) {
+        environment.report(
+            Diagnostic{Code::S2001, span,
+                       fmt::format("an `impl` of `{}` cannot use `{}` for two type arguments",
+                                   trait, to_string(repeated))}
+                .suggest("give each type argument a type parameter of its own"));
+        return false;
+    }
+    return true;
 }
 
 } // namespace
@@ -141,18 +184,7 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
         environment.report(std::move(problem));
         return false;
     }
-    auto const open = [](TypeRef part) { return part->kind == TypeKind::parameter; };
-    if (impl.type->kind != TypeKind::unique &&
-        !std::all_of(impl.type->arguments.begin(), impl.type->arguments.end(), open)) {
-        std::string const name(impl.type->structure ? impl.type->structure->name
-                                                    : impl.type->variants->name);
-        environment.report(Diagnostic{
-            Code::S2001, span,
-            fmt::format("`{}` must be implemented for all type arguments of `{}`", trait, name)}
-                               .suggest(fmt::format("write `impl[T] {} for {}[T]`", trait, name)));
-        return false;
-    }
-    return true;
+    return check_type_arguments(environment, impl, span);
 }
 
 Impl const* derived_order(Environment const& environment, TypeRef type)
