@@ -238,7 +238,7 @@ constexpr To convert(From value, detail::Place where = detail::Place::current())
         return convert<To>(static_cast<std::uint32_t>(value), where);
     } else if constexpr (std::is_same_v<To, char32_t>) {
         auto const code = convert<std::uint32_t>(value, where);
-        if (code > 0x10FFFF || (code >= 0xD800 && code <= 0xDFFF)) [[unlikely]] {
+        if (!detail::is_unicode_scalar(code)) [[unlikely]] {
             detail::panic_convert(where);
         }
         return static_cast<char32_t>(code);

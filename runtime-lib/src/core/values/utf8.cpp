@@ -5,6 +5,7 @@
 #include <janus/bytes.hpp>
 #include <janus/list.hpp>
 #include <janus/string.hpp>
+#include <janus/values/integer_types.hpp>
 #include <janus/values/text.hpp>
 
 namespace janus {
@@ -54,8 +55,7 @@ Decoded decode_utf8(std::string_view text) noexcept
         }
         character = (character << 6) | (next & 0x3F);
     }
-    bool const surrogate = character >= 0xD800 && character <= 0xDFFF;
-    if (character < lead.least || surrogate || character > 0x10FFFF) {
+    if (character < lead.least || !is_unicode_scalar(character)) {
         return wrong;
     }
     return {character, lead.size, true};
@@ -63,7 +63,7 @@ Decoded decode_utf8(std::string_view text) noexcept
 
 void write_char(std::string& out, char32_t value)
 {
-    char32_t const c = value > 0x10FFFF || (value >= 0xD800 && value <= 0xDFFF) ? 0xFFFD : value;
+    char32_t const c = is_unicode_scalar(value) ? value : 0xFFFD;
     if (c < 0x80) {
         out += static_cast<char>(c);
     } else if (c < 0x800) {

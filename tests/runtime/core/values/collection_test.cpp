@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include <janus/detail/foreign/crossing_values.hpp>
 #include <janus/values.hpp>
 
 #include "panic_code.hpp"
@@ -274,4 +275,13 @@ TEST_CASE("retain panics instead of keeping a key that it cannot find")
     CHECK_THROWS_AS(set.retain([](double) { return false; }), janus::Panic);
     janus::HashMap<double, bool> map{{nan, true}};
     CHECK_THROWS_AS(map.retain([](auto const&...) { return false; }), janus::Panic);
+}
+
+TEST_CASE("only a collection that can hold a C++ object is searched for locks", "[values]")
+{
+    using janus::detail::may_hold_object;
+    using Object = janus::Foreign<int>;
+    CHECK(!may_hold_object<janus::HashMap<janus::String, janus::List<double>>>);
+    CHECK(may_hold_object<janus::HashMap<janus::String, janus::List<Object>>>);
+    CHECK(may_hold_object<std::array<std::tuple<int, janus::Option<Object>>, 2>>);
 }

@@ -3,6 +3,7 @@
 // enums are checked. Any thread may use this header.
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <memory>
@@ -13,6 +14,7 @@
 #include <janus/detail/foreign/cpp_result.hpp>
 #include <janus/detail/seams/lock.hpp>
 #include <janus/values/foreign.hpp>
+#include <janus/values/integer_types.hpp>
 #include <janus/values/stack.hpp>
 #include <janus/values/value_shape.hpp>
 
@@ -77,13 +79,27 @@ template <class T, class Function> void for_each_leaf(T const& value, Function c
         detail::check_nesting_of<T>();
         detail::visit_case(value, enter);
     } else if constexpr (Record<T>) {
-        detail::check_nesting_of<T>();
         AllFields<decltype(enter)> fields{enter};
         detail::pass_fields(value, fields);
     } else {
         function(value);
     }
 }
+
+// Whether `for_each_leaf` might find a C++ object in a `T`. The types of fields are not known here,
+// so any declared type might hold one.
+template <class T>
+inline constexpr bool may_hold_object =
+    is_instance<Foreign, T> || UniqueShape<T> || Sum<T> || Record<T>;
+template <template <class...> class Generic, class... Parts>
+    requires OptionShape<Generic<Parts...>> || BoxShape<Generic<Parts...>> ||
+                 ResultShape<Generic<Parts...>> || ListLike<Generic<Parts...>> ||
+                 SetShape<Generic<Parts...>> || MapShape<Generic<Parts...>> ||
+                 SliceShape<Generic<Parts...>> || TupleShape<Generic<Parts...>>
+inline constexpr bool may_hold_object<Generic<Parts...>> =
+    (may_hold_object<std::remove_cvref_t<Parts>> || ...);
+template <class T, std::size_t n>
+inline constexpr bool may_hold_object<std::array<T, n>> = may_hold_object<T>;
 
 } // namespace detail
 
@@ -97,14 +113,7 @@ public:
         if (!detail::has_object_locks.load(std::memory_order_relaxed)) {
             return;
         }
-        auto const collect = [this]<class T>(T const& leaf) {
-            if constexpr (detail::is_instance<Foreign, T>) {
-                if (leaf.lock_) {
-                    held_.push_back(leaf.lock_);
-                }
-            }
-        };
-        (detail::for_each_leaf(arguments, collect), ...);
+        (collect(arguments), ...);
         std::sort(held_.begin(), held_.end());
         for (std::shared_ptr<detail::ObjectLock> const& one : held_) {
             // A callback may pass the object to C++ again.
@@ -128,6 +137,18 @@ public:
     }
 
 private:
+    template <class Argument> void collect(Argument const& argument)
+    {
+        if constexpr (detail::may_hold_object<Argument>) {
+            detail::for_each_leaf(argument, [&]<class T>(T const& leaf) {
+                if constexpr (detail::is_instance<Foreign, T>) {
+                    if (leaf.lock_) {
+                        held_.push_back(leaf.lock_);
+                    }
+                }
+            });
+        }
+    }
     static void const* this_thread()
     {
         static thread_local char const marker = 0;
@@ -151,7 +172,7 @@ template <class... Values> void require_known_cases(detail::ExternName function,
                     detail::is_known_value(T{}) ? T{} : type_info<T>::cases[0].value;
             }
         } else if constexpr (std::is_same_v<T, char32_t>) {
-            if (leaf > 0x10FFFF || (leaf >= 0xD800 && leaf <= 0xDFFF)) {
+            if (!detail::is_unicode_scalar(leaf)) {
                 problem = "a `char` that is not a code point; declare an integer instead";
                 const_cast<T&>(leaf) = U'\uFFFD';
             }
