@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <new>
 #include <optional>
 #include <string>
 #include <vector>
@@ -114,6 +115,8 @@ std::optional<TestFailure> failure_of(std::function<void()> const& body, std::st
                            place_of(escaped.where())};
     } catch (Panic const& panic) {
         return TestFailure{panic.text(), place_of(panic.where())};
+    } catch (std::bad_alloc const&) {
+        return TestFailure{"out of memory", start};
     } catch (...) {
         return TestFailure{"C++ exception " + detail::text_of_foreign_exception(), start};
     }

@@ -6,7 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <stdexcept>
+#include <new>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -165,7 +165,7 @@ private:
     void rebuild()
     {
         if (size_ >= unused / 4) {
-            throw std::length_error("too many entries");
+            throw std::bad_alloc();
         }
         std::size_t index_size = 8;
         while (index_size / 2 * 3 < std::size_t{size_} * 4) {

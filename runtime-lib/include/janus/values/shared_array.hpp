@@ -116,7 +116,7 @@ struct ArrayHeader {
             ::operator delete(header);
         }
     }
-    [[noreturn]] static void refuse_length() { throw std::length_error("list too long"); }
+    [[noreturn]] static void refuse_length() { throw std::bad_alloc(); }
     // Returns the capacity to which an array grows.
     static std::size_t grown(std::size_t capacity, std::size_t min_capacity) noexcept
     {

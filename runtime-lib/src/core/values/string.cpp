@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <atomic>
 #include <new>
-#include <stdexcept>
 
 #include <janus/values/value_memory.hpp>
 
@@ -18,7 +17,7 @@ struct String::Buffer {
     static Buffer* create(std::size_t capacity)
     {
         if (capacity > static_cast<std::size_t>(PTRDIFF_MAX) - sizeof(Buffer)) {
-            throw std::length_error("string too long");
+            throw std::bad_alloc();
         }
         void* const memory = detail::allocate_value(sizeof(Buffer) + capacity);
         Buffer* const made = new (memory) Buffer;

@@ -150,7 +150,7 @@ template <class T> Result<T, ParseError> parse(std::string_view text, auto... ra
 // Returns the padding that makes the text `width` characters long.
 std::string padding(String const& text, std::int64_t width, std::string_view fill)
 {
-    std::int64_t const missing = width - text.char_count();
+    std::int64_t const missing = std::max<std::int64_t>(width, 0) - text.char_count();
     std::string made;
     String const unit(fill);
     if (missing <= 0 || fill.empty()) {

@@ -76,6 +76,16 @@ TEST_CASE("a repeated string has the right length, and an oversized one is refus
     CHECK_THROWS_AS(String("ab").repeat(9'000'000'000'000'000'000), std::bad_alloc);
 }
 
+TEST_CASE("a size that no memory can hold counts as running out of memory", "[values][string]")
+{
+    constexpr std::int64_t huge = janus::max_of<std::int64_t>;
+    CHECK_THROWS_AS(String("a").repeat(huge), std::bad_alloc);
+    CHECK_THROWS_AS(String("a").pad_end(huge), std::bad_alloc);
+    CHECK_THROWS_AS(janus::List<std::uint8_t>::filled(0, huge), std::bad_alloc);
+    CHECK_THROWS_AS(janus::List<std::int64_t>().reserve(huge / 4), std::bad_alloc);
+    CHECK(String("a").pad_start(janus::min_of<std::int64_t>) == String("a"));
+}
+
 TEST_CASE("string methods", "[values][string]")
 {
     String const text = "Hello, World";
