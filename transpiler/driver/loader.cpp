@@ -423,8 +423,20 @@ private:
         diagnostics_.add(std::move(problem));
     }
 
-    /// Returns the search path for an import: the importer's folder, its module root and the -I
-    /// folders, in this order. The -I folders do not apply to a package.
+    /// Returns whether a module is in the project's folder, and not from one of its libraries.
+    [[nodiscard]] bool is_own_module(std::size_t module) const
+    {
+        auto const is_its_root = [&](std::string const& folder) {
+            return absolute(folder) == absolute(roots_[module]);
+        };
+        return !options_.packages.empty() && options_.packages.front().name.empty() &&
+               is_below(absolute(options_.packages.front().folder),
+                        absolute(loaded_.read_files[module])) &&
+               std::ranges::none_of(options_.include_folders, is_its_root);
+    }
+
+    /// Returns the search path for an import: the importer's folder, its module root, the folder of
+    /// the project's entry file and the -I folders. Only the first two apply to a package.
     [[nodiscard]] std::vector<Place> places(std::size_t importer) const
     {
         std::string const& root = roots_[importer];
@@ -441,6 +453,11 @@ private:
         add(root, root);
         if (packages_[importer]) {
             return places;
+        }
+        if (options_.module_root.empty() && is_own_module(importer)) {
+            // The folder is a root, so that its modules keep the names they have in the program.
+            std::string const sources = options_.packages.front().module_root();
+            add(sources, sources);
         }
         for (std::string const& folder : include_folders_) {
             add(folder, is_below(absolute(root), absolute(folder)) ? root : folder);

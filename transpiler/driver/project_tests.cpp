@@ -70,7 +70,10 @@ std::vector<std::string> find_project_files(fs::path const& folder)
 std::vector<std::string> find_test_files(fs::path const& folder)
 {
     std::vector<std::string> files = find_project_files(folder);
-    std::erase_if(files, [](std::string const& file) { return !may_have_tests(file); });
+    std::erase_if(files, [&](std::string const& file) {
+        fs::path const inner = fs::path{file}.lexically_relative(folder.lexically_normal());
+        return *inner.begin() != "tests" && !may_have_tests(file);
+    });
     return files;
 }
 

@@ -45,6 +45,7 @@ end
 test "a condition" do
     assert([1].is_empty(), "empty list")
 end
+test "too large" do println(zero_bytes(i64.MAX).len()) end
 TEXT
 
 run test sums.jan
@@ -73,7 +74,10 @@ FAIL  out of bounds (wrong.jan:8)
 FAIL  a condition (wrong.jan:11)
     empty list
     at wrong.jan:12
-2 passed, 4 failed'
+FAIL  too large (wrong.jan:14)
+    out of memory
+    at wrong.jan:14
+2 passed, 5 failed'
 
 run test sums.jan --filter actors -- --workers 1 -- one two
 expect_code 0
@@ -177,12 +181,15 @@ expect_code 0
 expect_output 'ok    apart
 ok    apart
 2 passed, 0 failed, 2 filtered out'
-for text in 'test "unfinished" do assert(' '/* test "hidden" do end' 'test untitled do end'; do
+for text in 'test "unfinished" do assert(' '/* test "hidden" do end' 'test untitled do end' \
+    'tset "misspelled" do end' 'func test_it() do nonsense() end'; do
     echo "$text" >tests/broken.jan
     run check
     expect_code 1 tests/broken.jan
 done
-run check src/main.jan
-expect_code 0
+for file in src/main.jan tests/main.jan src/deep/unused.jan; do
+    run check "$file"
+    expect_code 0
+done
 
 finish
