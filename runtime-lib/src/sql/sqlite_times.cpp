@@ -1,7 +1,6 @@
 #include "sql/sqlite_times.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <set>
 #include <tuple>
 
@@ -64,54 +63,16 @@ public:
         }
     }
 
-    // A column gets its bounds only if an index uses them. Otherwise every row is checked anyway.
+    /// Returns the text of the statement, with the checks added.
     std::string rewritten() const
-    {
-        std::string const ranges = bounds_.empty() ? "" : ranges_in_plan({});
-        Conditions kept;
-        for (auto const& [column, bounds] : bounds_) {
-            Conditions plain;
-            Conditions probing = kept;
-            for (Bound const& bound : bounds) {
-                plain[bound.last] += condition_of(bound, "");
-                probing[bound.last] += condition_of(bound, probes_of(bound));
-            }
-            if (ranges_in_plan(plain) != ranges && !ranges_in_plan(probing).empty()) {
-                kept = probing;
-            }
-        }
-        return copy(0, code_.tokens.size(), kept);
-    }
-
-private:
-    using Operand = SqliteOperand;
-    using Operands = std::vector<Operand const*>;
-    using Conditions = std::map<Operand const*, std::string>; // by the operand that they follow
-    static constexpr std::size_t nowhere = SqliteOperands::nowhere;
-
-    /// A limit for the text of a column, which follows from its comparison with a time.
-    struct Bound {
-        Operand const* column;
-        Operand const* time;
-        Operand const* last; // of the comparison
-        bool is_lower;
-    };
-
-    /// Returns the text of these tokens, with the checks and the conditions added.
-    std::string copy(std::size_t begin, std::size_t end, Conditions const& conditions) const
     {
         std::map<char const*, std::string> additions;
         for (Operand const* const operand : checked_) {
-            if (operand->begin >= begin && operand->end <= end) {
-                std::string_view const span = text_of(*operand);
-                auto const condition = conditions.find(operand);
-                additions[span.data()] += " janus_time(";
-                additions[span.data() + span.size()].insert(
-                    0, ") COLLATE janus_time " +
-                           (condition != conditions.end() ? condition->second : ""));
-            }
+            std::string_view const span = text_of(*operand);
+            additions[span.data()] += " janus_time(";
+            additions[span.data() + span.size()].insert(0, ") COLLATE janus_time ");
         }
-        std::string_view const text = code_.text(begin, end);
+        std::string_view const text = code_.text(0, code_.tokens.size());
         std::string made;
         char const* copied = text.data();
         for (auto const& [place, added] : additions) {
@@ -119,6 +80,11 @@ private:
         }
         return made.append(copied, text.data() + text.size());
     }
+
+private:
+    using Operand = SqliteOperand;
+    using Operands = std::vector<Operand const*>;
+    static constexpr std::size_t nowhere = SqliteOperands::nowhere;
 
     std::string_view text_of(Operand const& one) const { return code_.text(one.begin, one.end); }
 
@@ -283,7 +249,6 @@ private:
         for (Operands const& sides : comparisons_) {
             if (std::ranges::count(sides, &time) != 0) {
                 checked_.insert(sides.begin(), sides.end());
-                add_bounds(sides, time);
                 is_compared = true;
             }
         }
@@ -356,130 +321,12 @@ private:
         }
     }
 
-    bool is_column(Operand const& one) const
-    {
-        return !code_.tokens[one.begin].text.starts_with('$') &&
-               (one.end == one.begin + 1 ||
-                (one.end == one.begin + 3 && code_.is(one.begin + 1, {"."})));
-    }
-
-    void add_bounds(Operands const& sides, Operand const& time)
-    {
-        Operand const& left = *sides.front();
-        Operand const& last = *sides.back();
-        Operand const& column = &time == &left ? last : left;
-        bool const is_between = code_.is(left.end, {"BETWEEN"}) && &time != &left;
-        if (!(is_between || code_.is(left.end, {"=", "==", "<", "<=", ">", ">="})) ||
-            (time.end != time.begin + 1 && !code_.is(time.begin, {"DATETIME"})) ||
-            !is_column(column) || !code_.is(left.begin - 1, {"WHERE", "ON", "AND", "OR", "("}) ||
-            (last.end < code_.tokens.size() &&
-             !code_.is(last.end, {")", "AND", "OR", "WHERE", "GROUP", "ORDER", "LIMIT", "RETURNING",
-                                  "UNION", "JOIN", "LEFT", "INNER", ";"})) ||
-            query_around(last, {}).empty() || !bounded_.insert(&time).second) {
-            return;
-        }
-        bool const is_equality = code_.is(left.end, {"=", "=="});
-        bool const is_lower =
-            is_between ? &time != &last : code_.is(left.end, {">", ">="}) == (&time == &last);
-        if (is_equality || is_lower) {
-            bounds_[text_of(column)].push_back({&column, &time, &last, true});
-        }
-        if (is_equality || !is_lower) {
-            bounds_[text_of(column)].push_back({&column, &time, &last, false});
-        }
-    }
-
-    // No index can serve the function. However, every form begins with a date that is at most one
-    // day from that in UTC.
-    std::string condition_of(Bound const& bound, std::string_view probes) const
-    {
-        return fmt::format(fmt::runtime(bound.is_lower
-                                            ? " AND {} >= coalesce({}date({}, '-1 day'), '') "
-                                            : " AND {} < coalesce({}date({}, '+2 days'), ':') "),
-                           text_of(*bound.column), probes, text_of(*bound.time));
-    }
-
-    // A bound would hide from the check what is not a time, and an OR would cost the order of the
-    // index. Each probe therefore runs the query on a range beyond the bound in which such values
-    // lie, and yields NULL unless the check fails. Numbers and small digits come before 1970. Words
-    // and blobs come after ':', and `2026/03/01` or `20260301` after the months of their year.
-    std::string probes_of(Bound const& bound) const
-    {
-        auto const probe = [&](char const* range) {
-            std::string const condition =
-                fmt::format(fmt::runtime(range), text_of(*bound.column), text_of(*bound.time));
-            return fmt::format("(SELECT nullif(count(*), count(*)) FROM ({})), ",
-                               query_around(*bound.last, {{bound.last, condition}}));
-        };
-        return bound.is_lower ? probe(" AND likelihood({0} < '1970-', 0.000001) ")
-                              : probe(" AND likelihood({0} >= ':', 0.000001) ") +
-                                    probe(" AND likelihood({0} >= strftime('%Y-2', {1}), 0.000001) "
-                                          "AND {0} < strftime('%Y:', {1}) ");
-    }
-
-    /// Returns a SELECT of the rows that are filtered by the WHERE or ON with this operand. The
-    /// result may be invalid.
-    std::string query_around(Operand const& part, Conditions const& conditions) const
-    {
-        Operand const* outer = &part;
-        while (outer != nullptr && outer->clause == nowhere && outer->opener != nowhere) {
-            outer = code_.enclosing(outer->opener);
-        }
-        if (outer == nullptr || !code_.is(outer->clause, {"WHERE", "ON"})) {
-            return "";
-        }
-        std::size_t begin = nowhere, set = nowhere, from = nowhere;
-        std::size_t at = outer->opener == nowhere ? 0 : outer->opener + 1;
-        auto const advance = [&] { at = code_.is(at, {"(", "CASE"}) ? code_.end_of(at) : at + 1; };
-        for (; at < outer->begin; advance()) {
-            begin = code_.is(at, {"SELECT", "DELETE", "UPDATE"}) ? at : begin;
-            set = code_.is(at, {"SET"}) ? at : set;
-            from = code_.is(at, {"FROM"}) && !code_.is(at - 1, {"DISTINCT"}) ? at : from;
-        }
-        while (at < code_.tokens.size() && !code_.is(at + 1, {"CONFLICT"}) &&
-               !code_.is(at, {")", ";", "GROUP", "ORDER", "LIMIT", "UNION", "INTERSECT", "EXCEPT",
-                              "RETURNING"})) {
-            advance();
-        }
-        if (!code_.is(begin, {"UPDATE"})) {
-            return begin == nowhere              ? ""
-                   : code_.is(begin, {"SELECT"}) ? copy(begin, at, conditions)
-                                                 : "SELECT 1 " + copy(begin + 1, at, conditions);
-        }
-        std::size_t const table = begin + (code_.is(begin + 1, {"OR"}) ? 3 : 1);
-        return table == set ? ""
-                            : fmt::format("SELECT 1 FROM {} {}", code_.text(table, set),
-                                          from != nowhere ? ", " + copy(from + 1, at, conditions)
-                                                          : copy(outer->clause, at, conditions));
-    }
-
-    /// Returns the steps of the plan that search a range, or nothing if SQLite refuses the text.
-    std::string ranges_in_plan(Conditions const& conditions) const
-    {
-        std::size_t const begin = !code_.is(0, {"EXPLAIN"}) ? 0 : code_.is(1, {"QUERY"}) ? 3 : 1;
-        std::string const text =
-            "EXPLAIN QUERY PLAN " + copy(begin, code_.tokens.size(), conditions);
-        sqlite3_stmt* plan = nullptr;
-        sqlite3_prepare_v2(connection_, text.c_str(), -1, &plan, nullptr);
-        std::string ranges;
-        while (plan != nullptr && sqlite3_step(plan) == SQLITE_ROW) {
-            auto const* const step = reinterpret_cast<char const*>(sqlite3_column_text(plan, 3));
-            if (step != nullptr && (std::strstr(step, "<?") || std::strstr(step, ">?"))) {
-                ranges += step;
-            }
-        }
-        sqlite3_finalize(plan);
-        return ranges;
-    }
-
     sqlite3* const connection_;
     SqlStatement const& statement_;
     SqliteOperands const code_;
     std::size_t parameter_ = 0;         // the token whose time is being followed
     std::vector<Operands> comparisons_; // the operands that are compared with each other
     std::set<Operand const*> checked_;  // the operands that must be times
-    std::set<Operand const*> bounded_;  // the times from which bounds have been made
-    std::map<std::string_view, std::vector<Bound>> bounds_; // by the text of the column
 };
 
 } // namespace
