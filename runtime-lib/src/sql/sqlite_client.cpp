@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <unordered_map>
 
@@ -148,6 +149,7 @@ public:
 
 private:
     using Prepared = std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)>;
+    using PreparedByTimes = std::map<std::string, Prepared>; // by `time_parameters_of`
 
     sqlite3* handle() const { return connection_->handle(); }
     Duration now() const { return file_->is_simulated ? counted_time_ : time_since_boot(); }
@@ -261,16 +263,15 @@ private:
 
     sqlite3_stmt* prepare(SqlStatement const& statement)
     {
-        // No statement contains a NUL character.
         std::string const times = time_parameters_of(statement);
-        String const key = times.empty() ? statement.code : statement.code + String('\0' + times);
-        if (auto const known = prepared_.find(key); known != prepared_.end()) {
-            // A new index may allow a better rewriting.
+        PreparedByTimes& variants = prepared_[statement.code];
+        if (auto const known = variants.find(times); known != variants.end()) {
+            // After a change of the schema, the time may be written to a column of numbers.
             if (times.empty() ||
                 sqlite3_stmt_status(known->second.get(), SQLITE_STMTSTATUS_REPREPARE, 0) == 0) {
                 return known->second.get();
             }
-            prepared_.erase(known);
+            variants.erase(known);
         }
         // A transaction that begins as a reader would fail at its first write instead of waiting.
         Prepared made =
@@ -278,7 +279,7 @@ private:
         if (!times.empty()) {
             made = compile(with_time_comparisons(handle(), statement));
         }
-        return prepared_.emplace(key, std::move(made)).first->second.get();
+        return variants.emplace(times, std::move(made)).first->second.get();
     }
 
     // The result resets the statement when it is destroyed.
@@ -391,7 +392,7 @@ private:
     std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
     SqliteSession session_;
     std::optional<SqliteConnection> connection_;
-    std::unordered_map<String, Prepared>
+    std::unordered_map<String, PreparedByTimes>
         prepared_; // by text, of which a program has a fixed number
 };
 
