@@ -136,9 +136,6 @@ try {
     void* const argument = va_arg(arguments, void*);
     va_end(arguments);
     std::optional<int> const lasting = platform::open_file_lock_command(command);
-    if (!lasting && (command == F_SETLK || command == F_SETLKW)) {
-        platform::note_locking_descriptor(descriptor);
-    }
     std::optional<int> const holder =
         lasting ? lock_holders().ensure_holder(descriptor) : std::optional(LockHolders::no_holder);
     if (!holder) {
@@ -157,7 +154,7 @@ try {
 int close_for_sqlite(int descriptor)
 {
     lock_holders().forget(descriptor);
-    platform::close_lock_file(descriptor);
+    ::close(descriptor);
     return 0;
 }
 

@@ -6,8 +6,8 @@
 namespace janus::detail {
 
 /// Makes SQLite use locks that only SQLite can release, for all files that it opens from now on in
-/// this process. They conflict with the POSIX locks of other processes. On a system without such
-/// locks, it tells the platform layer which files SQLite locks. Any thread may call it repeatedly.
+/// this process. They conflict with the POSIX locks of other processes. Any thread may call it
+/// repeatedly.
 void make_sqlite_locks_last();
 
 } // namespace janus::detail

@@ -41,7 +41,7 @@ ProcessLock::ProcessLock(std::string const& path)
 
 ProcessLock::~ProcessLock()
 {
-    platform::close_lock_file(fd_);
+    ::close(fd_);
 }
 
 bool ProcessLock::hold(std::int64_t number)

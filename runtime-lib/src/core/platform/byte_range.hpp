@@ -1,5 +1,5 @@
 #pragma once
-// The argument of `fcntl` that both implementations of the byte locks use.
+// The argument of `fcntl` for a lock of one byte.
 
 #include <cstdint>
 

@@ -93,16 +93,9 @@ bool lock_byte(int file, std::int64_t offset);
 void unlock_byte(int file, std::int64_t offset);
 /// Returns whether another descriptor holds the lock. Returns true if that cannot be found out.
 bool is_byte_locked(int file, std::int64_t offset);
-/// Closes a file whose bytes any descriptor may have locked, and releases only this one's locks.
-void close_lock_file(int file);
 /// Returns the command of `fcntl` that does for an open file what `command` does for the process.
-/// Returns nothing if `command` does not concern locks, or if the system has no such locks.
+/// Returns nothing if `command` does not concern locks.
 std::optional<int> open_file_lock_command(int command) noexcept;
-/// Records that other code takes locks of the process through this descriptor, until it is passed
-/// to `close_lock_file`. Does nothing on a system that has locks of open files.
-void note_locking_descriptor(int file);
-/// Returns whether closing a descriptor of this file could release locks of the process.
-bool has_process_locks(char const* path);
 
 /// The name under which `dlopen` finds PostgreSQL's client library.
 extern char const* const libpq_name;

@@ -22,22 +22,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An open file of the operating system. A file whose locks it would release is refused, because
-// its descriptors could not be closed for as long as the database is open.
+// An open file of the operating system.
 class Descriptor {
 public:
     Descriptor(std::string const& path, int flags)
-    {
-        if (platform::has_process_locks(c_name(path))) {
-            errno = EBUSY;
-        } else {
-            fd_ = ::open(c_name(path), flags | O_CLOEXEC, 0666);
-        }
-    }
+        : fd_(::open(c_name(path), flags | O_CLOEXEC, 0666))
+    {}
     ~Descriptor()
     {
         if (fd_ >= 0) {
-            platform::close_lock_file(fd_); // The file may have been locked meanwhile.
+            ::close(fd_);
         }
     }
     Descriptor(Descriptor const&) = delete;
@@ -45,7 +39,7 @@ public:
     int fd() const { return fd_; }
 
 private:
-    int fd_ = -1;
+    int const fd_;
 };
 
 IoError last_error()

@@ -28,8 +28,7 @@ struct LockFile {
 
     int open() const { return ::open(path.c_str(), O_RDWR); }
 
-    // Tests the lock from a child process, so that the result comes from the operating system and
-    // not from a table in this process.
+    // Tests the lock from a child process, with the kind of lock that other programs use.
     bool another_process_sees_lock(off_t offset) const
     {
         pid_t const child = ::fork();
@@ -79,10 +78,10 @@ TEST_CASE_METHOD(LockFile, "a byte lock belongs to one descriptor", "[platform]"
     platform::unlock_byte(other, 7);
     REQUIRE(platform::lock_byte(other, 8));
 
-    platform::close_lock_file(other);
+    ::close(other);
     CHECK(another_process_sees_lock(7));
     CHECK_FALSE(another_process_sees_lock(8));
-    platform::close_lock_file(holder);
+    ::close(holder);
     CHECK_FALSE(another_process_sees_lock(7));
 }
 

@@ -9,11 +9,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <janus/detail/seams/file_system.hpp>
 #include <janus/store.hpp>
 
 #include "platform/byte_range.hpp"
-#include "platform/platform.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store/store_format.hpp"
 #include "store_calls.hpp"
@@ -135,8 +133,7 @@ TEST_CASE("reading the files of a store releases none of its locks", "[store][sq
     // Each connection has a shared lock on these bytes of the file and of the log's index.
     constexpr std::int64_t shared_byte = 0x4000'0002, index_in_use_byte = 128;
     auto const is_locked = [](std::string const& file, std::int64_t offset) {
-        bool const is_read = janus::detail::machine_files().read(file).is_ok();
-        CHECK(is_read != platform::has_process_locks(file.c_str()));
+        CHECK(::close(::open(file.c_str(), O_RDONLY)) == 0); // as foreign code may do
         // Only another process can see POSIX locks.
         pid_t const child = ::fork();
         if (child == 0) {

@@ -1,10 +1,9 @@
-// Files on Linux. Byte locks are locks of the open file description.
+// Files on Linux.
 
 #include "platform/platform.hpp"
 
 #include <sys/vfs.h>
-
-#include "platform/byte_range.hpp"
+#include <unistd.h>
 
 namespace janus::detail::platform {
 
@@ -45,50 +44,6 @@ bool sync_file(int file) noexcept
 bool sync_file_system(int file) noexcept
 {
     return ::syncfs(file) == 0;
-}
-
-bool lock_byte(int file, std::int64_t offset)
-{
-    struct flock range = byte_range(F_WRLCK, offset);
-    return ::fcntl(file, F_OFD_SETLK, &range) == 0;
-}
-
-void unlock_byte(int file, std::int64_t offset)
-{
-    struct flock range = byte_range(F_UNLCK, offset);
-    ::fcntl(file, F_OFD_SETLK, &range);
-}
-
-bool is_byte_locked(int file, std::int64_t offset)
-{
-    struct flock range = byte_range(F_WRLCK, offset);
-    return ::fcntl(file, F_OFD_GETLK, &range) != 0 || range.l_type != F_UNLCK;
-}
-
-void close_lock_file(int file)
-{
-    ::close(file);
-}
-
-void note_locking_descriptor(int) {}
-
-bool has_process_locks(char const*)
-{
-    return false;
-}
-
-std::optional<int> open_file_lock_command(int command) noexcept
-{
-    switch (command) {
-    case F_GETLK:
-        return F_OFD_GETLK;
-    case F_SETLK:
-        return F_OFD_SETLK;
-    case F_SETLKW:
-        return F_OFD_SETLKW;
-    default:
-        return std::nullopt;
-    }
 }
 
 char const* const libpq_name = "libpq.so.5";
