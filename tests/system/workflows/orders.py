@@ -148,4 +148,6 @@ for order, amount in Bank.charges.values():
     paid[order] += 0 if order in Bank.calls["refund"] else amount
 expect_equal(+paid, sold)
 expect_equal(max(Bank.calls["mail"].values()), 1)
+for node in nodes.values():
+    node.crash()  # On Citus, further tests run in this process.
 print(f"{KILLS} kills, {dict(Counter(statuses.values()))}, {len(stuck)} paused by the rollback")
