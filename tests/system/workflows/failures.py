@@ -17,17 +17,21 @@ pool = ThreadPoolExecutor(20)
 
 def one_write_per_step():
     service = Service("writes")
+    done = r'workflow_events_total\S*event="done"'
 
-    def writes(name, way):
+    def has_few_writes(name, way):
+        earlier = service.metric(done)
         service.get(f"start/{name}/{way}")
+        # A `Result` that came between a step and its segment would cost another write.
+        wait_until(lambda: service.metric(done) > earlier, f"the workflow '{name}' is done")
         expect_equal(service.get(f"result/{name}"), "ok")
-        return service.row(name)["etag"]
+        return service.row(name)["etag"] <= 1 + 5  # `Start` takes one write.
 
-    # `Start` takes one write. The caller of `Result` may come between a step and its segment. A
-    # commit that outlasts the next step costs one more, so a slow disk needs further instances.
-    for way in "effects", "calls", "naps":
-        expect(any(writes(f"{way}{n}", way) <= 1 + 5 + 1 for n in range(3)),
-               f"too many writes: {service.row(way + '0')}")
+    for way in "effects", "calls":
+        expect(any(has_few_writes(f"{way}{n}", way) for n in range(3)), f"too many writes: {way}")
+    # The promise holds for a nap that outlasts the commit of its beginning. The naps therefore grow
+    # until they are longer than any commit. The name is their length in milliseconds.
+    expect(any(has_few_writes(30 * 3**n, "naps") for n in range(6)), "naps take too many writes")
 
 
 def death_during_effect():
