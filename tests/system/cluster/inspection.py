@@ -7,6 +7,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, join, request
 from processes import expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from sqlite_store import on_grains
 
 TOKEN = "a-token-for-this-test"
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z "
@@ -115,4 +116,9 @@ a.await_log("^port ")
 expect_equal(names("type=Counter"), counters)
 expect_equal(api("grain?type=Counter&key=c42")["state"], {"count": 42})
 expect_equal(api("grain?type=Parcel&key=first&key=1")["state"]["next"], other)
+
+# A row that SQLite has lost is not taken for one that never existed.
+expect_equal(on_grains("shop.db", "DELETE FROM grains WHERE instr(key, CAST('c41' AS blob))"), 1)
+expect("is damaged" in api("grain?type=Counter&key=c41")["note"], "the loss is not shown")
+expect_equal(api("grain?type=Counter&key=c0")["note"], "Nothing is stored under this key.")
 a.drain()

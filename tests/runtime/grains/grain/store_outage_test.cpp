@@ -1,13 +1,16 @@
 #include <catch2.hpp>
 
 #include <algorithm>
+#include <future>
 
 #include <janus/system.hpp>
 
 #include "../../core/actor/virtual_world.hpp"
 #include "../store/file_size_limit.hpp"
 #include "../store/temporary_folder.hpp"
+#include "activation/grain_presence.hpp"
 #include "sample_grains.hpp"
+#include "sqlite/sqlite_connection.hpp"
 
 namespace {
 
@@ -61,4 +64,36 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
     CHECK(overloads <= 1);
     CHECK(count(log, "Account(\"ann\")") == 1 + overloads);
     CHECK(count(log, "works again") == 1);
+}
+
+TEST_CASE("a grain whose row SQLite has lost is not taken for absent", "[grain][sqlite]")
+{
+    namespace detail = janus::detail;
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    {
+        ActorSystem system(sample::options_with(path));
+        // The loss of the last write would make the next process refuse the whole store.
+        for (char const* const owner : {"lost", "kept"}) {
+            auto const account = system.grain<Account>(janus::String(owner));
+            REQUIRE(account.ask_blocking(AccountMsg::DepositAndTell{1, {}}, janus::seconds(60))
+                        .is_ok());
+        }
+    }
+    {
+        detail::SqliteConnection other(path);
+        other.run("DELETE FROM grains WHERE instr(key, CAST('lost' AS blob))");
+        REQUIRE(other.changes() == 1);
+    }
+    ActorSystem system(sample::options_with(path));
+    auto const presence_of = [&](char const* owner) {
+        auto const found = std::make_shared<std::promise<detail::GrainPresence>>();
+        detail::find_presence(detail::host_of(system.runtime()), detail::grain_type<Account>(),
+                              detail::encode_key(std::tuple(janus::String(owner))).unwrap(),
+                              [found](detail::GrainPresence result) { found->set_value(result); });
+        return found->get_future().get();
+    };
+    CHECK(presence_of("kept") == detail::GrainPresence::possible);
+    CHECK(presence_of("lost") == detail::GrainPresence::possible);
+    CHECK(presence_of("unused") == detail::GrainPresence::absent);
 }
