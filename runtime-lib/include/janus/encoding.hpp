@@ -89,7 +89,7 @@ JANUS_NEEDS_STDLIB String url_encode(String const& text);
 JANUS_NEEDS_STDLIB String url_decode(String const& text);
 /// Returns the query string `a=1&b=2`, with percent-encoded names and values.
 JANUS_NEEDS_STDLIB String url_query(HashMap<String, String> const& fields);
-/// Decodes the first 10,000 fields of a query string. A repeated name has its last value.
+/// Decodes the fields of a query string. A repeated name has its last value.
 JANUS_NEEDS_STDLIB HashMap<String, String> url_parse_query(String const& text);
 
 /// Formats a time in UTC like `2026-12-25T10:30:00.250Z` (RFC 3339), with six decimals if needed.

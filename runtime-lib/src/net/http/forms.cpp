@@ -1,11 +1,11 @@
 // The query parameters, form fields and uploads of a request.
 
+#include <algorithm>
 #include <optional>
 
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
-#include "encoding/form_fields.hpp"
 #include "http/header_values.hpp"
 #include "http/multipart.hpp"
 
@@ -16,7 +16,9 @@ namespace {
 List<String> urlencoded_values(String const& fields, String const& name)
 {
     List<String> values;
-    for (std::string_view const field : detail::first_fields(fields, "&")) {
+    for (std::string_view rest = fields.view(); !rest.empty();) {
+        std::string_view const field = rest.substr(0, rest.find('&'));
+        rest.remove_prefix(std::min(field.size() + 1, rest.size()));
         if (Option<String> const value = url_parse_query(field).get(name)) {
             values.push(*value);
         }
@@ -24,16 +26,10 @@ List<String> urlencoded_values(String const& fields, String const& name)
     return values;
 }
 
-// A shorter text has too few bytes to exceed the limit on fields.
-constexpr std::int64_t min_checked_bytes = 10'000;
-
 bool has_too_many_urlencoded(std::string_view text)
 {
-    if (std::ssize(text) < min_checked_bytes) {
-        return false;
-    }
-    std::string_view const last = detail::first_fields(text, "&").back();
-    return text.data() + text.size() - (last.data() + last.size()) > 1; // more than a final `&`
+    text.remove_suffix(text.ends_with('&') ? 1 : 0);
+    return std::ranges::count(text, '&') >= detail::max_form_fields;
 }
 
 // Returns nothing if the body is not multipart.
@@ -55,7 +51,7 @@ bool detail::has_too_many_fields(HttpRequest const& request)
     if (has_too_many_urlencoded(request.query.view())) {
         return true;
     }
-    if (request.body.len() < min_checked_bytes) {
+    if (request.body.len() < max_form_fields) { // Each field takes at least one byte.
         return false;
     }
     auto const type = parse_parameters(request.header("content-type").unwrap_or(""));

@@ -13,9 +13,6 @@ namespace janus::detail {
 
 namespace {
 
-// Forms are untrusted input, so the number of fields has the same limit as in URL-encoded forms.
-constexpr std::size_t max_parts = 10'000;
-
 // The line between two parts (RFC 2046, section 5.1.1), with the line breaks around it.
 struct Delimiter {
     std::size_t begin;
@@ -108,7 +105,7 @@ std::vector<FormPart> parse_multipart(std::string_view body, std::string_view bo
     std::string const marker = std::string("\r\n--").append(boundary);
     std::vector<FormPart> parts;
     std::optional<Delimiter> before = find_delimiter(body, marker, 0);
-    for (std::size_t count = 0; before && !before->is_last && count < max_parts; ++count) {
+    while (before && !before->is_last) {
         std::optional<Delimiter> const after = find_delimiter(body, marker, before->end);
         if (!after) {
             break;
@@ -125,7 +122,7 @@ bool has_too_many_parts(std::string_view body, std::string_view boundary)
 {
     std::string const marker = std::string("\r\n--").append(boundary);
     std::optional<Delimiter> next = find_delimiter(body, marker, 0);
-    for (std::size_t count = 0; next && !next->is_last && count < max_parts; ++count) {
+    for (std::int64_t count = 0; next && !next->is_last && count < max_form_fields; ++count) {
         next = find_delimiter(body, marker, next->end);
     }
     return next && !next->is_last;

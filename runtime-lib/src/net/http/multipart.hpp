@@ -18,13 +18,17 @@ struct FormPart {
     std::string_view content; ///< A view into the body.
 };
 
-/// Returns the form fields among the first 10,000 parts of the body, in order. Leaves out a part
-/// without a name, and a last part that no boundary ends. It is pure and accepts any bytes.
+/// Returns the form fields of the body, in order. Leaves out a part without a name, and a last part
+/// that no boundary ends. It is pure and accepts any bytes.
 std::vector<FormPart> parse_multipart(std::string_view body, std::string_view boundary);
-/// Returns whether `parse_multipart` would stop before the last part.
+
+/// The server refuses a request with more fields, which would take many times its size in memory.
+inline constexpr std::int64_t max_form_fields = 10'000;
+
+/// Returns whether the body has more than `max_form_fields` parts.
 bool has_too_many_parts(std::string_view body, std::string_view boundary);
 
-/// Returns whether the accessors of the request would leave out fields of its query or its form.
+/// Returns whether the query or the form of the request has more than `max_form_fields` fields.
 bool has_too_many_fields(HttpRequest const& request);
 
 } // namespace janus::detail

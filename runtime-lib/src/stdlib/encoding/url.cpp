@@ -5,7 +5,6 @@
 
 #include <janus/encoding.hpp>
 
-#include "encoding/form_fields.hpp"
 #include "encoding/uri_reference.hpp"
 #include "values/utf8.hpp"
 
@@ -198,7 +197,9 @@ HashMap<String, String> url_parse_query(String const& text)
     auto const decoded = [](std::string_view part) -> String {
         return detail::as_utf8(url_decode(String(part).replace("+", " ")));
     };
-    for (std::string_view const field : detail::first_fields(text, "&")) {
+    for (std::string_view rest = text.view(); !rest.empty();) {
+        std::string_view const field = rest.substr(0, rest.find('&'));
+        rest.remove_prefix(std::min(field.size() + 1, rest.size()));
         if (std::size_t const mark = field.find('='); !field.empty()) {
             fields.set(decoded(field.substr(0, mark)),
                        mark == field.npos ? String() : decoded(field.substr(mark + 1)));

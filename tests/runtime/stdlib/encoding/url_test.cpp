@@ -37,6 +37,13 @@ void check_joins(std::string const& base, Examples examples)
     }
 }
 
+TEST_CASE("url.parse_query reads every field", "[url]")
+{
+    auto const fields = janus::url_parse_query(janus::String("a=1&").repeat(10'000) + "b=2&&c");
+    CHECK(fields.get("b").unwrap_or("") == "2");
+    CHECK(fields.contains("c"));
+}
+
 TEST_CASE("url.join does not return an HTTP URL without a host", "[url]")
 {
     CHECK(joined("http://a/b/c", "//") == "error");
