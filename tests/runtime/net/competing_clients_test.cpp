@@ -90,6 +90,9 @@ inline janus::Task<janus::Result<janus::HttpResponse, janus::Error>> handle(
         static String const body(std::string(40 * mebibyte, 'x'));
         co_return janus::http_response(200, body);
     }
+    if (request.path == "/fail") {
+        co_return janus::Error(janus::AskError{janus::AskError::Failed{request.query}});
+    }
     String client;
     auto const callee = janus::spawn<Callee>(&client);
     auto asking = callee.ask(NetEvent::Eof{});
@@ -225,6 +228,18 @@ TEST_CASE("a client that holds all memory for bodies loses a body to a newcomer"
           }) == 1);
     CHECK(server.has_metric("memory", 1));
     CHECK(server.log.has("`max_body` (closed a connection of 10.0.0.1)"));
+}
+
+TEST_CASE("a refused key that the handler passes on is the client's mistake", "[http]")
+{
+    Server server;
+    auto const status_for = [&](std::string const& name) {
+        return server.request("GET /fail?" + name, "10.0.0.1", "").received.substr(9, 3);
+    };
+    CHECK(status_for("KeyReused") == "422");
+    CHECK(status_for("KeyTooLong") == "400");
+    CHECK(status_for("MessageTooLarge") == "413");
+    CHECK(status_for("KeyNotSupported") == "500");
 }
 
 TEST_CASE("a client that reads no responses cannot hold more than the node's limit", "[http]")

@@ -39,6 +39,25 @@ HttpResponse service_unavailable(std::string_view cause)
     return error_response(503, fmt::format("{}; the request may have had an effect", cause));
 }
 
+// Returns the response for an ask with a key that was refused because of what the client has sent.
+// These errors have a name but no declaration; see `ask_with_key`.
+Option<HttpResponse> response_to_refused_key(Error const& error)
+{
+    if (error.as<AskError>() == nullptr || !error.declared_value().is_empty()) {
+        return none;
+    }
+    if (error.name() == "KeyReused") {
+        return error_response(422, "the idempotency key was used for another request");
+    }
+    if (error.name() == "KeyTooLong") {
+        return error_response(400, "the idempotency key is too long");
+    }
+    if (error.name() == "MessageTooLarge") {
+        return error_response(413, "the request is too large to be stored");
+    }
+    return none;
+}
+
 } // namespace
 
 HttpResponse respond_to_error(String const& method, String const& path, EscapedError const& failure)
@@ -55,6 +74,9 @@ HttpResponse respond_to_error(String const& method, String const& path, EscapedE
     if (is_refusal && (name == "Overloaded" || name == "MailboxFull")) {
         // Admission forgets a refusal after one second.
         return service_unavailable("the server is overloaded").with_header("retry-after", "1");
+    }
+    if (Option<HttpResponse> const refusal = response_to_refused_key(failure.error())) {
+        return *refusal;
     }
     return is_outage(failure.error()) ? service_unavailable("a part of the service is unavailable")
                                       : http_response(500);
