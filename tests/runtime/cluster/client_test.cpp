@@ -8,6 +8,7 @@
 #include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
 #include "peer/client_rules.hpp"
+#include "peer/deadlock_check.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
 #include "roles/cluster_client.hpp"
@@ -395,6 +396,32 @@ TEST_CASE("a node drops a client that sends anything outside the allow-list", "[
     CHECK(sim.has_logged("which only nodes may send"));
     CHECK(sim.hosted(0) + sim.hosted(1) + sim.hosted(2) == 0);
     CHECK(sim.finish_all() == "");
+}
+
+TEST_CASE("a client's deadlock check counts as an open request until its reply", "[cluster]")
+{
+    WithClients sim(1);
+    RawClient const client(sim);
+    auto const open_requests_after = [&](std::vector<std::size_t> const& key_sizes) {
+        std::size_t count = 0;
+        sim.world.peers(0).directory().for_each([&](PeerDirectory::Entry const& entry) {
+            entry.handle.post([&](Peer& peer) {
+                for (std::size_t const size : key_sizes) {
+                    CallCheckFrame frame;
+                    frame.waiting.key = janus::Bytes(std::string(size, 'x'));
+                    if (peer.context().serves_client()) {
+                        on_call_check(peer, frame);
+                    }
+                }
+                count += peer.context().references.open_requests();
+            });
+        });
+        sim.world.run_for(milliseconds(500));
+        return count;
+    };
+    CHECK(open_requests_after({0, 0}) == 2);
+    CHECK(open_requests_after({5'120}) == 11);
+    CHECK(open_requests_after({}) == 0);
 }
 
 TEST_CASE("a client of another version or cluster is told why it is refused", "[cluster]")

@@ -6,6 +6,7 @@
 
 #include "activation/grain_presence.hpp"
 #include "client/grain_description.hpp"
+#include "peer/client_rules.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
@@ -20,7 +21,7 @@ public:
     LocateReply(PeerContext const& context, LocateFrame request)
         : references_(context.references), peer_(context.handle), request_(std::move(request))
     {
-        references_.request_opened();
+        references_.request_opened(weight_);
     }
     LocateReply(LocateReply const&) = delete;
     LocateReply& operator=(LocateReply const&) = delete;
@@ -32,7 +33,7 @@ public:
         peer_.post([frame = to_frame(reply)](Peer& peer) mutable {
             peer.send_frame(BulkLane::features, std::move(frame));
         });
-        references_.request_closed();
+        references_.request_closed(weight_);
     }
 
     NodeId host = 0;
@@ -41,6 +42,7 @@ private:
     PeerReferences& references_;
     PeerHandle const peer_;
     LocateFrame const request_;
+    std::size_t const weight_ = weight_of_request(request_.grain.type, request_.grain.key);
 };
 
 } // namespace
@@ -129,13 +131,14 @@ void Gateway::on_locate(Peer& peer, LocateFrame const& frame)
 
 void Gateway::on_find(Peer& peer, FindFrame const& frame)
 {
-    peer.context().references.request_opened();
-    auto const reply = [client = peer.context().handle,
-                        number = frame.number](GrainPresence found) {
+    std::size_t const weight = weight_of_request(frame.type, frame.key);
+    peer.context().references.request_opened(weight);
+    auto const reply = [client = peer.context().handle, number = frame.number,
+                        weight](GrainPresence found) {
         client.post([=](Peer& asker) {
             asker.send_frame(BulkLane::features,
                              to_frame(FoundFrame{number, static_cast<std::uint8_t>(found)}));
-            asker.context().references.request_closed();
+            asker.context().references.request_closed(weight);
         });
     };
     GrainType const* const type = find_grain_type(host_, frame.type.view());

@@ -9,6 +9,9 @@ namespace janus::detail {
 
 namespace {
 
+// Asks are refused much earlier, but a plain message can carry calls too.
+constexpr std::size_t max_client_entries = 4 * max_client_requests;
+
 bool is_actor_of_client(PeerContext const& context, ActorName const& name)
 {
     return name.type.is_empty() && name.node == context.peers.clients().client_in(context.cell);
@@ -25,6 +28,11 @@ bool may_client_signal(PeerContext const& context, SignalFrame const& signal)
 }
 
 } // namespace
+
+std::size_t weight_of_request(String const& type, Bytes const& key)
+{
+    return 1 + (type.view().size() + key.view().size()) / (max_client_bytes / max_client_entries);
+}
 
 bool may_client_send(PeerContext const& context, Frame const& frame)
 {
@@ -71,8 +79,6 @@ void drop_client(PeerContext const& context, std::string_view what)
 
 void enforce_client_limits(Peer& peer)
 {
-    // Asks are refused much earlier, but a plain message can carry calls too.
-    constexpr std::size_t max_entries = 4 * max_client_requests;
     PeerContext const& context = peer.context();
     Peer::Open const open = peer.open();
     if (open.bytes > max_client_bytes) {
@@ -82,7 +88,7 @@ void enforce_client_limits(Peer& peer)
     } else if (context.references.open_requests() + open.watched +
                    peer.calls().withdrawals().received_count() +
                    peer.backpressure().full_mailbox_count() >
-               max_entries) {
+               max_client_entries) {
         drop_client(context, "too many calls, monitors and reports that stay open");
     }
 }

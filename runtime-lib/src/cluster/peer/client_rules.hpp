@@ -21,7 +21,12 @@ inline constexpr std::size_t max_client_requests = 65'536;
 /// for the largest message and for the send window, so a client that obeys backpressure is safe.
 inline constexpr std::size_t max_client_bytes = std::size_t{128} << 20;
 
-/// Returns whether the client of this peer may send the frame.
+/// Returns as how many open requests a frame counts, if the node keeps this name until it replies.
+/// The limit on open requests thus also keeps these names below `max_client_bytes`.
+std::size_t weight_of_request(String const& type, Bytes const& key);
+
+/// Returns whether the client of this peer may send the frame. What the node keeps for an allowed
+/// frame must count in `enforce_client_limits`.
 bool may_client_send(PeerContext const& context, Frame const& frame);
 
 /// Returns whether a client may send a message with this head. `type` is null if it is unknown.

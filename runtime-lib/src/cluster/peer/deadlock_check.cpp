@@ -11,6 +11,7 @@
 
 #include "message/call_chain.hpp"
 #include "message/mailbox/waiting_requests.hpp"
+#include "peer/client_rules.hpp"
 #include "peer/peer.hpp"
 #include "peer/peers.hpp"
 #include "peer/remote_chain.hpp"
@@ -168,7 +169,12 @@ void on_call_check(Peer& peer, CallCheckFrame const& frame)
     if (!check->slots.empty()) {
         add_holders(*check, peers);
     }
-    check->done = [asker = peer.context().handle, &slots = check->slots, frame](bool is_confirmed) {
+    std::size_t const weight = peer.context().serves_client()
+                                   ? weight_of_request(frame.waiting.type, frame.waiting.key)
+                                   : 0;
+    peer.context().references.request_opened(weight);
+    check->done = [asker = peer.context().handle, &slots = check->slots, frame,
+                   weight](bool is_confirmed) {
         auto const is_unused = [](SharedRequest const& slot) {
             return slot->has_reply() && slot->is_unused;
         };
@@ -176,10 +182,11 @@ void on_call_check(Peer& peer, CallCheckFrame const& frame)
             are_awaited(slots) || (!frame.is_to_caller && is_unused(slots.front()));
         CallCheckFrame const reply{
             .number = frame.number, .is_reply = true, .is_confirmed = is_confirmed && has_no_reply};
-        asker.post([reply](Peer& own) {
+        asker.post([reply, weight](Peer& own) {
             if (own.is_member()) {
                 own.queue().send_after_all(BulkLane::unordered, to_frame(reply));
             }
+            own.context().references.request_closed(weight);
         });
     };
     ask_other_nodes(check);

@@ -28,9 +28,10 @@ public:
     /// Notifies the other node that a local actor has ended.
     void send_ended(Address actor) const;
 
-    /// Counts the requests of a client whose reply has yet to be sent through this table.
-    void request_opened() noexcept { ++open_requests_; }
-    void request_closed() noexcept { --open_requests_; }
+    /// Counts the requests of a client whose reply has yet to be sent through this table. A large
+    /// request counts as several; see `weight_of_request`.
+    void request_opened(std::size_t weight = 1) noexcept { open_requests_ += weight; }
+    void request_closed(std::size_t weight = 1) noexcept { open_requests_ -= weight; }
     std::size_t open_requests() const noexcept { return open_requests_.load(); }
 
     std::uint64_t this_node() const noexcept override;
