@@ -88,7 +88,8 @@ inline janus::Task<janus::Result<janus::HttpResponse, janus::Error>> handle(
     }
     if (request.path == "/large") {
         static String const body(std::string(40 * mebibyte, 'x'));
-        co_return janus::http_response(200, body);
+        // A query selects a slightly different body, which the server must count separately.
+        co_return janus::http_response(200, body.substring(request.query.len()));
     }
     if (request.path == "/fail") {
         co_return janus::Error(janus::AskError{janus::AskError::Failed{request.query}});
@@ -142,7 +143,7 @@ public:
     RawClient& request(std::string const& line, std::string const& from, std::string const& headers)
     {
         RawClient& client = clients_.emplace_back();
-        client.is_reading = line != "GET /large";
+        client.is_reading = !line.starts_with("GET /large");
         runtime().sockets->connect("localhost:80", [&](std::unique_ptr<Stream> stream, bool) {
             client.stream = std::move(stream);
             client.stream->read([&client](std::string_view piece) {
@@ -157,6 +158,10 @@ public:
         });
         settle();
         return client;
+    }
+    RawClient& download(std::size_t body, std::string const& from)
+    {
+        return request("GET /large?" + std::string(body, 'x'), from, "");
     }
     RawClient& post(std::string const& from, std::size_t length)
     {
@@ -242,17 +247,35 @@ TEST_CASE("a refused key that the handler passes on is the client's mistake", "[
     CHECK(status_for("KeyNotSupported") == "500");
 }
 
+TEST_CASE("a body that responses share counts once, until the last of them ends", "[http]")
+{
+    Server server({.limits = {.timeout = seconds(300)}});
+    for (int i = 0; i < 10; ++i) {
+        server.download(0, fmt::format("10.0.1.{}", i));
+    }
+    for (std::size_t body = 1; body < 6; ++body) {
+        RawClient const& first = server.download(body, "10.0.0.1");
+        server.download(body, "10.0.0.1");
+        first.stream->abort();
+        server.settle();
+    }
+    CHECK(!server.log.has("slow clients"));
+    server.download(6, "10.0.0.2");
+    CHECK(server.has_metric("memory", 1));
+    CHECK(server.log.has("slow clients takes too much memory (closed a connection of 10.0.0.1)"));
+}
+
 TEST_CASE("a client that reads no responses cannot hold more than the node's limit", "[http]")
 {
     Server server;
-    for (int i = 0; i < 6; ++i) {
-        server.request("GET /large", "10.0.0.1", "");
+    for (std::size_t i = 0; i < 6; ++i) {
+        server.download(i, "10.0.0.1");
     }
     CHECK(!server.log.has("slow clients"));
-    server.request("GET /large", "10.0.0.2", "");
+    server.download(6, "10.0.0.2");
     CHECK(server.has_metric("memory", 1));
     CHECK(server.log.has("slow clients takes too much memory (closed a connection of 10.0.0.1)"));
-    server.request("GET /large", "10.0.0.1", "");
+    server.download(7, "10.0.0.1");
     CHECK(server.has_metric("memory", 2));
     CHECK(server.request("GET /", "10.0.0.1", "").received.ends_with("\r\n\r\n10.0.0.1"));
 }

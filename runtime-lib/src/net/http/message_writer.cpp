@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "net/network.hpp"
+
 namespace janus::detail {
 
 void attach_stream(HttpResponse& response, StreamedBody body)
@@ -77,10 +79,18 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
     }
     AtExit const claim = claim_exclusive_use(self->is_used_);
     self->has_failed = true;
-    connection->set_queued_bytes(part.view().size());
+    constexpr std::size_t max_write_bytes = 4 * Connection::chunk_size;
     AtExit const release(nullptr, [&connection](void*) { connection->set_queued_bytes(0); });
+    // A small part is not worth the lock that all connections of the node share.
+    std::optional<HeldBodies::Hold> hold;
+    if (Network* const network = connection->limiting_network();
+        network != nullptr && part.view().size() > max_write_bytes) {
+        hold.emplace(network->held_bodies, *connection, part.view());
+    } else {
+        connection->set_queued_bytes(part.view().size());
+    }
     for (std::string_view rest = part.view(); !rest.empty();) {
-        std::string_view const next = rest.substr(0, 4 * Connection::chunk_size);
+        std::string_view const next = rest.substr(0, max_write_bytes);
         rest.remove_prefix(next.size());
         std::string chunk;
         if (self->is_chunked_) {

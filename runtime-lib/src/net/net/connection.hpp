@@ -36,6 +36,8 @@ public:
     /// From now on, charges what waits for the peer to the node's limit, which may abort the
     /// stream.
     void limit_backlog(Network& network) { charge_.network = &network; }
+    /// Returns the network that was given to `limit_backlog`, or null.
+    Network* limiting_network() const { return charge_.network; }
     // Queues the bytes for sending, and counts them.
     void write(std::string_view bytes);
     /// Records how many bytes the writer holds for this connection besides those it has written.

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "net/connection.hpp"
+#include "net/held_bodies.hpp"
 #include "net/socket_certificates.hpp"
 
 namespace janus::detail {
@@ -70,6 +71,8 @@ public:
     std::shared_ptr<SharedBudget> const unfinished = std::make_shared<SharedBudget>();
     /// The memory of the responses and messages that wait for the clients of all ports.
     std::shared_ptr<SharedBudget> const unsent = std::make_shared<SharedBudget>();
+    /// The large bodies that count towards `unsent`.
+    HeldBodies held_bodies;
     /// The memory of the responses that HTTP clients are receiving, by the address of the server.
     std::shared_ptr<SharedBudget> const responses = std::make_shared<SharedBudget>();
 
