@@ -323,13 +323,13 @@ void Audience::update(Viewer& viewer, Deltas& deltas, Duration now)
                 fmt::format_to(fmt::appender(frame), ",\"{}\"", viewer.position.tag.view());
             }
             frame.push_back(']');
-            viewer.link->send_data(String(std::string_view(frame.data(), frame.size())));
+            viewer.link->send_data(String(std::string_view(frame.data(), frame.size())), now);
             viewer.is_live = true;
             viewer.stale_reason = {};
         }
     }
     if (Option<std::int64_t> const number = std::exchange(viewer.refresh_covered, none)) {
-        viewer.link->send(String(fmt::format(R"(["fresh",{},{}])", viewer.id, *number)));
+        viewer.link->send_fresh(viewer.id, *number);
     }
 }
 

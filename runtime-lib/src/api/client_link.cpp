@@ -32,6 +32,7 @@ std::optional<ClientLink::Subscription> ClientLink::remove(std::int64_t id)
 std::map<std::int64_t, ClientLink::Subscription> ClientLink::remove_all()
 {
     LockGuard const guard(lock_);
+    actor_ = nullptr;
     blocked_.clear();
     return std::exchange(subscriptions_, {});
 }
@@ -44,23 +45,44 @@ void ClientLink::fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& f
         found != subscriptions_.end() && found->second.viewer == viewer) {
         subscriptions_.erase(found);
         blocked_.erase(id);
-        send_error(id, failure);
+        send_in_order(error_frame(id, failure));
     }
+}
+
+String ClientLink::error_frame(std::int64_t id, ApiFailure const& failure) const
+{
+    refusals_.report(failure, address_);
+    return String(fmt::format(R"(["error",{},{},{}])", id, failure.status, failure.json()));
 }
 
 void ClientLink::send_error(std::int64_t id, ApiFailure const& failure) const
 {
-    refusals_.report(failure, address_);
-    send(String(fmt::format(R"(["error",{},{},{}])", id, failure.status, failure.json())));
+    send(error_frame(id, failure));
 }
 
-void ClientLink::send_stale(std::int64_t id, Option<ApiFailure> const& reason) const
+void ClientLink::send_stale(std::int64_t id, Option<ApiFailure> const& reason)
 {
+    LockGuard const guard(lock_);
     if (!reason) {
-        return send(String(fmt::format(R"(["stale",{}])", id)));
+        return send_in_order(String(fmt::format(R"(["stale",{}])", id)));
     }
     refusals_.report(*reason, address_);
-    send(String(fmt::format(R"(["stale",{},{},{}])", id, reason->status, reason->json())));
+    send_in_order(String(fmt::format(R"(["stale",{},{},{}])", id, reason->status, reason->json())));
+}
+
+void ClientLink::send_fresh(std::int64_t id, std::int64_t number)
+{
+    LockGuard const guard(lock_);
+    send_in_order(String(fmt::format(R"(["fresh",{},{}])", id, number)));
+}
+
+void ClientLink::send_in_order(String const& frame)
+{
+    if (held_.empty()) {
+        send(frame);
+    } else {
+        held_.push_back(frame);
+    }
 }
 
 // A page sees no progress within a frame, and would take a slow connection for a dead one.
@@ -91,19 +113,43 @@ bool ClientLink::has_capacity(std::int64_t id, Duration now)
     return false;
 }
 
-void ClientLink::send_data(String const& frame)
+void ClientLink::send_data(String const& frame, Duration now)
 {
     LockGuard const guard(lock_);
     unacknowledged_.push_back(frame.view().size());
     unacknowledged_bytes_ += frame.view().size();
-    send(frame);
+    if (held_.empty() && now < confirmed_until_) {
+        return send(frame);
+    }
+    held_.push_back(frame);
+    if (held_data_frames_++ == 0 && actor_ != nullptr) {
+        needs_confirmation = true;
+        wake(*actor_);
+    }
+}
+
+void ClientLink::confirm_until(Duration time)
+{
+    LockGuard const guard(lock_);
+    confirmed_until_ = time;
+    held_data_frames_ = 0;
+    for (String const& frame : std::exchange(held_, {})) {
+        send(frame);
+    }
+}
+
+bool ClientLink::holds_frames()
+{
+    LockGuard const guard(lock_);
+    return !held_.empty();
 }
 
 bool ClientLink::acknowledge(std::int64_t total)
 {
     {
         LockGuard const guard(lock_);
-        if (total < acknowledged_ || total - acknowledged_ > std::ssize(unacknowledged_)) {
+        if (total < acknowledged_ ||
+            total - acknowledged_ > std::ssize(unacknowledged_) - held_data_frames_) {
             return false;
         }
         if (total == acknowledged_) {

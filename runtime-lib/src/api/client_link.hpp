@@ -1,12 +1,15 @@
 #pragma once
 // ClientLink is the sending end of one WebSocket, which the socket's actor shares with the feeds of
 // its subscriptions. It limits the frames that the client has not acknowledged, because a browser
-// reads whatever arrives. Any thread may use it.
+// reads whatever arrives. It also holds the frames of subscriptions back while the credentials may
+// have expired. Any thread may use it.
 
+#include <atomic>
 #include <deque>
 #include <map>
 #include <optional>
 #include <set>
+#include <vector>
 
 #include "api/caller_limits.hpp"
 #include "api/refusal_log.hpp"
@@ -30,39 +33,52 @@ public:
         CallerLimits::Permit permit;
     };
 
-    /// The log must outlive the link. `address` is that of the client.
-    ClientLink(NetSocket socket, Caller client, String address, RefusalLog& refusals)
+    /// The log must outlive the link. `address` is that of the client, and `actor` is the cell of
+    /// the socket's actor.
+    ClientLink(NetSocket socket, Caller client, String address, RefusalLog& refusals, Cell& actor)
         : caller(std::move(client)), socket_(std::move(socket)), address_(std::move(address)),
-          refusals_(refusals)
+          refusals_(refusals), actor_(&actor)
     {}
 
     /// The id must not be in use.
     void add(std::int64_t id, Subscription subscription);
     std::optional<Subscription> find(std::int64_t id);
     std::optional<Subscription> remove(std::int64_t id);
+    /// The socket's actor must call this before it ends.
     std::map<std::int64_t, Subscription> remove_all();
     /// Ends a subscription with an error, unless the client has ended it.
     void fail(std::int64_t id, std::uint64_t viewer, ApiFailure const& failure);
     void send_error(std::int64_t id, ApiFailure const& failure) const;
     /// Tells the client that a subscription waits for its grain, and why if that is known.
-    void send_stale(std::int64_t id, Option<ApiFailure> const& reason) const;
-    /// Sends a frame that the client does not acknowledge.
+    void send_stale(std::int64_t id, Option<ApiFailure> const& reason);
+    /// Tells the client that the frames so far cover the refresh with this number.
+    void send_fresh(std::int64_t id, std::int64_t number);
+    /// Sends a frame that the client does not acknowledge. It overtakes the frames that are held.
     void send(String const& frame) const;
     /// Closes the connection so that the client opens another.
     void close() const;
 
     /// Returns true if a data frame may be sent. Otherwise the subscription's feed is told later.
     bool has_capacity(std::int64_t id, Duration now);
-    void send_data(String const& frame);
+    /// Sends a data frame, or holds it and wakes the socket's actor; see `confirm_until`.
+    void send_data(String const& frame, Duration now);
     /// Returns false if the client cannot have received `total` data frames.
     bool acknowledge(std::int64_t total);
     /// Allows data frames until this time of `front_end_time`, and none after it.
     void set_expiry(Duration time);
+    /// Sends the held frames. Data frames after this time are held until the next call.
+    void confirm_until(Duration time);
+    bool holds_frames();
 
     Caller const caller;
+    /// Is set when the link begins to hold frames. The socket's actor clears it.
+    std::atomic<bool> needs_confirmation{false};
 
 private:
     void unblock_all();
+    String error_frame(std::int64_t id, ApiFailure const& failure) const;
+    // Sends a frame after those that are held. The caller holds `lock_`.
+    void send_in_order(String const& frame);
 
     NetSocket const socket_;
     String const address_;
@@ -74,6 +90,10 @@ private:
     std::size_t unacknowledged_bytes_ = 0;
     std::int64_t acknowledged_ = 0;
     Duration expires_at_;
+    Duration confirmed_until_;
+    std::vector<String> held_;          // begins with a data frame, unless it is empty
+    std::int64_t held_data_frames_ = 0; // they are also the last ones in `unacknowledged_`
+    Cell* actor_;                       // null after `remove_all`
 };
 
 } // namespace janus::detail

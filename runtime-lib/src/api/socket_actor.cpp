@@ -25,8 +25,11 @@ constexpr Duration hello_timeout = seconds(10);
 constexpr Duration ping_interval = seconds(20);
 // A session can end at any time, so `identify` runs this often even if the client sends nothing.
 constexpr Duration identify_interval = minutes(1);
-// Views continue for this long after the last result of `identify`, to outlast a brief outage.
+// The socket stays open this long after the last result of `identify`, to outlast a brief outage.
 constexpr Duration max_identity_age = identify_interval * 2;
+// Credentials whose expiry is unknown may end at any moment, so a data frame needs a result of
+// `identify` that is at most this old.
+constexpr Duration confirmation_interval = seconds(1);
 constexpr std::size_t max_calls_in_flight = 256;
 constexpr std::size_t max_batch_frames = 256;
 // Each refusal costs a frame, which a client that does not read would make the server keep.
@@ -76,6 +79,7 @@ private:
     Task<> greet(frames::Hello hello);
     Task<Caller> identify();
     Task<Option<ApiFailure>> identify_again();
+    bool needs_confirmation() const { return link_ != nullptr && link_->needs_confirmation; }
     Task<> on_timer();
     void set_timer();
     Task<> begin_request(frames::Request request, std::size_t bytes, Batch& batch);
@@ -99,6 +103,7 @@ private:
     // These are times of `front_end_time`.
     Duration identified_at_;
     Duration identity_expires_at_;
+    Duration confirmed_until_;
     Duration next_ping_at_;
     int refusals_ = 0; // since the last ping
 };
@@ -124,11 +129,12 @@ Task<> SocketActor::serve(Mailbox<NetEvent>& inbox)
     timer_.emplace(cell, hello_timeout);
     for (;;) {
         ConditionWait next(cell, message_wait, [this, &cell] {
-            return has_message(cell) || timer_->has_ended() || has_ended_call();
+            return has_message(cell) || timer_->has_ended() || has_ended_call() ||
+                   needs_confirmation();
         });
         co_await next;
         reply_to_ended_calls();
-        if (timer_->has_ended()) {
+        if (timer_->has_ended() || needs_confirmation()) {
             auto ticking = on_timer();
             co_await ticking;
         }
@@ -207,7 +213,9 @@ Task<> SocketActor::greet(frames::Hello hello)
     CallerLimits& limits = *own_front_end().limits;
     limits.admit_request(caller.id, 0, settings_.options, front_end_time());
     permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
-    link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client, refusal_log_);
+    link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client, refusal_log_,
+                                         current_cell());
+    link_->confirm_until(confirmed_until_);
     link_->set_expiry(identity_expires_at_);
     link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));
     next_ping_at_ = identified_at_ + ping_interval;
@@ -218,13 +226,18 @@ Task<> SocketActor::greet(frames::Hello hello)
 Task<Caller> SocketActor::identify()
 {
     Duration const began_at = front_end_time();
-    Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
     Timestamp const latest = now() + max_identity_age;
-    expiry = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
+    Timestamp const presented = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
+    Timestamp const unknown = Timestamp::from_microseconds(INT64_MAX);
+    Option<Timestamp>& verified = cold_state_of(current_cell()).token_expiry;
+    verified = unknown;
     auto identifying = identify_caller(settings_.identify, request_);
     Caller caller = co_await identifying;
     identified_at_ = began_at;
-    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
+    identity_expires_at_ =
+        front_end_time() + std::min(std::min(*verified, presented) - now(), max_identity_age);
+    confirmed_until_ =
+        *verified == unknown ? began_at + confirmation_interval : began_at + max_identity_age;
     co_return caller;
 }
 
@@ -245,6 +258,7 @@ Task<Option<ApiFailure>> SocketActor::identify_again()
     if (caller != link_->caller) {
         throw ApiFailure{401, "Unauthenticated", "the caller or its roles have changed"};
     }
+    link_->confirm_until(confirmed_until_);
     link_->set_expiry(identity_expires_at_);
     co_return none;
 }
@@ -260,7 +274,9 @@ Task<> SocketActor::on_timer()
         refusals_ = 0;
         link_->send(String(R"(["ping"])"));
     }
-    if (time >= std::min(identified_at_ + identify_interval, identity_expires_at_)) {
+    link_->needs_confirmation = false;
+    if (time >= std::min(identified_at_ + identify_interval, identity_expires_at_) ||
+        link_->holds_frames()) {
         auto identifying = identify_again();
         if (Option<ApiFailure> const outage = co_await identifying) {
             refusal_log_.report(*outage, request_.client);
@@ -276,6 +292,9 @@ void SocketActor::set_timer()
     // During an outage this time has passed, and `identify` runs again with each ping.
     if (Duration const identify_at = identified_at_ + identify_interval; identify_at > time) {
         due_at = std::min(due_at, identify_at);
+    }
+    if (link_->holds_frames()) {
+        due_at = std::min(due_at, time + confirmation_interval);
     }
     timer_.emplace(current_cell(), std::max(due_at - time, milliseconds(1)));
 }

@@ -93,6 +93,33 @@ TEST_CASE("a view ends within a minute of its session", "[api]")
     CHECK(ann.close_code == 1012);
 }
 
+TEST_CASE("a view shows no change once credentials of unknown expiry have ended", "[api]")
+{
+    Site site;
+    Browser& ann = site.open("ann");
+    View const& view = ann.subscribe(whole_room);
+    site.pass(seconds(5));
+    CHECK(site.identifications <= 3); // an idle view costs no further run
+    site.act("root", "", 1);
+    site.settle();
+    REQUIRE(view.frames == 2);
+
+    site.failures.emplace("ann", janus::NetError{janus::NetError::Unreachable{}});
+    site.pass(seconds(1));
+    site.act("root", "", 1);
+    site.pass(seconds(3));
+    CHECK(std::tuple(view.frames, ann.close_code) == std::tuple(2, 0));
+    site.failures.clear();
+    site.pass(seconds(2));
+    CHECK(view.frames == 3);
+
+    site.signed_out.insert("ann");
+    site.pass(seconds(1));
+    site.act("root", "", 1);
+    site.settle();
+    CHECK(std::tuple(view.frames, ann.close_code) == std::tuple(3, 1012));
+}
+
 TEST_CASE("frames that arrive together are identified together", "[api]")
 {
     Site site;
