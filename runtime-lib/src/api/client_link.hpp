@@ -19,7 +19,7 @@ namespace janus::detail {
 class Feed;
 
 /// The codes with which the server closes a WebSocket.
-enum CloseCode : std::int64_t {
+enum ApiCloseCode : std::int64_t {
     close_to_reconnect = 1'012,
     close_malformed = 4'400,
     close_unauthenticated = 4'401
