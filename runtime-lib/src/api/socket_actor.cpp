@@ -27,7 +27,7 @@ constexpr Duration ping_interval = seconds(20);
 constexpr Duration identify_interval = minutes(1);
 // The socket stays open this long after the last result of `identify`, to outlast a brief outage.
 constexpr Duration max_identity_age = identify_interval * 2;
-// Credentials whose expiry is unknown may end at any moment, so a data frame needs a result of
+// Credentials may end at a moment that only the program knows, so a data frame needs a result of
 // `identify` that is at most this old.
 constexpr Duration confirmation_interval = seconds(1);
 constexpr std::size_t max_calls_in_flight = 256;
@@ -103,7 +103,6 @@ private:
     // These are times of `front_end_time`.
     Duration identified_at_;
     Duration identity_expires_at_;
-    Duration confirmed_until_;
     Duration next_ping_at_;
     int refusals_ = 0; // since the last ping
 };
@@ -215,7 +214,7 @@ Task<> SocketActor::greet(frames::Hello hello)
     permit_ = limits.acquire(caller.id, CallerLimits::Resource::connection, settings_.options);
     link_ = std::make_shared<ClientLink>(socket_, std::move(caller), request_.client, refusal_log_,
                                          current_cell());
-    link_->confirm_until(confirmed_until_);
+    link_->confirm_until(identified_at_ + confirmation_interval);
     link_->set_expiry(identity_expires_at_);
     link_->send(String(fmt::format(R"(["ready","{}"])", digest.view())));
     next_ping_at_ = identified_at_ + ping_interval;
@@ -227,17 +226,12 @@ Task<Caller> SocketActor::identify()
 {
     Duration const began_at = front_end_time();
     Timestamp const latest = now() + max_identity_age;
-    Timestamp const presented = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
-    Timestamp const unknown = Timestamp::from_microseconds(INT64_MAX);
-    Option<Timestamp>& verified = cold_state_of(current_cell()).token_expiry;
-    verified = unknown;
+    Option<Timestamp>& expiry = cold_state_of(current_cell()).token_expiry;
+    expiry = std::min(tokens_.next_expiry(now()).unwrap_or(latest), latest);
     auto identifying = identify_caller(settings_.identify, request_);
     Caller caller = co_await identifying;
     identified_at_ = began_at;
-    identity_expires_at_ =
-        front_end_time() + std::min(std::min(*verified, presented) - now(), max_identity_age);
-    confirmed_until_ =
-        *verified == unknown ? began_at + confirmation_interval : began_at + max_identity_age;
+    identity_expires_at_ = front_end_time() + std::min(*expiry - now(), max_identity_age);
     co_return caller;
 }
 
@@ -258,7 +252,7 @@ Task<Option<ApiFailure>> SocketActor::identify_again()
     if (caller != link_->caller) {
         throw ApiFailure{401, "Unauthenticated", "the caller or its roles have changed"};
     }
-    link_->confirm_until(confirmed_until_);
+    link_->confirm_until(identified_at_ + confirmation_interval);
     link_->set_expiry(identity_expires_at_);
     co_return none;
 }
