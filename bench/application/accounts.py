@@ -56,23 +56,14 @@ def create_go_bank(postgresql, rows):
 
 
 def create_janus_bank(postgresql, program, rows):
-    """Stores one account, and copies its row with other digits in the key, which is quick."""
+    """Lets the program store the accounts, because it would take a copied row for a damaged one."""
     database = postgresql.new_database()
+    numbers = range(FIRST_ACCOUNT, FIRST_ACCOUNT + rows)
     with start_janus(database, program) as service:
-        fetch(f"{service.url}/write/{FIRST_ACCOUNT}")
+        for first in range(0, rows, HOT_ACCOUNTS):
+            fetch(service.url + "/fill", " ".join(map(str, numbers[first : first + HOT_ACCOUNTS])))
         await_indexes(database)
-    columns = database.sql(
-        "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute"
-        " WHERE attrelid = 'janus_grains'::regclass AND attnum > 0 AND NOT attisdropped"
-        " AND attgenerated = '' AND attname <> 'key'"
-    )
-    place = f"position('{FIRST_ACCOUNT}'::bytea IN key)"
-    database.sql(
-        f"INSERT INTO janus_grains (key, {columns}) SELECT"
-        f" overlay(key PLACING ({FIRST_ACCOUNT} + copy)::text::bytea FROM {place}), {columns}"
-        f" FROM janus_grains, generate_series(1, {rows - 1}) copy WHERE {place} > 0;"
-        "VACUUM ANALYZE"
-    )
+    database.sql("VACUUM ANALYZE")
     return Bank(database, rows)
 
 

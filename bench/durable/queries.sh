@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Measures what `@index` costs a turn, and how long a query takes for a page of 100 rows out of ten
-# million grains, on SQLite and on PostgreSQL. Ten million grains need about 7 GB in /var/tmp.
+# Measures what `@index` costs a turn, and how long a query takes for a page of 100 rows out of a
+# million grains, on SQLite and on PostgreSQL.
 #   queries.sh BUILD [--rounds N] [--json FILE] [--grains N]
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/../workloads.sh"
-build=$1 grains=10000000 options=()
+build=$1 grains=1000000 options=()
 shift
 while (($# > 0)); do
     if [[ $1 == --grains ]]; then grains=${2:-} && shift; else options+=("$1"); fi
@@ -66,42 +66,6 @@ turns() { # TITLE WORKLOAD TARGET
         "$engine" "$1" "$indexed" "$plain" "$ratio" >>"$json"
 }
 
-# Both functions copy the one stored grain, with other keys and columns. The states stay the same,
-# because a query does not read them. The balances are scattered over the table. The indexes are
-# dropped first, because building them afterwards is much faster.
-fill_sqlite() {
-    local table
-    table=$(sql <<<"SELECT name FROM janus_types WHERE type = 'queries.Account'")
-    sql <<<"SELECT 'DROP INDEX ' || name || ';' FROM sqlite_master
-            WHERE type = 'index' AND name GLOB 'janus_[0-9a-f]*'" >drop.sql
-    sql <drop.sql
-    sql >/dev/null <<<"PRAGMA journal_mode = OFF;
-        WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT $grains - 1)
-        INSERT INTO $table ($copied, key, indexed_fields, plain_fields)
-        SELECT $copied, CAST(substr(key, 1, length(key) - 8) || printf('%08d', i) AS BLOB),
-            json_set(indexed_fields, '\$.\"city:text:1\"', CAST(i % $cities AS TEXT),
-                '\$.\"balance:int:1\"', i * $scatter % $grains,
-                '\$.\"owner:text:1\"', printf('%08d', i)),
-            plain_fields
-        FROM (SELECT * FROM $table LIMIT 1) CROSS JOIN n;
-        PRAGMA journal_mode = WAL"
-    create_indexes
-}
-
-fill_postgresql() {
-    sql <<<"SELECT 'DROP INDEX ' || indexname || ';' FROM pg_indexes
-            WHERE indexname ~ '^janus_[0-9a-f]{8}_'" >drop.sql
-    sql <drop.sql
-    sql <<<"INSERT INTO janus_grains ($copied, key, indexed_fields, plain_fields)
-        SELECT $copied, substr(key, 1, length(key) - 8) || lpad(i::text, 8, '0')::bytea,
-            indexed_fields || jsonb_build_object('city:text:1', (i % $cities)::text,
-                'balance:int:1', i * $scatter % $grains, 'owner:text:1', lpad(i::text, 8, '0')),
-            plain_fields
-        FROM janus_grains, generate_series(1::bigint, $grains - 1) i WHERE type = 'queries.Account'"
-    create_indexes
-    sql <<<'VACUUM ANALYZE janus_grains; CHECKPOINT'
-}
-
 pages() { # TITLE WORKLOAD
     local round time
     time=$(for ((round = 0; round < rounds; ++round)); do
@@ -117,15 +81,14 @@ measure() {
     turns "no indexed field changes" visit 0.8
     turns "an indexed field changes" deposit 0.6
     new_store indexed
-    "fill_$engine"
+    ./indexed fill "$grains" "$cities"
+    [[ $engine == sqlite ]] || sql <<<'VACUUM ANALYZE janus_grains; CHECKPOINT'
     printf "$format" "$engine: a page of 100 out of $grains" milliseconds "" "" target
     pages "a page with one value" city
     pages "a page of a range" balance
 }
 
 format='%-44s%14s%12s%8s%8s\n'
-copied='type, etag, epoch, owner, write_id, revision, stored_at, bytes, checksum, next_reminder'
-scatter=1000003 # a prime, so that the balances are all different
 
 export JANUS_STORE=store.db
 engine=sqlite measure
