@@ -84,11 +84,10 @@ row() { # TITLE STEP FOLDER NUMBER
 }
 
 for side in "${!builds[@]}"; do
-    cmake --install "${builds[$side]}" --prefix "$disk/$side/janus" >log
-    cmake -S "$here/grains" -B "$side" -G Ninja -DCMAKE_BUILD_TYPE=Release \
-        "-DJanus_ROOT=$disk/$side/janus" >log
-    cmake --build "$side" >log || { cat log >&2 && exit 1; }
+    mkdir "$side"
+    "${builds[$side]}/bin/janusc" build "$here/grains/grains.jan" -o "$side/grains"
 done
+"${CXX:-g++}" -std=c++20 -O2 "$here/grains/bare_sqlite.cpp" -lsqlite3 -o now/bare_sqlite
 
 : >"$json"
 printf '%-40s%12s%12s%12s\n' microseconds now before engine

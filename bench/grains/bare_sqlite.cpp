@@ -85,6 +85,7 @@ double visit(sqlite3* database, int batch, char const* sql)
     });
 }
 
+// The copies have the checksum of another key, so they only take up room and cannot be activated.
 void grow(sqlite3* database, std::string const& count)
 {
     run(database,
@@ -94,7 +95,9 @@ void grow(sqlite3* database, std::string const& count)
          " (type, key, etag, epoch, owner, write_id, revision, stored_at, bytes, checksum)"
          " SELECT type, CAST(1000000000 + i AS BLOB), etag, epoch, owner, write_id,"
          " revision, stored_at, bytes, checksum"
-         " FROM (SELECT * FROM grains WHERE type = 'grains.Tally' LIMIT 1), n")
+         " FROM (SELECT * FROM grains WHERE type = 'grains.Tally' LIMIT 1), n;"
+         "INSERT OR IGNORE INTO stored_keys SELECT type, key FROM grains;"
+         "PRAGMA journal_mode=WAL")
             .c_str());
 }
 
