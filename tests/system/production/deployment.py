@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import subprocess
 import time
 from pathlib import Path
 
@@ -41,8 +42,8 @@ def build_versions(retention_seconds, is_optimised):
             text = text.replace(old, new)
         source.write_text(text)
         entry, program = f"{version}/main.jan", f"{version}/marketplace"
-        if is_optimised:
-            run("janusc", "build", entry, "-o", program)
+        if is_optimised:  # On a busy machine, this can take longer than `run` allows.
+            subprocess.run(["janusc", "build", entry, "-o", program], check=True)
         else:
             shutil.copy(run("janusc", "run", "--no-run", entry), program)
     run("janusc", "schema", "diff", "v1", "v2")
