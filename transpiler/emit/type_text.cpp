@@ -356,23 +356,27 @@ std::string facts_of(cpp::DataType const& type)
     return facts + json_names_fact(type);
 }
 
+/// Returns what `serialize` passes to its archive for the field, or else an empty string.
+std::string archived_field(cpp::Field const& field)
+{
+    if (!field.stored) {
+        return field.local ? fmt::format("janus::local_field({})", field.name) : "";
+    }
+    char const* const function = field.is_secret           ? "janus::secret_field"
+                                 : field.stored_as.empty() ? "boost::make_nvp"
+                                                           : "janus::stored_field";
+    return fmt::format("{}({}, {}{})", function, quoted_name(field.stored_name), field.name,
+                       field.stored_as.empty() ? "" : ", " + quoted_name(field.stored_as));
+}
+
 } // namespace
 
 std::vector<std::string> archived_fields(std::vector<cpp::Field> const& fields)
 {
     std::vector<std::string> pairs;
     for (cpp::Field const& field : fields) {
-        std::string const arguments =
-            fmt::format("{}, {}{}", quoted_name(field.stored_name), field.name,
-                        field.stored_as.empty() ? "" : ", " + quoted_name(field.stored_as));
-        if (field.stored && field.is_secret) {
-            pairs.push_back(fmt::format("janus::secret_field({})", arguments));
-        } else if (field.stored && !field.stored_as.empty()) {
-            pairs.push_back(fmt::format("janus::stored_field({})", arguments));
-        } else if (field.stored) {
-            pairs.push_back(fmt::format("boost::make_nvp({})", arguments));
-        } else if (field.local) {
-            pairs.push_back(fmt::format("janus::local_field({})", field.name));
+        if (std::string pair = archived_field(field); !pair.empty()) {
+            pairs.push_back(std::move(pair));
         }
     }
     return pairs;
@@ -385,7 +389,7 @@ std::string stored_text(std::vector<cpp::Field> const& fields)
         if (field.stored && !field.default_function.empty()) {
             text += fmt::format("janus::offer_default<{}>(archive);\n", field.default_function);
         }
-        for (std::string const& pair : archived_fields({field})) {
+        if (std::string const pair = archived_field(field); !pair.empty()) {
             text += fmt::format("archive & {};\n", pair);
         }
     }
