@@ -1,6 +1,7 @@
 #include "semantics/analyse/grains/backfilled_fields.hpp"
 
 #include "semantics/analyse/effects/decoded_types.hpp"
+#include "semantics/analyse/grains/migration_steps.hpp"
 #include "semantics/analyse/grains/repeatable_values.hpp"
 
 #include <fmt/format.h>
@@ -15,17 +16,8 @@ namespace {
 /// on any thread, and does not wait for `main`.
 std::string need_of_activation(Program& program, ReachedNode operation)
 {
-    if (operation.effects.has({EffectKind::starts_task})) {
-        return "starts a task";
-    }
-    if (operation.effects.has({EffectKind::starts_actor})) {
-        return "starts an actor";
-    }
-    if (operation.effects.has({EffectKind::sends})) {
-        return "sends a message";
-    }
-    return operation.effects.has({EffectKind::uses_self}) ? "uses `self`"
-                                                          : use_of_variable(program, operation);
+    std::string_view const effect = effect_on_actors(operation);
+    return effect.empty() ? use_of_variable(program, operation) : std::string(effect);
 }
 
 auto needs_activation(Program& program)

@@ -1,6 +1,5 @@
 #include "semantics/analyse/grains/migration_steps.hpp"
 
-#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/walk.hpp"
 
@@ -12,27 +11,16 @@ namespace janus::semantics {
 
 namespace {
 
-/// Returns what the operation does, or an empty string if repeating it does no harm.
-std::string_view effect_of_step(ReachedNode operation)
-{
-    using enum EffectKind;
-    return operation.effects.has({starts_task})    ? "starts a task"
-           : operation.effects.has({starts_actor}) ? "starts an actor"
-           : operation.effects.has({sends})        ? "sends a message"
-           : operation.effects.has({uses_self})    ? "uses `self`"
-                                                   : "";
-}
-
 void check_effects_of_step(Program const& program, Actor const& grain, Migration const& step,
                            diagnostics::Diagnostics& diagnostics)
 {
-    auto const has_effect = [](ReachedNode node) { return !effect_of_step(node).empty(); };
+    auto const has_effect = [](ReachedNode node) { return !effect_on_actors(node).empty(); };
     if (auto const effect =
             find_reached({program, Reach::possible_calls, &grain}, {step.body}, has_effect)) {
         diagnostics.add(
             diagnostics::Diagnostic{diagnostics::Code::P0010, effect->node->span,
                                     fmt::format("the schema migration from revision {} {}",
-                                                step.from, effect_of_step(*effect))}
+                                                step.from, effect_on_actors(*effect))}
                 .note("a step runs again at each activation, until the grain's state changes")
                 .suggest("set a field here, and act on that field in `on_activate`"));
     }
@@ -101,6 +89,16 @@ void check_earlier_uses(Program const& program, Actor const& grain, Migration co
 }
 
 } // namespace
+
+std::string_view effect_on_actors(ReachedNode operation)
+{
+    using enum EffectKind;
+    return operation.effects.has({starts_task})    ? "starts a task"
+           : operation.effects.has({starts_actor}) ? "starts an actor"
+           : operation.effects.has({sends})        ? "sends a message"
+           : operation.effects.has({uses_self})    ? "uses `self`"
+                                                   : "";
+}
 
 void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics)
 {

@@ -4,9 +4,13 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
+#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/program/program.hpp"
 
 namespace janus::semantics {
+
+/// Returns what the operation does to an actor, such as "sends a message", or an empty string.
+std::string_view effect_on_actors(ReachedNode operation);
 
 void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics);
 
