@@ -79,10 +79,21 @@ std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry&
     return found;
 }
 
-// Returns whether two processes may have ended while they ran the work, one of them in isolation.
-bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
+// Counts the quarantined rows for which a backfill has run the same code as for `work`.
+std::ptrdiff_t count_quarantined_rows(AttemptLedger const& ledger, LedgerEntry const& work)
 {
-    int ended = 0;
+    return std::ranges::count_if(ledger, [&](LedgerEntry const& entry) {
+        return is_backfill(entry) && entry.first == work.first &&
+               entry.state == LedgerEntry::quarantined;
+    });
+}
+
+// Returns whether two processes may have ended while they ran the work, one of them in isolation.
+// A quarantined row counts as one of them, so that all rows together end only three processes.
+bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work,
+                         std::ptrdiff_t quarantined_rows)
+{
+    std::ptrdiff_t ended = quarantined_rows;
     bool was_isolated = false;
     for (LedgerEntry const& entry : ledger) {
         if (entry.subject == work.subject && entry.first <= work.first &&
@@ -92,14 +103,6 @@ bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work)
         }
     }
     return was_isolated && ended >= 2;
-}
-
-bool is_backfill_given_up(AttemptLedger const& ledger, LedgerEntry const& work)
-{
-    return std::ranges::count_if(ledger, [&](LedgerEntry const& entry) {
-               return is_backfill(entry) && entry.first == work.first &&
-                      entry.state == LedgerEntry::quarantined;
-           }) >= max_quarantined_rows;
 }
 
 // Returns the entries that count for a backfill. Living processes may compute the same row all the
@@ -238,7 +241,9 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
     // Nothing starts beside a suspect, so that the end of the process blames no innocent work.
     JANUS_ASSERT(!load.is_blocked);
     LedgerEntry& work = request.entry;
-    if (is_backfill(work) && is_backfill_given_up(ledger, work)) {
+    std::ptrdiff_t const quarantined_rows =
+        is_backfill(work) ? count_quarantined_rows(ledger, work) : 0;
+    if (quarantined_rows >= max_quarantined_rows) {
         return AttemptVerdict::quarantined;
     }
     AttemptLedger const of_backfill =
@@ -252,7 +257,8 @@ AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledge
         if (is_within_backoff(request, *found, now)) {
             return AttemptVerdict::queued;
         }
-        if (found->state == LedgerEntry::isolated && has_ended_processes(evidence, work)) {
+        if (found->state == LedgerEntry::isolated &&
+            has_ended_processes(evidence, work, quarantined_rows)) {
             clear_suspicion(ledger, work);
             ledger.emplace_back(work).state = LedgerEntry::quarantined;
             return AttemptVerdict::quarantined;

@@ -101,6 +101,34 @@ TEST_CASE("code that has ended processes for two rows computes no further row", 
     CHECK(plan_backfill({{second, backfill_of(3, 0, State::quarantined)}}).first == quarantined);
 }
 
+TEST_CASE("code that fails for every row ends three processes", "[grain]")
+{
+    detail::RealRandom random;
+    detail::Cell grain{};
+    detail::AttemptLedger ledger;
+    std::vector<std::uint64_t> ended;
+    for (bool has_ended = true; has_ended && ended.size() < 9;) {
+        detail::AttemptQueue queue(random);
+        std::vector<detail::AttemptRequest const*> rows;
+        for (std::uint64_t row = 1; row <= 5; ++row) {
+            rows.push_back(&queue.add(grain, backfill_of(row)));
+        }
+        has_ended = false;
+        for (Duration now = seconds(60); !has_ended && now < seconds(70); now = now + seconds(2)) {
+            ledger = queue.plan(ledger, {now, Timestamp() + now, Timestamp()});
+            auto const first = std::ranges::find(rows, detail::AttemptVerdict::run,
+                                                 &detail::AttemptRequest::planned);
+            if (first != rows.end()) {
+                (*first)->show_running((*first)->entry.first);
+                ended.push_back(ledger.back().process);
+                has_ended = true;
+            }
+        }
+    }
+    std::ranges::for_each(ended, detail::remove_scoreboard);
+    CHECK(ended.size() == 3);
+}
+
 TEST_CASE("suspects among the effects run in groups that shrink with each loss", "[grain]")
 {
     CHECK(started_effects(1, seconds(59)) == 1);
