@@ -261,9 +261,10 @@ std::vector<Difference> compare_instance(Schema const& before, Schema const& now
     if ((needs_new_nodes || limits_old_nodes) && now.revision() == before.revision()) {
         found.push_back(
             {false, now.name(),
-             fmt::format("in a cluster, raise its @revision so that old nodes do not host a state "
-                         "that they cannot {}",
-                         needs_new_nodes ? "read" : "change")});
+             fmt::format(
+                 "in a cluster, raise its @revision, with an empty `migrate` step, so that old "
+                 "nodes do not host a state that they cannot {}",
+                 needs_new_nodes ? "read" : "change")});
     }
     if (!rollback.empty()) {
         found.push_back({false, now.name(), rollback});

@@ -6,6 +6,7 @@
 
 #include "parts/workflows/stored_frame.hpp"
 #include "parts/workflows/stored_workflow.hpp"
+#include "schema/migration_rules.hpp"
 #include "state_diff.hpp"
 #include "store/runtime_rows.hpp"
 
@@ -84,8 +85,8 @@ StoreCensus::StoreCensus(json::array const& newer)
 void StoreCensus::add(std::string const& type, StoreRow const& row)
 {
     if (type == detail::schema_type && row.has_state) {
-        Schema const release{parse(row.bytes)};
-        return histories_[release.name()].add(release);
+        published_types_.insert(Schema{parse(row.bytes)}.name());
+        return;
     }
     if (!row.has_fields()) {
         return;
@@ -129,7 +130,7 @@ void StoreCensus::add_all(OpenStore& store, json::array const& schemas)
         }
     };
     for (Schema const& release : store.schemas()) {
-        histories_[release.name()].add(release);
+        published_types_.insert(release.name());
     }
     for (json::value const& facts : schemas) {
         Schema const schema{facts};
@@ -144,7 +145,7 @@ void StoreCensus::add_all(OpenStore& store, json::array const& schemas)
         }
         for (json::value const& instance : instances_of_grain(schema)) {
             std::string const type = string_of(instance);
-            if (histories_.contains(schema.name())) {
+            if (published_types_.contains(schema.name())) {
                 forms_.try_emplace(type);
             }
             store.for_each_page(type, add_page, OpenStore::Rows::with_fields);
@@ -172,12 +173,6 @@ std::optional<StoreCensus::Forms> StoreCensus::forms_of(Schema const& grain) con
     return all;
 }
 
-detail::ReleaseHistory StoreCensus::history_of(Schema const& grain) const
-{
-    auto const found = histories_.find(grain.name());
-    return found != histories_.end() ? found->second : detail::ReleaseHistory();
-}
-
 void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus const* census,
                           std::vector<Difference>& all)
 {
@@ -190,20 +185,13 @@ void compare_earlier_rows(Schema const& before, Schema const& now, StoreCensus c
                 now.name();
         }
     }
-    detail::ReleaseHistory const history =
-        census != nullptr ? census->history_of(before) : detail::ReleaseHistory();
-    if (std::string const problem = find_missing_step(types, old_types.revision, history);
-        !forms && !problem.empty()) {
-        all.push_back({.loses_data = true,
-                       .place = now.name(),
-                       .text = "cannot read a state unless the releases in between have used its "
-                               "store (check with --store, or pass --accept): " +
-                               problem,
-                       .needs_review = true});
+    if (std::string const problem = find_missing_step(types, old_types.revision);
+        !problem.empty()) {
+        all.push_back({true, now.name(), "cannot read a state of the old version: " + problem});
     }
     std::map<std::string, std::size_t> refusals;
     for (auto const& [form, count] : forms.value_or(StoreCensus::Forms())) {
-        std::string reason = find_missing_step(types, form.first, history);
+        std::string reason = find_missing_step(types, form.first);
         // The comparison of the schemas covers the types in the old version's own rows.
         if (reason.empty() && form != std::pair(old_types.revision, old_types.encoded_fields)) {
             reason = find_refusal(types, form.first, form.second);

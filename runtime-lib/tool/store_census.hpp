@@ -8,7 +8,7 @@
 
 #include "open_store.hpp"
 #include "parts/workflows/upgrade_proof.hpp"
-#include "schema/migration_rules.hpp"
+#include "schema/state_types.hpp"
 #include "schema_diff.hpp"
 
 namespace janus::tool {
@@ -45,11 +45,9 @@ public:
     Counts instances_of(Schema const& workflow) const;
     /// Returns nothing if the store has never had the type, because it may be the wrong store.
     std::optional<Forms> forms_of(Schema const& grain) const;
-    /// Returns what the schemas in the store tell about the type.
-    detail::ReleaseHistory history_of(Schema const& grain) const;
 
 private:
-    std::map<std::string, detail::ReleaseHistory> histories_;
+    std::set<std::string> published_types_;
     std::map<std::string, detail::StateTypes> new_workflows_;
     std::map<std::string, Counts> by_type_;
     std::map<std::string, Forms> forms_;

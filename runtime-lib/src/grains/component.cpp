@@ -6,7 +6,6 @@
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "activation/shutdown.hpp"
-#include "activation/types/schemas.hpp"
 #include "activation/types/type_names.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/node_directory.hpp"
@@ -95,7 +94,6 @@ private:
     {
         Runtime& runtime = node_.runtime();
         runtime.slots.emplace<GrainMetrics>(runtime.metrics.registry());
-        runtime.slots.emplace<ReleaseHistories>();
         for (PartKind const* const kind : part_kinds()) {
             kind->attach(runtime);
         }

@@ -36,6 +36,8 @@ def save_versions():
     old = Path(__file__).with_name("queries.jan").read_text()
     new = re.sub(".* //old\n", "", old).replace("//next ", "")
     revised = old.replace('\n@view("accounts")', '\n@revision(2) @view("accounts")')
+    step = "migrate from 1 to 2 do end\n    "
+    revised = revised.replace("@index var city", step + "@index var city")
     redefined = new.replace("@index var city: String", '@index var city: String := "Nowhere"')
     for path, text in (OLD, old), (NEW, new), (REVISED, revised), (REDEFINED, redefined):
         path.parent.mkdir()

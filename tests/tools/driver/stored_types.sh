@@ -167,7 +167,7 @@ grep -q '^error: shop.Migrated: no longer has `migrate from 1`' output || fail "
 run schema diff new/shop.jan later/shop.jan --store "$JANUS_STORE"
 for text in 'note: shop.Migrated: no longer has `migrate from 1`; no row' \
     'error: shop.Misread: no longer has `migrate from 1`; keep it for 1 row' \
-    'error: shop.Misread: cannot read 1 row .* needs `migrate from 1 to 2`'; do
+    'error: shop.Misread: cannot read 1 row .* no step leads on from revision 1'; do
     grep -q -- "$text" output || fail "the diff does not say '$text' but: $(<output)"
 done
 

@@ -67,4 +67,9 @@ version changed '@revision(2)' Account 'var coins: i64; migrate from 1 to 2 do c
 run schema diff first/bank.jan changed/bank.jan
 grep -q 'city: changes with the revision' output || fail "$called misses the migrated column"
 
+# A deleted step may have changed any column.
+version stepless '@revision(2)' Account 'var coins: i64'
+run schema diff first/bank.jan stepless/bank.jan
+grep -q 'city: changes with the revision' output || fail "$called trusts the column of an old row"
+
 finish

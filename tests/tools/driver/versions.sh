@@ -48,17 +48,22 @@ expect_run bonus 104 add a
 version stepless '@revision(2)' Card coins 'var level = 1'
 expect_run first 1 add dormant
 expect_run stepless '' add dormant
-expect_code 1 'needs `migrate from 1 to 2`, which another release had'
+expect_code 1 'no step leads on from revision 1'
 run schema diff first/club.jan stepless/club.jan --store club.db
 grep -q 'error: club.Card: cannot read 1 row' output || fail "$called finds no row: $(cat output)"
 expect_run stepless 105 add a
 expect_run bonus 102 add dormant
 
-# A revision needs no step if no release had one. A step keeps the fields that it does not mention.
+# The same holds in a store that has never seen the step.
 export JANUS_STORE=raised.db
 expect_run first 1 add a
-expect_run stepless 2 add a
-expect_run first 3 add a
+expect_run stepless '' add a
+expect_code 1 'no step leads on from revision 1'
+run schema diff first/club.jan stepless/club.jan
+grep -q 'error: club.Card: cannot read a state' output || fail "$called accepts it: $(cat output)"
+expect_run first 2 add a
+
+# A step keeps the fields that it does not mention.
 version counted '' Card visits ''
 expect_run counted 1 add b
 expect_run first 1 add b
@@ -77,7 +82,7 @@ grep -q "the old version refuses" output || fail "$called is silent about a roll
 
 # The same holds for a field that belongs to the elements of an empty list.
 version euros '' Card coins 'var lines: [Line]'
-version cents '@revision(2)' Card coins 'var lines: [Line]'
+version cents '@revision(2)' Card coins 'var lines: [Line]; migrate from 1 to 2 do end'
 echo 'struct Line { euros: i64, parts: [Line] }' >>euros/club.jan
 echo 'struct Line { cents: i64, parts: [Line] }' >>cents/club.jan
 export JANUS_STORE=lists.db

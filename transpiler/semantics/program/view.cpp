@@ -44,7 +44,10 @@ bool is_column_type(TypeRef type)
 
 std::int64_t last_revision_changing(Actor const& grain, std::string_view field)
 {
-    std::int64_t last = 1;
+    std::int64_t last = grain.options.revision;
+    while (std::ranges::count(grain.migrations, last - 1, &Migration::from) != 0) {
+        --last;
+    }
     for (Migration const& step : grain.migrations) {
         if (std::ranges::count(step.writes, field, &Field::name) != 0) {
             last = std::max(last, step.to);

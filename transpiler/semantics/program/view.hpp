@@ -22,7 +22,8 @@ TypeRef without_option(TypeRef type);
 /// Returns whether a field of this type may have `@index` or `@column`.
 bool is_column_type(TypeRef type);
 
-/// Returns the last revision whose schema migration may change the field, or else 1.
+/// Returns the last revision whose schema migration may change the field, or else 1. A step
+/// that the grain lacks may have changed any field.
 std::int64_t last_revision_changing(Actor const& grain, std::string_view field);
 
 /// Returns the parts of the key followed by the exposed fields, or nothing if no field is exposed.

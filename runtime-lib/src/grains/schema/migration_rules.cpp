@@ -6,8 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "schema/schema.hpp"
-
 namespace janus::detail {
 
 namespace {
@@ -106,63 +104,26 @@ private:
     std::map<std::uint32_t, std::vector<Reading>> readings_; // of each stored field
 };
 
-using Gap = std::pair<std::uint32_t, std::uint32_t>;
-
-// Returns from which revision to which the program has no step for a row of that revision.
-std::vector<Gap> find_gaps(StateTypes const& types, std::uint32_t revision)
-{
-    std::vector<Gap> gaps;
-    for (StateTypes::Step const* const step : types.steps_from(revision)) {
-        if (revision < step->from) {
-            gaps.emplace_back(revision, step->from);
-        }
-        revision = step->to;
-    }
-    if (revision < types.revision) {
-        gaps.emplace_back(revision, types.revision);
-    }
-    return gaps;
-}
-
 } // namespace
 
-void ReleaseHistory::add(schema::Schema const& release)
+std::string find_missing_step(StateTypes const& types, std::uint32_t revision)
 {
-    revisions.insert(static_cast<std::uint32_t>(release.revision()));
-    for (schema::MigrationStep const& step : release.steps()) {
-        if (!step.writes.empty()) {
-            steps.emplace(step.from, step.to);
+    std::uint32_t reached = revision;
+    std::uint32_t next = types.revision;
+    for (StateTypes::Step const* const step : types.steps_from(revision)) {
+        if (step->from != reached) {
+            next = step->from;
+            break;
         }
+        reached = step->to;
     }
-}
-
-bool has_all_steps(StateTypes const& types, std::uint32_t revision)
-{
-    return revision >= types.revision || find_gaps(types, revision).empty();
-}
-
-// A step that leads beyond the program's revision belongs to a release that was rolled back.
-std::string find_missing_step(StateTypes const& types, std::uint32_t revision,
-                              ReleaseHistory const& history)
-{
-    for (auto const& [begin, end] : find_gaps(types, revision)) {
-        for (auto const& [from, to] : history.steps) {
-            if (begin <= from && from < end && to <= types.revision) {
-                return fmt::format("it is of revision {}, and needs `migrate from {} to {}`, which "
-                                   "another release had. Restore that step",
-                                   revision, from, to);
-            }
-        }
-        for (std::uint32_t next = begin + 1; next <= end && next < types.revision; ++next) {
-            if (!history.revisions.contains(next)) {
-                return fmt::format("it is of revision {}, and the store does not know whether "
-                                   "revision {} had a step. Restore that step, or write `migrate "
-                                   "from {} to {} do end` if there was none",
-                                   revision, next, begin, end);
-            }
-        }
+    if (reached >= next) {
+        return {};
     }
-    return {};
+    return fmt::format(
+        "it is of revision {0}, and no step leads on from revision {1}. Restore that "
+        "step, or write `migrate from {1} to {2} do end` if there has never been one",
+        revision, reached, next);
 }
 
 bool is_left_alone(StateTypes const& types, std::uint32_t revision, std::uint32_t tag)

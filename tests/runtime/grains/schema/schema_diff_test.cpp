@@ -33,7 +33,7 @@ struct Move {
 struct Version {
     RecordType fields;
     std::uint32_t revision = 1;
-    std::vector<Move> moves = {}; // at most one for each step
+    std::vector<Move> moves = {}; // at most one for each step; the other steps are empty
 
     FieldType read_by(Move const& move) const
     {
@@ -43,11 +43,14 @@ struct Version {
     janus::schema::Schema schema() const
     {
         std::string steps;
-        for (Move const& move : moves) {
+        for (std::uint32_t from = 1; from < revision; ++from) {
+            auto const move = std::ranges::find(moves, from, &Move::from);
+            bool const is_empty = move == moves.end();
             steps += fmt::format(R"({}{{"from": {}, "to": {}, "reads": {}, )"
-                                 R"("tests": [], "writes": ["{}"]}})",
-                                 steps.empty() ? "" : ",", move.from, move.from + 1,
-                                 schema_of({read_by(move)}), fields[move.target].name);
+                                 R"("tests": [], "writes": [{}]}})",
+                                 steps.empty() ? "" : ",", from, from + 1,
+                                 schema_of(is_empty ? RecordType() : RecordType{read_by(*move)}),
+                                 is_empty ? "" : '"' + fields[move->target].name + '"');
         }
         return {
             janus::schema::parse(fmt::format(R"({{"name": "G", "revision": {}, "migrates": [], )"
@@ -82,7 +85,7 @@ struct Object {
     {
         auto const move = std::ranges::find(version.moves, revision, &Move::from);
         if (move == version.moves.end()) {
-            return 0;
+            return revision + 1;
         }
         auto& target = state.fields[move->target];
         target = target->read(old, read_types[revision] = version.read_by(*move), true);
@@ -323,29 +326,20 @@ TEST_CASE("schema diff predicts what loading does, in both directions")
     }
 }
 
-TEST_CASE("an older row is refused unless the releases in its store show that it needs no step")
+TEST_CASE("an older row is refused unless steps lead from its revision to the program's")
 {
-    using namespace janus::detail;
     RecordType const fields{{"coins", 5}};
-    Move const first{1, 0, "coins"};
-    Move const second{2, 0, "coins"};
-    auto const problem = [&](std::uint32_t revision, std::vector<Move> const& moves,
-                             std::vector<Version> const& releases) {
-        ReleaseHistory history;
-        for (Version const& release : releases) {
-            history.add(release.schema());
-        }
-        StateTypes const types(Version{fields, revision, moves}.schema());
-        return janus::String(find_missing_step(types, 1, history));
+    BuiltVersion const older{{fields}};
+    auto const problem_without = [&](std::uint32_t deleted) {
+        BuiltVersion newer{{fields, 3}};
+        std::erase_if(newer.types.steps, [&](auto const& step) { return step.from == deleted; });
+        CHECK(load_samples(older, newer).loads_some == (deleted == 0));
+        CHECK(load_samples({{fields, 2}}, newer).loads_some == (deleted != 2));
+        return janus::String(find_missing_step(newer.types, 1));
     };
-    CHECK(problem(2, {}, {{fields}}) == "");
-    CHECK(problem(3, {first, second}, {}) == "");
-    CHECK(problem(3, {second}, {{fields, 2}}) == "");
-    CHECK(problem(2, {}, {{fields, 3, {second}}}) == "");
-    CHECK(problem(2, {}, {{fields, 2, {first}}}).contains("needs `migrate from 1 to 2`"));
-    CHECK(problem(3, {second}, {{fields, 2, {first}}}).contains("needs `migrate from 1 to 2`"));
-    CHECK(problem(3, {first}, {{fields, 3, {second}}}).contains("needs `migrate from 2 to 3`"));
-    CHECK(problem(3, {second}, {{fields}}).contains("whether revision 2 had a step"));
+    CHECK(problem_without(0) == "");
+    CHECK(problem_without(1).contains("`migrate from 1 to 2 do end`"));
+    CHECK(problem_without(2).contains("`migrate from 2 to 3 do end`"));
 }
 
 TEST_CASE("a schema migration drops no field that its steps have not read")

@@ -36,6 +36,7 @@ RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow 
     if (types == nullptr || (!changes_layout() && row.revision >= type.revision)) {
         return;
     }
+    throw_if_unreadable(type, find_missing_step(*types, row.revision));
     std::optional<Layout> stored = Layout::decode(row.layout);
     throw_if_unreadable(type, stored ? "" : "this version of Janus does not know its layout");
     stored_ = *std::move(stored);

@@ -31,8 +31,7 @@ public:
     /// Returns false if no step applies, in which case the caller must use `decode`.
     template <class Object> bool migrate(Object& object)
     {
-        if (row_.revision >= type_.revision ||
-            (types_ != nullptr && types_->steps_from(row_.revision).empty())) {
+        if (row_.revision >= type_.revision) {
             return false;
         }
         KeptFields const kept = find_kept_fields();

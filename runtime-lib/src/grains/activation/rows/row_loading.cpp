@@ -3,7 +3,6 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/grain_host.hpp"
-#include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
 #include "commit/grain_metrics.hpp"
 #include "commit/store_retry.hpp"
@@ -15,14 +14,14 @@ namespace janus::detail {
 namespace {
 
 // `request` takes the callback for the result.
-template <class Result, class Request>
-PolledTask<Result> read_with_retries(GrainContext const& grain, Request request)
+template <class Request>
+PolledTask<LoadResult> read_with_retries(GrainContext const& grain, Request request)
 {
     StoreRetry retry(grain, StoreAccess::read);
     for (;;) {
-        Completion<Result> reply(grain.cell());
+        Completion<LoadResult> reply(grain.cell());
         request(reply.callback());
-        Result result = co_await reply;
+        LoadResult result = co_await reply;
         if (!is_transient(result)) {
             grain.note_store_success(StoreAccess::read);
             co_return result;
@@ -60,7 +59,7 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
     if (store == nullptr) {
         co_return loaded;
     }
-    auto loading = read_with_retries<LoadResult>(grain, [&grain, store](auto done) {
+    auto loading = read_with_retries(grain, [&grain, store](auto done) {
         if (GrainRoute* const route = grain.route()) {
             route->load(row_of(grain), std::move(done));
         } else {
@@ -68,14 +67,6 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain)
         }
     });
     result = co_await loading;
-    if (result.status == StoreStatus::done && may_lack_step(grain.type(), result.row)) {
-        auto checking = read_with_retries<StepCheck>(grain, [&grain, store, &result](auto done) {
-            grain.runtime().get<ReleaseHistories>().check(*store, grain.type(), result.row.revision,
-                                                          std::move(done));
-        });
-        StepCheck checked = co_await checking;
-        loaded.missing_step = std::move(checked.problem);
-    }
     co_return loaded;
 }
 

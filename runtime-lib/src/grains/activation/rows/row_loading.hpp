@@ -1,8 +1,6 @@
 #pragma once
 // How a grain claims and reads its row when it is activated, and gives its claim up afterwards.
 
-#include <string>
-
 #include <janus/store.hpp>
 
 #include "commit/grain_context.hpp"
@@ -15,7 +13,6 @@ struct LoadedRow {
     bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
     bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
     bool is_transferred = false; ///< Unsaved changes have come with a migration.
-    std::string missing_step = {}; ///< Explains why the row must be refused, or is empty.
 };
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`

@@ -124,7 +124,6 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
         throw_if_unreadable(type, reader.reason());
         return type.initial_state_varies;
     }
-    throw_if_unreadable(type, loaded.missing_step);
     state.row.stored_at = stored.stored_at.timestamp();
     std::optional<StoreRow> const fitted = fit_workflow(stored, state.types, *state.object);
     StoreRow const& row = fitted ? *fitted : stored;

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "activation/rows/state_restoring.hpp"
-#include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
 #include "quarantine/attempt.hpp"
@@ -75,24 +74,6 @@ std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& 
     return attempts;
 }
 
-// Yields the result for each revision among the rows that needs the check.
-Task<std::map<std::uint32_t, StepCheck>> check_steps(GrainHost& host, GrainType const& type,
-                                                     std::vector<RowToCompute> const& rows)
-{
-    std::map<std::uint32_t, StepCheck> checks;
-    for (RowToCompute const& one : rows) {
-        if (may_lack_step(type, one.row) && !checks.contains(one.row.revision)) {
-            auto checking = call_store<StepCheck>([&](auto done) {
-                host.runtime().get<ReleaseHistories>().check(host.store(), type, one.row.revision,
-                                                             std::move(done));
-            });
-            StepCheck checked = co_await checking;
-            checks[one.row.revision] = std::move(checked);
-        }
-    }
-    co_return checks;
-}
-
 } // namespace
 
 Task<ViewResult> call_view(Store& store, ViewRequest request)
@@ -137,8 +118,6 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
 {
     std::vector<std::optional<StoreColumns>> computed(rows.size());
     std::string const mark = completeness_mark(type.exposed->view);
-    auto checking = check_steps(host, type, rows);
-    std::map<std::uint32_t, StepCheck> checks = co_await checking;
     std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows, mark);
     auto const is_decided = [](auto const& entry) { return !entry.second.is_waiting(); };
     for (Deadline const end = deadline_in(view_request_timeout.millis());;) {
@@ -146,13 +125,8 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
              (next = std::find_if(next, attempts.end(), is_decided)) != attempts.end();
              next = attempts.erase(next)) {
             auto& [i, attempt] = *next;
-            StepCheck const& check = checks[rows[i].row.revision];
             if (!rows[i].row.has_fields()) {
                 computed[i] = StoreColumns{std::string(hidden_row)};
-            } else if (check.status != StoreStatus::done) {
-                continue;
-            } else if (!check.problem.empty()) {
-                computed[i] = give_up_columns(host, type, rows[i], check.problem);
             } else if (attempt.verdict() != AttemptVerdict::run) {
                 computed[i] = give_up_columns(host, type, rows[i],
                                               "this code has ended processes, and is quarantined");
