@@ -86,11 +86,13 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
         return;
     }
     for (json::value const& column : view->at("columns").as_array()) {
-        columns_.push_back(
-            {column.at(0).as_string(), enum_named<ColumnType>(column_types, column.at(1)),
-             enum_named<ColumnRole>(column_roles, column.at(2)),
-             column.as_array().size() > 3 ? column.at(3).to_number<std::uint32_t>() : 0,
-             column.as_array().size() > 4 ? column.at(4).to_number<std::uint32_t>() : 0});
+        auto const number_at = [&](std::size_t at) {
+            return at < column.as_array().size() ? column.at(at).to_number<std::uint32_t>() : 0;
+        };
+        columns_.push_back({column.at(0).as_string(),
+                            enum_named<ColumnType>(column_types, column.at(1)),
+                            enum_named<ColumnRole>(column_roles, column.at(2)), number_at(3),
+                            number_at(4), number_at(5)});
     }
     view_ = {schema_.facts.at("name").as_string(), view->at("name").as_string(),
              static_cast<std::uint32_t>(schema_.revision()), columns_};
@@ -167,10 +169,11 @@ void compare_views(Schema const& before, Schema const& now, std::vector<Differen
                              "of the other version",
                              before.revision() != now.revision()
                                  ? "the revision"
-                                 : "its type, stored name, initial value or `migrate` steps"));
+                                 : "its type, stored name or `migrate` steps"));
         }
         bool const is_kept = earlier != nullptr && earlier->role == column.role &&
-                             earlier->type == column.type && !is_migrated;
+                             earlier->type == column.type && earlier->origin == column.origin &&
+                             !is_migrated;
         if (column.role == ColumnRole::indexed && !is_kept) {
             note(column, fmt::format("gets a new index; `by_{}` fails with NotReady until all "
                                      "stored grains are in it",

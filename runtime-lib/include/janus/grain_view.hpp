@@ -35,9 +35,11 @@ struct ViewColumn {
     ColumnRole role;       ///< Whether it is a part of the key, and whether it has an index.
     /// The revision since which no schema migration changes the values, or 0 for the view's own.
     std::uint32_t since = 0;
-    /// A hash of what else decides the values: the field's stored name, its initial value and the
-    /// schema migrations up to `since`. Any change makes the backfill compute the column again.
+    /// A hash of the field's initial value and of the schema migrations up to `since`. A version
+    /// uses a value that a backfill has computed only if that had the same origin.
     std::uint32_t origin = 0;
+    /// A hash of the field's stored name, or 0 if that is `name`.
+    std::uint32_t stored_as = 0;
 };
 
 /// Views an array or a vector of columns. It compiles faster than a conversion to `std::span`.

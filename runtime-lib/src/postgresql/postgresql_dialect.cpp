@@ -33,11 +33,12 @@ public:
         return fmt::format("({} {} {})", object, arrow, quote_sql(name, '\''));
     }
 
-    std::string comparable(ColumnType type, std::string_view object,
-                           std::string_view name) const override
+    std::string comparable(ColumnType type, std::string_view object, std::string_view name,
+                           std::string_view fallback) const override
     {
         auto const cast = [&](char const* sql_type) {
-            return fmt::format("CAST({} AS {})", member(object, "->>", name), sql_type);
+            return fmt::format("CAST({} AS {})", member_or(object, "->>", name, fallback),
+                               sql_type);
         };
         switch (type) {
         case ColumnType::boolean:

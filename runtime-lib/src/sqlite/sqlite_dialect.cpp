@@ -77,14 +77,14 @@ public:
     }
 
     // SQLite has no unsigned integers, so it compares their padded digits.
-    std::string comparable(ColumnType type, std::string_view object,
-                           std::string_view name) const override
+    std::string comparable(ColumnType type, std::string_view object, std::string_view name,
+                           std::string_view fallback) const override
     {
         if (type == ColumnType::u64) {
             return fmt::format("substr('0000000000000000000' || nullif({}, 'null'), -20)",
-                               member(object, "->", name));
+                               member_or(object, "->", name, fallback));
         }
-        return fmt::format("CAST({} AS {})", member(object, "->>", name),
+        return fmt::format("CAST({} AS {})", member_or(object, "->>", name, fallback),
                            type == ColumnType::real   ? "REAL"
                            : type == ColumnType::text ? "TEXT"
                                                       : "INTEGER");

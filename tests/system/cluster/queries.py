@@ -51,7 +51,7 @@ def check_schema_commands():
     expect("city" not in expect_output(note, *diff, OLD, NEW), "an unchanged index is reported")
     expect_output("balance: is no longer in the SQL view", *diff, NEW, OLD)
     expect("NotReady" not in run(*diff, OLD, REVISED), "a revision alone rebuilds the indexes")
-    expect_output("NotReady", *diff, NEW, REDEFINED)
+    expect("old nodes" not in expect_output("NotReady", *diff, NEW, REDEFINED), "old nodes fail")
     expect_refusal("usage: janusc schema sql", "janusc", "schema", "sql", "oracle", OLD)
 
 
@@ -134,10 +134,11 @@ def check_upgrade(shell, index_query):
 
 
 def check_changed_initial_value():
-    """As with a new index, the queries work as soon as the last old node has left."""
+    """The old node keeps serving. The new one waits for the rows that a backfill has computed."""
     old = start_moving("old", NEW, 101)
     new = Node("new", *program(REDEFINED), *IN_CLUSTER, "await")
     new.await_log("NotReady")
+    expect(old.is_running() and not old.logged("stopped"), "a query has failed on the old node")
     old.drain()
     new.await_log("ready: 5")
     new.kill()

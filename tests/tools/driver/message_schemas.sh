@@ -63,7 +63,7 @@ changed "$named"'; s/^grain/@name("bank.Account") &/' 0 '' accounts.jan
 
 changed 's/North, South/North, East, South/' 1 'write `South = 1`'
 changed 's/North, South/North, South, East/' 1 "raise the grain's @revision"
-revised='s/^grain.* do$/@revision(2) &\n    migrate from 1 to 2 do end/'
+revised='s/^grain Account.*/@revision(2) &\n    migrate from 1 to 2 do end/'
 changed "s/North, South/North, South, East/; $revised" 0 'East: is a new case'
 changed 's/South }/South { far: bool } }/' 1 'its key has changed'
 

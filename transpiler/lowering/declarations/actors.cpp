@@ -435,7 +435,10 @@ private:
         made.name = actor_.options.view;
         for (ViewColumn const& column : view_columns(actor_)) {
             std::string more;
-            if (column.origin != 0) {
+            if (column.stored_as != 0) {
+                more = fmt::format(", {}, {:#x}, {:#x}", column.since, column.origin,
+                                   column.stored_as);
+            } else if (column.origin != 0) {
                 more = fmt::format(", {}, {:#x}", column.since, column.origin);
             } else if (column.since != actor_.options.revision) {
                 more = fmt::format(", {}", column.since);

@@ -312,7 +312,8 @@ struct ExposedField {
     Span span;
     TypeRef type = nullptr;
     bool is_indexed = false;
-    std::uint32_t origin = 0; // see `janus::ViewColumn::origin`
+    std::uint32_t origin = 0;    // see `janus::ViewColumn::origin`
+    std::uint32_t stored_as = 0; // see `janus::ViewColumn::stored_as`
 };
 
 struct WorkflowSteps;

@@ -66,9 +66,9 @@ std::vector<ViewColumn> view_columns(Actor const& grain)
         columns.push_back({part->name, column_type_of(part->type), "key"});
     }
     for (ExposedField const& field : grain.columns) {
-        columns.push_back({field.name, column_type_of(field.type),
-                           field.is_indexed ? "indexed" : "plain",
-                           last_revision_changing(grain, field.name), field.origin});
+        columns.push_back(
+            {field.name, column_type_of(field.type), field.is_indexed ? "indexed" : "plain",
+             last_revision_changing(grain, field.name), field.origin, field.stored_as});
     }
     return columns;
 }

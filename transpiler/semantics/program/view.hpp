@@ -14,6 +14,7 @@ struct ViewColumn {
     std::string_view role;  // the name of a `janus::ColumnRole`
     std::int64_t since = 1; // the last revision whose schema migration may change the value
     std::uint32_t origin = 0;
+    std::uint32_t stored_as = 0;
 };
 
 /// Returns `T` for `?T`, and any other type unchanged.

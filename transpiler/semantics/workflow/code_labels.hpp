@@ -6,15 +6,10 @@
 #include <vector>
 
 #include "semantics/program/program.hpp"
+#include "semantics/program/text/stored_names.hpp"
 #include "semantics/workflow/digest.hpp"
 
 namespace janus::semantics::workflow {
-
-/// Returns the stored name of a field or a case.
-template <class Member> std::string_view stored_name_of(Member const& member)
-{
-    return member.stored_as.empty() ? member.name : member.stored_as;
-}
 
 /// Says how much of the declarations of its values' types an operation may depend on. Each level
 /// includes the ones before it.

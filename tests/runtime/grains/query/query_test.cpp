@@ -217,17 +217,26 @@ TEST_CASE("a query returns no row with a column that cannot be computed", "[quer
     CHECK(run.find(by_score, {.from = 20}) == "3=30");
 }
 
-TEST_CASE("a column of another origin is another column", "[query]")
+TEST_CASE("versions share a written column, and a computed one only with the same origin",
+          "[query]")
 {
     using namespace janus::detail;
     auto const& view = janus::actor_traits<Player<2>>::view;
     auto columns = player_columns;
-    columns[by_score].origin = 7;
     janus::GrainView const other{view.type, view.name, view.revision, columns};
-    auto const found = decode_columns(other, encode_columns(view, ColumnValues(3)));
-    CHECK_FALSE(found[by_score].has_value());
-    CHECK(found[by_twice].has_value());
+    janus::StoreColumns const none;
+    auto const written = encode_columns(view, ColumnValues(3));
+    auto const computed = ColumnEncoder(view, &none).encode(ColumnValues(3));
+    CHECK(ColumnEncoder(view, &written).encode(ColumnValues(3)).indexed == written.indexed);
+
+    columns[by_score].origin = 7;
+    CHECK(decode_columns(other, written)[by_score].has_value());
+    CHECK_FALSE(decode_columns(other, computed)[by_score].has_value());
+    CHECK(decode_columns(other, computed)[by_twice].has_value());
     CHECK(completeness_mark(other) != completeness_mark(view));
+
+    columns[by_twice].stored_as = 7;
+    CHECK_FALSE(decode_columns(other, written)[by_twice].has_value());
 }
 
 TEST_CASE("a row that exists only for posts or keyed calls is in no query", "[query]")

@@ -183,6 +183,31 @@ TEMPLATE_TEST_CASE("no value makes a store refuse a write", "[store][query]", Me
         std::ranges::all_of(keys, [&](auto const& key) { return paged.find(key) != paged.npos; }));
 }
 
+TEMPLATE_TEST_CASE("a version with other initial values leaves the indexes ready", "[store][query]",
+                   MemoryProvider, DURABLE_PROVIDERS)
+{
+    TestType provider;
+    auto const store = provider.open();
+    update_schema(*store);
+    auto columns = account_columns;
+    ColumnValues values(columns.size());
+    constexpr std::array indexed{city, balance, serial, ratio, is_open, since};
+    for (Column const column : indexed) {
+        columns[column].origin = 7;
+        values[column] = ordered_values(column)[1];
+    }
+    janus::GrainView const newer{accounts.type, accounts.name, accounts.revision, columns};
+    janus::StoreColumns const none;
+    put(*store, next_write(*store, "computed", ColumnEncoder(accounts, &none).encode(values)));
+    put(*store, next_write(*store, "written", encode_columns(newer, values)));
+    for (Column const column : indexed) {
+        CAPTURE(column);
+        SelectPage const page{.column = column, .equals = values[column], .limit = 5};
+        CHECK(keys_from(*store, {accounts, page}) == "computed written ");
+        CHECK(try_request(*store, {newer, page}).refusal == ViewResult::Refusal::not_ready);
+    }
+}
+
 TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", MemoryProvider,
                    DURABLE_PROVIDERS)
 {

@@ -2,6 +2,7 @@
 
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/program/text/expression_dump.hpp"
+#include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/view.hpp"
 
 #include <boost/crc.hpp>
@@ -15,11 +16,6 @@ namespace {
 
 // The runtime computes `status`, `step` and `error`, which are the first columns of a workflow.
 constexpr std::size_t runtime_columns_of_workflow = 3;
-
-template <class Named> std::string_view stored_name_of_part(Named const& part)
-{
-    return part.stored_as.empty() ? part.name : part.stored_as;
-}
 
 /// Returns a text that changes with any of the code that `roots` may run.
 std::string text_of_reached_code(Program const& program, Actor const& grain,
@@ -50,28 +46,49 @@ std::string text_of_initial_value(Program const& program, Actor const& grain, Fi
     case ExprKind::string:
         return as<Text>(*value).value.empty() ? "" : dump_expression(value, 0);
     case ExprKind::enum_case:
-        return fmt::format("\"{}\"", stored_name_of_part(*as<EnumCase>(*value).case_));
+        return fmt::format("\"{}\"", stored_name_of(*as<EnumCase>(*value).case_));
     default:
         return text_of_reached_code(program, grain, {field.initial});
     }
 }
 
-// A step may read what an earlier step has written to any other field.
-std::uint32_t origin_of(Program const& program, Actor const& grain, Field const& field)
+/// Returns 0 only for an empty string.
+std::uint32_t nonzero_hash_of(std::string_view text)
 {
-    std::string text = text_of_initial_value(program, grain, field);
-    if (stored_name_of_part(field) != field.name) {
-        text += fmt::format(" was {}", field.stored_as);
-    }
-    for (Migration const& step : grain.migrations) {
-        if (step.body != nullptr && step.to <= last_revision_changing(grain, field.name)) {
-            text += fmt::format(" from {} to {} {}", step.from, step.to,
-                                text_of_reached_code(program, grain, {step.body}));
-        }
-    }
     boost::crc_32_type checksum;
     checksum.process_bytes(text.data(), text.size());
     return text.empty() ? 0 : std::max<std::uint32_t>(checksum.checksum(), 1);
+}
+
+// A step may read what an earlier step has written to any other field.
+void find_origins_in(Program const& program, Actor& grain)
+{
+    std::vector<std::pair<std::int64_t, std::string>> steps; // each with the revision it leads to
+    for (Migration const& step : grain.migrations) {
+        if (step.body != nullptr) {
+            steps.emplace_back(step.to,
+                               fmt::format(" from {} to {} {}", step.from, step.to,
+                                           text_of_reached_code(program, grain, {step.body})));
+        }
+    }
+    for (std::size_t at = grain.workflow ? runtime_columns_of_workflow : 0;
+         at < grain.columns.size(); ++at) {
+        ExposedField& column = grain.columns[at];
+        auto const field = std::ranges::find(grain.state, column.name, &Field::name);
+        if (field == grain.state.end()) {
+            continue;
+        }
+        std::int64_t const since = last_revision_changing(grain, column.name);
+        std::string text = text_of_initial_value(program, grain, *field);
+        for (auto const& [revision, code] : steps) {
+            if (revision <= since) {
+                text += code;
+            }
+        }
+        column.origin = nonzero_hash_of(text);
+        column.stored_as =
+            stored_name_of(*field) == field->name ? 0 : nonzero_hash_of(field->stored_as);
+    }
 }
 
 } // namespace
@@ -79,12 +96,8 @@ std::uint32_t origin_of(Program const& program, Actor const& grain, Field const&
 void find_column_origins(Program& program)
 {
     for (Actor& grain : program.actors) {
-        for (std::size_t at = grain.workflow ? runtime_columns_of_workflow : 0;
-             at < grain.columns.size(); ++at) {
-            auto const field = std::ranges::find(grain.state, grain.columns[at].name, &Field::name);
-            if (field != grain.state.end()) {
-                grain.columns[at].origin = origin_of(program, grain, *field);
-            }
+        if (!grain.columns.empty()) {
+            find_origins_in(program, grain);
         }
     }
 }

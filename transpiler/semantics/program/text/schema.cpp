@@ -406,11 +406,15 @@ std::string view_member(Actor const& grain)
     Texts columns;
     for (ViewColumn const& column : view_columns(grain)) {
         Texts parts{json_string(column.type), json_string(column.role)};
-        if (column.since != grain.options.revision || column.origin != 0) {
+        bool const has_hashes = column.origin != 0 || column.stored_as != 0;
+        if (column.since != grain.options.revision || has_hashes) {
             parts.push_back(std::to_string(column.since));
         }
-        if (column.origin != 0) {
+        if (has_hashes) {
             parts.push_back(std::to_string(column.origin));
+        }
+        if (column.stored_as != 0) {
+            parts.push_back(std::to_string(column.stored_as));
         }
         columns.push_back(formed(column.name, parts));
     }

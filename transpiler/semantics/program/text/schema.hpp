@@ -5,7 +5,7 @@
 //!               secret_key: [position of a secret part of the key…],
 //!               stores: bool, messages: ["actor", protocol…], session: type, types,
 //!               work: ["reminders" | "posts" | "posted_to"…],
-//!               view: {name, columns: [[name, column type, role, since, origin]…]},
+//!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
 //!               is_workflow: true, workflow: see workflow_schema.hpp,

@@ -11,6 +11,12 @@ namespace janus::semantics {
 /// Returns the name with the path of its module, as in `shop/cart.Item`.
 std::string declared_name(Entity const& entity);
 
+/// Returns the stored name of a field or a case.
+template <class Member> std::string_view stored_name_of(Member const& member)
+{
+    return member.stored_as.empty() ? member.name : member.stored_as;
+}
+
 /// Returns the present and the former names by which nodes identify a message type.
 std::vector<std::string> wire_names_of(Variants const& message);
 

@@ -40,7 +40,8 @@ try {
     restore_detached(type, one.row, *object);
     ColumnValues values;
     object->expose(values);
-    StoreColumns columns = encode_columns(type.exposed->view, std::move(values));
+    StoreColumns columns =
+        ColumnEncoder(type.exposed->view, &one.row.columns).encode(std::move(values));
     merge_columns(columns, one.row.columns);
     return columns;
 } catch (...) {

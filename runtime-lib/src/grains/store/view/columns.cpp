@@ -118,14 +118,14 @@ ColumnValue shortened_key_part(std::string const& text)
 // The parts of a key are stored by position, whatever their names are.
 std::string name_with(GrainView const& view, ViewColumn const& column, std::string_view type)
 {
-    auto const origin = column.role != ColumnRole::key
-                            ? column.origin
+    auto const source = column.role != ColumnRole::key
+                            ? column.stored_as
                             : static_cast<std::uint32_t>(
                                   std::ranges::find(view.columns, column.name, &ViewColumn::name) -
                                   view.columns.begin());
     std::string const name =
         fmt::format("{}:{}:{}", column.name, type, revision_of_column(view, column));
-    return origin == 0 ? name : fmt::format("{}:{:x}", name, origin);
+    return source == 0 ? name : fmt::format("{}:{:x}", name, source);
 }
 
 std::string merged_object(std::string const& object, std::string const& other)
@@ -161,6 +161,11 @@ std::string indexed_name(GrainView const& view, ViewColumn const& column)
     return is_indexed_by_bits(column) ? name_with(view, column, "bits") : json_name(view, column);
 }
 
+std::string computed_name(ViewColumn const& column, std::string_view name)
+{
+    return column.role == ColumnRole::key ? "" : fmt::format("{}={:x}", name, column.origin);
+}
+
 std::string completeness_mark(GrainView const& view)
 {
     std::string layout = fmt::format("revision {}", view.revision);
@@ -171,8 +176,8 @@ std::string completeness_mark(GrainView const& view)
         if (revision_of_column(view, column) != view.revision) {
             layout += std::to_string(column.since);
         }
-        if (column.origin != 0) {
-            layout += fmt::format(":{:x}", column.origin);
+        if (column.origin != 0 || column.stored_as != 0) {
+            layout += fmt::format(":{:x}={:x}", column.stored_as, column.origin);
         }
     }
     return fmt::format("#{:08x}", checksum_of(layout) & 0xFFFF'FFFF);
@@ -230,13 +235,20 @@ std::string indexed_json(ColumnValue const& value)
     return column_json(value);
 }
 
-ColumnEncoder::ColumnEncoder(GrainView const& view)
+ColumnEncoder::ColumnEncoder(GrainView const& view, StoreColumns const* backfilled)
     : mark_(fmt::format("{{\"{}\":0", completeness_mark(view)))
 {
-    auto const head = [](std::string const& name) { return fmt::format(",\"{}\":", name); };
     for (ViewColumn const& column : view.columns) {
-        columns_.push_back(
-            {column, head(json_name(view, column)), head(indexed_name(view, column))});
+        std::string const plain = json_name(view, column);
+        std::string const indexed = indexed_name(view, column);
+        bool const is_computed =
+            backfilled != nullptr && column.role != ColumnRole::key &&
+            !(column.role == ColumnRole::plain ? find_json_member(backfilled->plain, plain)
+                                               : find_json_member(backfilled->indexed, indexed));
+        auto const head = [&](std::string const& name) {
+            return fmt::format(",\"{}\":", is_computed ? computed_name(column, name) : name);
+        };
+        columns_.push_back({column, head(plain), head(indexed)});
     }
 }
 
@@ -307,16 +319,23 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
 {
     std::vector<JsonMember> members = members_of_json(columns.plain);
     std::ranges::copy(members_of_json(columns.indexed), std::back_inserter(members));
+    auto const find = [&](ViewColumn const& column, std::string const& name) {
+        auto const written = std::ranges::find(members, name, &JsonMember::name);
+        return written != members.end() || column.role == ColumnRole::key
+                   ? written
+                   : std::ranges::find(members, computed_name(column, name), &JsonMember::name);
+    };
     std::vector<std::optional<ColumnValue>> values;
+    values.reserve(view.columns.size());
     for (ViewColumn const& column : view.columns) {
-        auto const member = std::ranges::find(members, json_name(view, column), &JsonMember::name);
         if (column.type == ColumnType::opaque) {
             values.emplace_back(ColumnValue());
-        } else if (member != members.end()) {
+        } else if (auto const member = find(column, json_name(view, column));
+                   member != members.end()) {
             values.push_back(parse_column(column.type, member->value));
-        } else if (auto const bits =
-                       find_json_member(columns.indexed, indexed_name(view, column))) {
-            values.push_back(parse_ordered_bits(*bits));
+        } else if (auto const bits = find(column, indexed_name(view, column));
+                   bits != members.end()) {
+            values.push_back(parse_ordered_bits(bits->value));
         } else {
             values.emplace_back();
         }

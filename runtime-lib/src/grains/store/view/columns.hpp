@@ -34,14 +34,17 @@ inline StoreColumns const& columns_after(StoreWrite const& write)
 /// Returns the revision since which the column's values have their present meaning.
 std::uint32_t revision_of_column(GrainView const& view, ViewColumn const& column);
 /// Returns the name of a column in the JSON objects, such as `city:text:1`. It includes the
-/// column's type, revision and origin, so that a value is never read with another meaning than it
-/// was written with.
+/// column's type, revision and stored name, so that a value is never read with another meaning
+/// than it was written with.
 std::string json_name(GrainView const& view, ViewColumn const& column);
 /// Returns whether the column is a float in an index. It is stored as an integer that is made of
 /// the float's bits, because versions of SQLite round some decimal numbers differently.
 bool is_indexed_by_bits(ViewColumn const& column);
 /// Returns the name of an indexed column, or of a part of the key, in `StoreColumns::indexed`.
 std::string indexed_name(GrainView const& view, ViewColumn const& column);
+/// Returns what a backfill uses instead of `name`, which is one of the two names above. Readers use
+/// that member if the row lacks `name`. The result is empty for a part of the key.
+std::string computed_name(ViewColumn const& column, std::string_view name);
 /// Returns the JSON name that marks a row as having all columns of `view`.
 std::string completeness_mark(GrainView const& view);
 /// The JSON value of the completeness mark in a row whose columns could not be computed.
@@ -65,7 +68,8 @@ std::string indexed_json(ColumnValue const& value);
 /// Does what `encode_columns` does, and computes the names only once for many rows.
 class ColumnEncoder {
 public:
-    explicit ColumnEncoder(GrainView const& view);
+    /// A backfill passes the columns of its row. Those that the row lacks get their computed names.
+    explicit ColumnEncoder(GrainView const& view, StoreColumns const* backfilled = nullptr);
     StoreColumns encode(ColumnValues values) const;
 
 private:

@@ -32,10 +32,20 @@ public:
     /// Returns the member `name` of a JSON object. `arrow` is `->` for JSON or `->>` for a value.
     virtual std::string member(std::string_view object, std::string_view arrow,
                                std::string_view name) const = 0;
-    /// Returns that member in a form that sorts as values of `type` do. A cast cannot fail, not
-    /// even on a row of another version, because a JSON name includes the type of its value.
-    virtual std::string comparable(ColumnType type, std::string_view object,
-                                   std::string_view name) const = 0;
+    /// Works like `member`, but yields the member `fallback`, unless that is empty, in place of
+    /// null.
+    std::string member_or(std::string_view object, std::string_view arrow, std::string_view name,
+                          std::string_view fallback) const
+    {
+        std::string const first = member(object, arrow, name);
+        return fallback.empty()
+                   ? first
+                   : "coalesce(" + first + ", " + member(object, arrow, fallback) + ')';
+    }
+    /// Returns what `member_or` does, in a form that sorts as values of `type` do. A cast cannot
+    /// fail, not even on a row of another version, because a JSON name includes its value's type.
+    virtual std::string comparable(ColumnType type, std::string_view object, std::string_view name,
+                                   std::string_view fallback) const = 0;
     /// Converts a result of `comparable` into what the SQL view shows. A timestamp keeps its order,
     /// and is clamped to the range from `min_shown_time` to `max_shown_time`. Indexes hold the
     /// result, so it must be the same in every version of the database.

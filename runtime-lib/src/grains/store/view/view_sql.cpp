@@ -74,12 +74,13 @@ std::string fingerprint_of(std::string_view text)
 // shows, if that has the right order, so that one index serves both the view and the queries. The
 // second one of a timestamp orders the times that the view has clamped.
 ViewSql::Terms ViewSql::terms_of(ViewColumn const& column, std::string_view object,
-                                 std::string_view name) const
+                                 std::string_view name, std::string_view fallback) const
 {
     if (is_indexed_by_bits(column)) {
-        return {dialect_.real_from_bits(dialect_.comparable(ColumnType::integer, object, name))};
+        return {dialect_.real_from_bits(
+            dialect_.comparable(ColumnType::integer, object, name, fallback))};
     }
-    std::string const value = dialect_.comparable(column.type, object, name);
+    std::string const value = dialect_.comparable(column.type, object, name, fallback);
     if (column.type == ColumnType::timestamp) {
         return {dialect_.shown(column.type, value), value};
     }
@@ -88,7 +89,8 @@ ViewSql::Terms ViewSql::terms_of(ViewColumn const& column, std::string_view obje
 
 ViewSql::Terms ViewSql::indexed_terms_of(ViewColumn const& column) const
 {
-    return terms_of(column, "indexed_fields", indexed_name(view_, column));
+    std::string const name = indexed_name(view_, column);
+    return terms_of(column, "indexed_fields", name, computed_name(column, name));
 }
 
 // Compares each term of the column with that of a member of `ViewStatement::values`.
@@ -109,16 +111,19 @@ std::string ViewSql::shown_value_of(ViewColumn const& column) const
         return indexed_terms_of(column).front();
     }
     char const* const object = column.role == ColumnRole::plain ? "plain_fields" : "indexed_fields";
-    return dialect_.shown(column.type,
-                          dialect_.comparable(column.type, object, json_name(view_, column)));
+    std::string const name = json_name(view_, column);
+    return dialect_.shown(
+        column.type, dialect_.comparable(column.type, object, name, computed_name(column, name)));
 }
 
 // The index of a column ends with this expression. It is null for a row that lacks the column, so
 // the same index finds those rows.
 std::string ViewSql::key_if_row_has(ViewColumn const& column) const
 {
-    return fmt::format("CASE WHEN {} IS NOT NULL THEN key END",
-                       dialect_.member("indexed_fields", "->", indexed_name(view_, column)));
+    std::string const name = indexed_name(view_, column);
+    return fmt::format(
+        "CASE WHEN {} IS NOT NULL THEN key END",
+        dialect_.member_or("indexed_fields", "->", name, computed_name(column, name)));
 }
 
 std::string ViewSql::mark() const
@@ -149,7 +154,7 @@ std::string ViewSql::select_where(std::string_view columns, std::string const& c
     return fmt::format(
         "{} WHERE {} ORDER BY {} LIMIT {}", dialect_.select_rows(table(), columns), condition,
         order,
-        dialect_.comparable(ColumnType::integer, dialect_.phrases.values_parameter, "limit"));
+        dialect_.comparable(ColumnType::integer, dialect_.phrases.values_parameter, "limit", {}));
 }
 
 ViewStatement ViewSql::find_unready(std::size_t column) const

@@ -53,7 +53,8 @@ public:
 private:
     using Terms = std::vector<std::string>;
 
-    Terms terms_of(ViewColumn const& column, std::string_view object, std::string_view name) const;
+    Terms terms_of(ViewColumn const& column, std::string_view object, std::string_view name,
+                   std::string_view fallback = {}) const;
     Terms indexed_terms_of(ViewColumn const& column) const;
     std::string compare(ViewColumn const& column, std::string_view relation,
                         std::string_view parameter) const;
