@@ -38,11 +38,13 @@ build_tests() { # PRESET [--without LIST]...
 # are more tests at a time than cores, because many tests wait for a server or a timeout.
 run_ctest() { # NAME PRESETS ARGUMENT-OF-RUN-TESTS...
     local folder="$root/build/test/$1" preset
-    mkdir -p "$folder"
+    # tests/harness/initdb.sh keeps its databases for one run, because PostgreSQL may be upgraded.
+    rm -rf "$folder/databases"
+    mkdir -p "$folder/databases"
     for preset in $2; do
         echo "subdirs(\"$root/build/$preset\")"
     done >"$folder/CTestTestfile.cmake"
-    CTEST_PARALLEL_LEVEL=$((jobs + 1)) \
+    CTEST_PARALLEL_LEVEL=$((jobs + 1)) JANUS_EMPTY_DATABASES="$folder/databases" \
         run_tests run "$folder" ${skip_policy[@]+"${skip_policy[@]}"} "${@:3}"
 }
 

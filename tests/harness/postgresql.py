@@ -10,6 +10,7 @@ from processes import Process, Skip, attempt, run, wait_until
 # PostgreSQL and pgbouncer refuse to run as root.
 AS_NOBODY = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"]
 UNPRIVILEGED = AS_NOBODY if os.geteuid() == 0 else []
+INITDB = Path(__file__).absolute().with_name("initdb.sh")
 
 
 def find_programs():
@@ -44,8 +45,8 @@ class Server:
     def create(self, *further_options):
         """Creates an empty database, and returns the server, which does not run yet."""
         options = ["--no-sync", "--no-locale", "-E", "UTF8", "--wal-segsize=4", "-A", "trust"]
-        options += further_options
-        run(*UNPRIVILEGED, self._programs / "initdb", *options, "-U", "janus", self.data)
+        options += ["-U", "janus", *further_options]
+        run("bash", INITDB, self.data, *UNPRIVILEGED, self._programs / "initdb", *options)
         with open(self.data / "pg_hba.conf", "a") as rules:
             rules.write("host all,replication all samenet trust\n")
         with open(self.data / "postgresql.conf", "a") as settings:

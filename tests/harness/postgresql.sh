@@ -13,19 +13,20 @@ bin=$(find /usr/lib/postgresql/*/bin -name initdb -printf '%h\n' 2>/dev/null | s
     true
 [[ -n "$bin" ]] || { echo "skipped: PostgreSQL is not installed (package postgresql)" && exit 77; }
 folder=$2
+harness=$(cd "$(dirname "$0")" && pwd)
 cd /
 
 # The server refuses to run as root.
-as_user() { # FOLDER COMMAND...
-    ((EUID == 0)) || { "${@:2}"; return; }
-    chown nobody "$1"
-    setpriv --reuid=nobody --regid=nogroup --clear-groups "${@:2}"
-}
+unprivileged=()
+((EUID != 0)) || unprivileged=(setpriv --reuid=nobody --regid=nogroup --clear-groups)
+hand_over() { ((EUID != 0)) || chown nobody "$1"; } # FOLDER
+as_user() { hand_over "$1" && "${unprivileged[@]}" "${@:2}"; } # FOLDER COMMAND...
 
 case "$1" in
 start)
-    [[ -d "$folder/data" ]] || as_user "$folder" \
-        "$bin/initdb" --no-sync --no-locale -E UTF8 -A trust -U janus "$folder/data" >/dev/null
+    hand_over "$folder"
+    [[ -d "$folder/data" ]] || bash "$harness/initdb.sh" "$folder/data" "${unprivileged[@]}" \
+        "$bin/initdb" --no-sync --no-locale -E UTF8 -A trust -U janus >/dev/null
     as_user "$folder" "$bin/pg_ctl" start --silent -D "$folder/data" -l "$folder/log" \
         -o "-h '' -k $folder -c dynamic_shared_memory_type=mmap"
     ;;
