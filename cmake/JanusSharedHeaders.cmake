@@ -2,13 +2,12 @@
 
 # janus_add_shared_header(<name> <header>...): adds the library <name>, which precompiles the
 # headers. In a debug build by clang, the library also holds the code of their inline functions and
-# templates, so that its users need not generate that code again.
+# templates, so that its users need not generate that code again. The caller links the runtime.
 function(janus_add_shared_header name)
   set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
   file(CONFIGURE OUTPUT "${source}" CONTENT "")
   add_library(${name} STATIC EXCLUDE_FROM_ALL "${source}")
   janus_own_target(${name})
-  target_link_libraries(${name} PUBLIC janus::runtime)
   janus_precompile(${name} ${ARGN})
   if(JANUS_PRECOMPILES_CODE)
     target_compile_options(${name} PRIVATE "SHELL:-Xclang -fmodules-codegen")
@@ -17,7 +16,7 @@ function(janus_add_shared_header name)
   endif()
 endfunction()
 
-# Compiles a target with the header of janus_add_shared_header(), and links the whole runtime.
+# Compiles a target with the header of janus_add_shared_header(), and links its libraries.
 function(janus_use_shared_header target name)
   target_link_libraries(${target} PRIVATE ${name})
   if(JANUS_PRECOMPILE)
@@ -39,4 +38,5 @@ endfunction()
 
 if(JANUS_PRECOMPILES_CODE AND TARGET janus::runtime)
   janus_add_shared_header(janus_program_header <janus/precompiled.hpp>)
+  target_link_libraries(janus_program_header PUBLIC janus::runtime)
 endif()

@@ -38,11 +38,30 @@ target_link_libraries(janus_runtime PUBLIC janus_all_components)
 # Tools, tests and benchmarks that call private functions link janus_internals. It has the objects
 # of all components with their original symbols, because such calls pass types of Boost and fmt.
 # It precedes the components for the linker, so they contribute only their options and libraries.
-list(TRANSFORM components REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
-add_library(janus_internals STATIC ${objects} $<TARGET_OBJECTS:janus_fmt>)
-set_target_properties(janus_internals PROPERTIES
-  LINKER_LANGUAGE CXX ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
-target_link_libraries(janus_internals PUBLIC janus_private_headers janus_all_components)
+function(janus_add_internals target) # COMPONENT-TARGET...
+  list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
+  add_library(${target} STATIC ${objects} $<TARGET_OBJECTS:janus_fmt>)
+  set_target_properties(${target} PROPERTIES
+    LINKER_LANGUAGE CXX ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+  target_link_libraries(${target} PUBLIC janus_private_headers ${ARGN})
+  # Test programs share a precompiled header, so each gets the macros of all components.
+  target_compile_definitions(${target} INTERFACE
+    $<TARGET_PROPERTY:janus_all_components,INTERFACE_COMPILE_DEFINITIONS>)
+endfunction()
+janus_add_internals(janus_internals ${components})
+
+# The runtime's tests link this library instead. It lacks the components that are linked on demand,
+# so that a build with a sanitizer need not compile those that it does not test.
+set(always_linked "")
+foreach(target IN LISTS components)
+  string(REPLACE "janus_" "" name ${target})
+  get_property(is_on_demand GLOBAL PROPERTY JANUS_${name}_ON_DEMAND)
+  if(NOT is_on_demand)
+    list(APPEND always_linked ${target})
+  endif()
+endforeach()
+janus_add_internals(janus_basic_internals ${always_linked})
+set_target_properties(janus_basic_internals PROPERTIES EXCLUDE_FROM_ALL ON)
 
 # janus-state implements `janusc state`, `janusc call` and `janusc schema diff`.
 janus_folder_sources(tool_sources "${CMAKE_CURRENT_SOURCE_DIR}/tool")

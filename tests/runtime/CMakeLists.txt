@@ -8,8 +8,8 @@ endif()
 janus_add_shared_header(runtime_test_header
   <catch2.hpp> <chrono> <future> <thread> <fmt/format.h> ${header} <janus/system.hpp>)
 target_compile_definitions(runtime_test_header PUBLIC JANUS_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-target_link_libraries(runtime_test_header PUBLIC janus_test_main janus_internals fmt::fmt
-  SQLite3::SQLite3 OpenSSL::SSL absl::time_zone)
+target_link_libraries(runtime_test_header PUBLIC janus_core janus_test_main janus_basic_internals
+  fmt::fmt SQLite3::SQLite3 OpenSSL::SSL absl::time_zone)
 
 # The tests of several components send these messages.
 set(samples "${CMAKE_CURRENT_SOURCE_DIR}/core/wire/sample_messages.cpp")
@@ -42,6 +42,10 @@ janus_compile_as_one(grains grains)
 janus_compile_as_one(queries grains/query)
 janus_compile_as_one(cluster cluster)
 janus_compile_as_one(rebalancing cluster/rebalancing)
+
+# A component that is linked on demand is added to the tests that call it.
+target_link_libraries(api_tests PRIVATE $<TARGET_OBJECTS:janus_api> $<TARGET_OBJECTS:janus_jwt>)
+add_dependencies(api_tests janus_api janus_jwt)
 
 # `janusc schema diff` is tested against the code that loads rows.
 set(schema_diff "${PROJECT_SOURCE_DIR}/runtime-lib/tool/state_diff.cpp"

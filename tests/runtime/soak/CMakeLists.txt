@@ -4,7 +4,7 @@ find_package(CLI11 CONFIG REQUIRED)
 add_executable(soak soak.cpp deadlines.cpp hands.cpp preemptor.cpp)
 janus_own_target(soak)
 target_include_directories(soak PRIVATE "${PROJECT_SOURCE_DIR}/tests/harness")
-target_link_libraries(soak PRIVATE janus_internals CLI11::CLI11)
+target_link_libraries(soak PRIVATE janus_basic_internals CLI11::CLI11)
 janus_include_fmt(soak)
 
 add_test(NAME "${JANUS_TEST_PREFIX}soak/short" COMMAND soak --seconds 8)
