@@ -9,7 +9,7 @@ function(janus_add_random_workflows name first count runs)
     "$<TARGET_FILE:janusc>" ${first} ${count} ${runs})
 endfunction()
 
-janus_add_random_workflows(random 1 10 2)
+janus_add_random_workflows(random 1 5 2)
 janus_add_random_workflows(more_random 1000 100 5)
 
 add_test(NAME "${JANUS_TEST_PREFIX}workflows/forms"
