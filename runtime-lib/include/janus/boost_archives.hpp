@@ -37,9 +37,10 @@ concept JanusClass = std::is_class_v<T> && !ArrayShape<T> &&
                       HandleShape<T> || is_instance<Serialized, T> || std::is_same_v<T, Error> ||
                       std::is_same_v<T, Unit> || std::is_same_v<T, Pid>);
 
-/// An enum or flags whose values do not fit the `int` as which Boost saves an enum.
+/// An enum or flags that Boost must leave to this header, because Boost would not check a value
+/// that it loads, and would cut each value down to an `int`.
 template <class T>
-concept WideEnum = JanusEnum<std::remove_cv_t<T>> && sizeof(T) > sizeof(int);
+concept CheckedEnum = JanusEnum<std::remove_cv_t<T>>;
 
 template <class Archive> class BoostAdapter;
 
@@ -89,8 +90,8 @@ public:
             }
         } else if constexpr (Integer<T>) {
             wide_integer(value);
-        } else if constexpr (WideEnum<T>) {
-            field("value", value);
+        } else if constexpr (CheckedEnum<T>) {
+            lone_enum(value);
         } else if constexpr (ArrayShape<T>) {
             for (auto& element : value) {
                 field("item", element);
@@ -119,6 +120,7 @@ public:
 
 private:
     static constexpr bool is_loading = Archive::is_loading::value;
+    static constexpr char const* unknown_value = "has a value that the program does not know";
     static constexpr bool is_binary =
         boost::serialization::use_array_optimization<Archive>::template apply<double>::type::value;
 
@@ -127,7 +129,7 @@ private:
         if constexpr (std::is_enum_v<T>) {
             converted<std::underlying_type_t<T>>(name, value);
             if constexpr (is_loading && HasTypeInfo<T>) {
-                require(is_known_value(value), name, "has a value that the program does not know");
+                require(is_known_value(value), name, unknown_value);
             }
         } else if constexpr (std::is_same_v<T, char32_t>) {
             converted<std::uint32_t>(name, value);
@@ -145,6 +147,23 @@ private:
             archive_& boost::serialization::make_nvp(name, part);
         } else {
             archive_& boost::serialization::make_nvp(name, value);
+        }
+    }
+
+    // An enum that fits an `int` has the form in which Boost saves any other enum.
+    template <class T> void lone_enum(T& value)
+    {
+        if constexpr (sizeof(T) > sizeof(int)) {
+            field("value", value);
+        } else {
+            auto number = static_cast<int>(value);
+            field(nullptr, number);
+            if constexpr (is_loading) {
+                auto const loaded = static_cast<T>(number);
+                require(static_cast<int>(loaded) == number && is_known_value(loaded), "value",
+                        unknown_value);
+                value = loaded;
+            }
         }
     }
 
@@ -290,21 +309,21 @@ private:
 
 } // namespace janus::detail
 
-/// Makes Boost's archives call `serialize` for a wide enum. They have no other hook for enums.
-template <janus::detail::WideEnum T> struct boost::is_enum<T> : boost::false_type {};
+/// Makes Boost's archives call `serialize` for an enum of Janus. They have no other hook for enums.
+template <janus::detail::CheckedEnum T> struct boost::is_enum<T> : boost::false_type {};
 
 /// Lets the archives of Boost.Serialization store Janus values.
 namespace boost::serialization {
 
-/// Saves a wide enum like a class without a version.
-template <janus::detail::WideEnum T>
+/// Saves an enum like a class without a version.
+template <janus::detail::CheckedEnum T>
 struct implementation_level_impl<T> : mpl::int_<object_serializable> {};
 
 /// Saves or loads a generated type, or a string, option, result or collection of Janus. Throws
 /// `janus::ArchiveError` when it saves an ActorRef or a Reply that is in use, or loads an unknown
-/// case. Fields that hold functions are left out.
+/// case or value. Fields that hold functions are left out.
 template <class Archive, class T>
-    requires janus::detail::JanusClass<T> || janus::detail::WideEnum<T>
+    requires janus::detail::JanusClass<T> || janus::detail::CheckedEnum<T>
 void serialize(Archive& archive, T& value, unsigned int const)
 {
     janus::detail::BoostAdapter<Archive>(archive).parts_of(value);

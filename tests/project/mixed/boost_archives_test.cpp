@@ -87,6 +87,15 @@ TEMPLATE_TEST_CASE("flags keep the bits that do not fit an int in a Boost archiv
           samples::Wide::last);
 }
 
+TEMPLATE_TEST_CASE("an enum alone in a Boost archive is saved as an int, and checked", "", Text,
+                   Binary, Xml)
+{
+    using samples::Size;
+    CHECK(TestType::saved(Size::huge) == TestType::saved(50'000));
+    CHECK(TestType::loaded(TestType::saved(50'000), Size::small) == Size::huge);
+    CHECK_THROWS_AS(TestType::loaded(TestType::saved(2), Size::small), janus::ArchiveError);
+}
+
 TEST_CASE("a C++ class in a message round-trips through XML")
 {
     legacy::Ledger ledger;
