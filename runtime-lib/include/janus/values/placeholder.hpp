@@ -49,7 +49,7 @@ template <class T> T default_to_decode()
     return detail::without_defaults<T>(SkippedDefaults::panicking);
 }
 
-/// Assigns its computed default to the field at this address.
+/// Assigns its computed default to the field at this address. For null, it discards the default.
 using FieldDefault = void (*)(void* field);
 
 } // namespace detail
@@ -95,7 +95,10 @@ template <auto compute, class Archive> void offer_default([[maybe_unused]] Archi
 {
     if constexpr (requires { archive.next_default; }) {
         archive.next_default = [](void* field) {
-            *static_cast<decltype(compute())*>(field) = compute();
+            auto value = compute();
+            if (field != nullptr) {
+                *static_cast<decltype(value)*>(field) = static_cast<decltype(value)&&>(value);
+            }
         };
     }
 }

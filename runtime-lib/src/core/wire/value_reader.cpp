@@ -155,6 +155,8 @@ void ValueReader::charge(std::size_t bytes)
         computed_default(value); // See `default_to_decode`.
     } else if (!failed() && !may_be_missing(name, value, type)) {
         fail("is missing and has no default");
+    } else {
+        require_defaults(value, type);
     }
     if (failed()) {
         add_field_to_reason(name);

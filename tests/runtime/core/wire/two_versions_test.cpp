@@ -71,6 +71,15 @@ template <bool has_token> struct OtherLogin {
     }
 };
 
+// A record that is written in C++.
+template <class Member> struct Holder {
+    Member member{};
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("member", member);
+    }
+};
+
 // The form that `OldAction` takes when a later version gives one of its cases a field.
 struct ActionWithFields {
     struct Refund {
@@ -124,6 +133,17 @@ TEST_CASE("a default that panics is needed only if its field is absent")
     janus::List<OtherLogin<false>> const without_token{OtherLogin<false>{}};
     CHECK_THROWS_AS(sent_as<Logins>(without_token), janus::Panic);
     CHECK_THROWS_AS(janus::decode<Logins>(*janus::encode(without_token)), janus::Panic);
+}
+
+TEST_CASE("a struct whose default panics cannot be absent from a record that is written in C++")
+{
+    janus::List<Holder<OtherLogin<true>>> const present{Holder<OtherLogin<true>>{}};
+    CHECK(sent_as<janus::List<Holder<Login>>>(present).unwrap()[0].member.token == 7);
+    janus::List<OtherLogin<false>> const absent{OtherLogin<false>{}};
+    CHECK_THROWS_AS(sent_as<janus::List<Holder<Login>>>(absent), janus::Panic);
+    using Nested = Holder<Holder<std::array<Login, 1>>>;
+    CHECK_THROWS_AS(sent_as<janus::List<Nested>>(absent), janus::Panic);
+    CHECK(sent_as<janus::List<Holder<janus::Option<Login>>>>(absent).is_ok());
 }
 
 TEST_CASE("flags keep their meaning when a flag is inserted")
