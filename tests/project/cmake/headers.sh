@@ -1,7 +1,8 @@
 #!/bin/sh
 # Checks the installed headers. <janus/actor.hpp> must not include Asio, Boost's archives or fmt,
 # and every name in generated code must be declared by the header that janusc includes for it. With
-# the argument `each`, it checks that every header compiles by itself.
+# the argument `each`, it checks that every header compiles by itself. A hook that the runtime
+# cannot call must not compile.
 set -eu
 
 include="$STAGING/include"
@@ -19,6 +20,40 @@ if grep -E '/(asio|beast|archive|serialization|fmt|tao|CLI)/|/sqlite3\.h$' "$WOR
     echo "janus/actor.hpp includes these, which generated code must not need"
     exit 1
 fi
+
+cat >"$WORK/hooks.cpp" <<'END'
+#include <janus/grain.hpp>
+using janus::Behaviour, janus::Mailbox;
+class Plain {
+    void on_start();
+public:
+    Behaviour run(Mailbox<long>&);
+    void on_stop(int);
+    void on_down(janus::ExitReason);
+    janus::Task<> on_crash();
+};
+struct Virtual final {
+    Behaviour run(Mailbox<long>&);
+    void on_activate(int), on_deactivate(janus::Pid), on_migrate(janus::Pid);
+    void on_reminder(janus::Pid), on_returned(), migrate();
+};
+template <> struct janus::actor_traits<Plain> {
+    using message = long;
+    static constexpr std::string_view name = "Plain";
+};
+struct GrainTraits : janus::actor_traits<Plain> {
+    using key = std::tuple<>;
+    static constexpr int revision = 2;
+};
+template <> struct janus::actor_traits<Virtual> : GrainTraits {};
+void use() { janus::spawn<Plain>(), janus::grain<Virtual>(); }
+END
+"$CXX_COMPILER" -std=c++20 "-I$include" -fsyntax-only "$WORK/hooks.cpp" 2>"$WORK/errors" && exit 1
+for hook in on_start on_stop on_down on_activate on_deactivate on_migrate on_reminder on_returned \
+    migrate; do
+    grep -q "error.*cannot call .$hook.;" "$WORK/errors" || { echo "$hook is skipped"; exit 1; }
+done
+grep -q 'error.*on_crash. cannot wait' "$WORK/errors"
 
 # Include the headers one by one, each followed by the names that it must provide. Repeat that in
 # reverse order, so that no header relies on those before it.

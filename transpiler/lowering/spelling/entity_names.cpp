@@ -301,16 +301,16 @@ template <class Fields> void EntityNames::add_fields(Fields const& fields, NameS
 void EntityNames::add_actor(Actor const& actor)
 {
     NameSet& taken = members_[&actor];
-    taken = {"run",         "handle",      "serialize",   "on_start",      "on_stop",
-             "on_crash",    "on_down",     "on_activate", "on_deactivate", "on_migrate",
-             "on_reminder", "on_returned", "on_authorize"};
+    taken = {"run",         "handle",      "serialize",    "on_start",      "on_stop",
+             "on_crash",    "on_down",     "on_activate",  "on_deactivate", "on_migrate",
+             "on_reminder", "on_returned", "on_authorize", "migrate"};
     taken.insert(simple(&actor));
     avoided_ = {"archive", "Archive"}; // the parameters of `serialize`
     for (TypeRef const protocol : actor.protocols) {
         avoided_.insert(spell_type_name(protocol->variants->name));
     }
     if (!actor.migrations.empty()) {
-        taken.insert({"migrate", "old", "revision"});
+        taken.insert({"old", "revision"});
     }
     for (Local const* parameter : actor.parameters) {
         locals_[parameter] = choose_member(actor, parameter->name);

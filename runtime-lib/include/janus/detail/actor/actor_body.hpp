@@ -47,6 +47,54 @@ template <class Hook> Behaviour call_hook(Hook&& hook)
     }
 }
 
+// A name of this class is ambiguous in `HookProbe<T>` if `T` has any member with that name, even a
+// private or an overloaded one. A final class cannot be probed, so only a plain member is found.
+struct HookNames {
+    int on_start, on_stop, on_down, on_crash, on_activate, on_deactivate, on_migrate, on_reminder,
+        on_returned, migrate, serialize;
+};
+template <class T>
+struct HookProbe : std::conditional_t<std::is_final_v<T>, std::false_type, T>, HookNames {};
+
+#define JANUS_LACKS_MEMBER(T, name) (!requires { &T::name; } && requires { &HookProbe<T>::name; })
+
+// Fails to compile if the class `T` has a member `name`, although the runtime cannot call it.
+#define JANUS_CHECK_HOOK(T, name, is_callable, parameters)      \
+    static_assert((is_callable) || JANUS_LACKS_MEMBER(T, name), \
+                  "the runtime cannot call `" #name "`; it must be public and take " parameters)
+
+template <class T>
+Behaviour call_on_down([[maybe_unused]] T& actor, [[maybe_unused]] Pid const& pid,
+                       [[maybe_unused]] ExitReason const& reason)
+{
+    if constexpr (requires { actor.on_down(pid, reason); }) {
+        return call_hook([&] { return actor.on_down(pid, reason); });
+    } else if constexpr (requires { actor.on_down(pid); }) {
+        return call_hook([&] { return actor.on_down(pid); });
+    } else if constexpr (requires { actor.on_down(); }) {
+        return call_hook([&] { return actor.on_down(); });
+    } else {
+        JANUS_CHECK_HOOK(T, on_down, false, "(Pid, ExitReason), (Pid) or ()");
+        return {};
+    }
+}
+
+template <class T>
+void call_on_crash([[maybe_unused]] T& actor, [[maybe_unused]] Error const& error)
+{
+    auto const hook = [&] {
+        if constexpr (requires { actor.on_crash(error); }) {
+            return actor.on_crash(error);
+        } else if constexpr (requires { actor.on_crash(); }) {
+            return actor.on_crash();
+        } else {
+            JANUS_CHECK_HOOK(T, on_crash, false, "(Error) or ()");
+        }
+    };
+    static_assert(std::is_void_v<decltype(hook())>, "`on_crash` cannot wait, and must return void");
+    hook();
+}
+
 template <class T> class ActorBody final : public Body {
     using Message = typename actor_traits<T>::message;
 
@@ -68,6 +116,7 @@ public:
         if constexpr (requires { actor_.on_start(); }) {
             return call_hook([this] { return actor_.on_start(); });
         } else {
+            JANUS_CHECK_HOOK(T, on_start, false, "()");
             return {};
         }
     }
@@ -78,29 +127,15 @@ public:
         } else if constexpr (requires { actor_.on_stop(); }) {
             return call_hook([this] { return actor_.on_stop(); });
         } else {
+            JANUS_CHECK_HOOK(T, on_stop, false, "(ExitReason) or ()");
             return {};
         }
     }
-    Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
+    Behaviour on_down(Pid pid, ExitReason const& reason) override
     {
-        if constexpr (requires { actor_.on_down(pid, reason); }) {
-            return call_hook([&] { return actor_.on_down(pid, reason); });
-        } else if constexpr (requires { actor_.on_down(pid); }) {
-            return call_hook([&] { return actor_.on_down(pid); });
-        } else if constexpr (requires { actor_.on_down(); }) {
-            return call_hook([this] { return actor_.on_down(); });
-        } else {
-            return {};
-        }
+        return detail::call_on_down(actor_, pid, reason);
     }
-    void on_crash([[maybe_unused]] Error const& error) override
-    {
-        if constexpr (requires { actor_.on_crash(error); }) {
-            actor_.on_crash(error);
-        } else if constexpr (requires { actor_.on_crash(); }) {
-            actor_.on_crash();
-        }
-    }
+    void on_crash(Error const& error) override { detail::call_on_crash(actor_, error); }
 
 private:
     Mailbox<Message> inbox_;

@@ -37,6 +37,8 @@ namespace janus::detail {
 template <class T> class GrainBody final : public Grain {
     using Message = typename actor_traits<T>::message;
     using Key = typename actor_traits<T>::key;
+    // A grain whose `serialize` went unnoticed would not be stored.
+    JANUS_CHECK_HOOK(T, serialize, StatesDurability<T> || is_durable<T>(), "(Archive&, unsigned)");
 
 public:
     GrainBody(Cell& cell, GrainActivation& activation, Key key)
@@ -48,20 +50,14 @@ public:
     Behaviour run() override { return skips_code() ? run_without_code() : actor_->run(inbox_); }
     Behaviour run_interleaved() override { return interleaved_.begin(inbox_.cell(), *actor_); }
     void end_interleaved() noexcept override { interleaved_.end(); }
-    Behaviour on_down([[maybe_unused]] Pid pid, [[maybe_unused]] ExitReason const& reason) override
+    Behaviour on_down(Pid pid, ExitReason const& reason) override
     {
-        if constexpr (requires { actor_->on_down(pid, reason); }) {
-            return call_hook([&] { return actor_->on_down(pid, reason); });
-        } else {
-            return {};
-        }
+        return detail::call_on_down(*actor_, pid, reason);
     }
-    void on_crash([[maybe_unused]] Error const& error) override
+    void on_crash(Error const& error) override
     {
-        if constexpr (requires { actor_->on_crash(error); }) {
-            if (actor_ && !skips_code()) {
-                actor_->on_crash(error);
-            }
+        if (actor_ && !skips_code()) {
+            detail::call_on_crash(*actor_, error);
         }
     }
 
@@ -114,6 +110,7 @@ public:
         if constexpr (HasReminderHook<T>) {
             return remind(std::move(name), at);
         } else {
+            JANUS_CHECK_HOOK(T, on_reminder, false, "(String, Timestamp), (String) or ()");
             return {};
         }
     }
@@ -125,6 +122,8 @@ public:
             return take_back(GrainRef<Returned>(std::move(receiver)),
                              open_envelope<Returned>(message), std::move(error));
         } else {
+            JANUS_CHECK_HOOK(T, on_returned, false,
+                             "the message that `actor_traits::returned` must name");
             return {};
         }
     }
@@ -141,6 +140,7 @@ public:
         if constexpr (requires { actor_->migrate(revision, old); }) {
             return actor_->migrate(revision, old);
         } else {
+            JANUS_CHECK_HOOK(T, migrate, revision_of<T>() == 1, "(std::uint32_t, OldState const&)");
             return 0;
         }
     }
@@ -172,21 +172,24 @@ private:
     Task<> lifecycle_hook([[maybe_unused]] Hook hook,
                           [[maybe_unused]] HookArguments const& given) override
     {
-        // Each line is empty unless the class has the hook.
-#define JANUS_HOOK(name, ...)                                             \
+        // Each line is empty unless the class has the hook, which may leave out its parameter.
+#define JANUS_HOOK(name, parameters, ...)                                 \
     if constexpr (requires { actor_->on_##name(__VA_ARGS__); }) {         \
         if (hook == Hook::name) {                                         \
             return ended([&] { return actor_->on_##name(__VA_ARGS__); }); \
         }                                                                 \
+    } else if constexpr (requires { actor_->on_##name(); }) {             \
+        if (hook == Hook::name) {                                         \
+            return ended([&] { return actor_->on_##name(); });            \
+        }                                                                 \
+    } else {                                                              \
+        JANUS_CHECK_HOOK(T, on_##name, false, parameters);                \
     }
-        JANUS_HOOK(start)
-        JANUS_HOOK(activate)
-        JANUS_HOOK(migrate, given.destination)
-        JANUS_HOOK(migrate)
-        JANUS_HOOK(deactivate, given.reason)
-        JANUS_HOOK(deactivate)
-        JANUS_HOOK(stop, given.exit_reason)
-        JANUS_HOOK(stop)
+        JANUS_HOOK(start, "()", )
+        JANUS_HOOK(activate, "()", )
+        JANUS_HOOK(migrate, "(String) or ()", given.destination)
+        JANUS_HOOK(deactivate, "(DeactivationReason) or ()", given.reason)
+        JANUS_HOOK(stop, "(ExitReason) or ()", given.exit_reason)
 #undef JANUS_HOOK
         return {};
     }
