@@ -322,6 +322,34 @@ TEST_CASE("a producer does not pause for a consumer that waits for its reply", "
     CHECK(trio.play() == Notes(120, "1"));
 }
 
+TEST_CASE("a cycle of backpressure through an ask ends, at the latest by its deadline", "[cluster]")
+{
+    bool const is_spread = GENERATE(false, true);
+    Trio<RelayMsg> trio(is_spread);
+    ask_second(trio);
+    constexpr int count = 100;
+    int handled = 0;
+    trio.handlers[1] = [&](RelayMsg& message) -> Task<> {
+        for (int i = 0; i < count; ++i) {
+            auto sending = trio.ref(1, 2).send_when_ready(RelayMsg::Begin{});
+            co_await sending;
+            Task<> pausing = pause_for(milliseconds(5));
+            co_await pausing;
+        }
+        janus::as<Relay>(message).reply.send(1);
+    };
+    trio.handlers[2] = [&](RelayMsg&) -> Task<> {
+        if (++handled == 1) {
+            Task<> pausing = pause_for(milliseconds(900));
+            co_await pausing;
+            Task<> asking = note_reply(trio.notes, trio.ref(2, 0), {});
+            co_await asking;
+        }
+    };
+    CHECK(trio.play() == Notes{is_spread ? "Timeout" : "1", "7"});
+    CHECK(handled == count);
+}
+
 TEST_CASE("the end of a grain is reported with its reason, after its last large message",
           "[cluster]")
 {
@@ -345,6 +373,35 @@ TEST_CASE("the end of a grain is reported with its reason, after its last large 
     trio.ref(0, 0).tell(PortMsg::Count{});
     trio.sim.pass(seconds(5));
     CHECK(trio.notes == Notes{"result", "down error(why)"});
+}
+
+TEST_CASE("a grain learns of the end of a grain after its last message", "[cluster]")
+{
+    world_test::Grains sim(1, 3);
+    std::string const host = GENERATE("node-2", "node-3");
+    REQUIRE(sim.move(1, "node-2") == "");
+    REQUIRE(sim.move(2, host) == "");
+    Notes notes;
+    // The last message is the first from its node to the watcher, so it waits for a lookup.
+    Tally::counted = [&](std::int64_t key, std::int64_t count) {
+        auto const watched = janus::grain<Tally>(2);
+        if (key == 2) {
+            janus::grain<Tally>(1).send(PortMsg::Count{2, {}});
+            watched.stop(janus::ExitReason{janus::ExitReason::error{"why"}});
+        } else if (count == 1) {
+            janus::monitor(watched, [&notes](janus::Pid, janus::ExitReason const& reason) {
+                notes.push_back("down " + reason.to_text().to_std());
+            });
+            watched.send(PortMsg::Count{1, {}});
+        } else {
+            notes.push_back("result");
+        }
+    };
+    sim.world.node(0).grain<Tally>(1).tell(PortMsg::Count{1, {}});
+    sim.pass(seconds(5));
+    Tally::counted = nullptr;
+    CHECK(notes == Notes{"result", "down error(why)"});
+    CHECK(sim.finish() == "");
 }
 
 TEST_CASE("the end of a remote child reaches a third node after its last message", "[cluster]")

@@ -1,5 +1,7 @@
 #include "placement/barrier.hpp"
 
+#include "actor/cold_state.hpp"
+#include "message/signal.hpp"
 #include "peer/peer.hpp"
 #include "placement/route.hpp"
 
@@ -20,6 +22,25 @@ void Barrier::follow_messages(Peers& peers, Token const& token,
             post_to_route(receiver, [token](Route& route) { route.follow_mailbox(token, false); });
         }
     }
+}
+
+// The question needs no timeout, because the host either replies or is lost.
+void notify_watching_grains(Peers& peers, NodeId host, Cell& cell, ExitReason const& reason)
+{
+    PeerContext const& context = peers.directory().of(peers.cell_for(host)).handle.peer->context();
+    std::erase_if(cell.cold_state->monitors, [&](auto const& monitor) {
+        Address const watcher = monitor.second;
+        if (!watcher.is_grain()) {
+            return false;
+        }
+        auto const notify = [watcher, ended = address_of(cell), number = monitor.first,
+                             reason](auto const&) {
+            post_signal_about(watcher, Signal::Kind::down, ended, number, reason);
+        };
+        ArrivalFrame const question{.receiver = context.references.name_of(watcher)};
+        peers.call<ArrivalFrame>(host, question, max_timer_delay, notify);
+        return true;
+    });
 }
 
 // The messages do not wait for a full mailbox, because their receiver may be waiting for the asker.

@@ -36,6 +36,11 @@ private:
     WorkCounter::Token const in_flight_; // makes a drain wait for `proceed`
 };
 
+/// Fires the monitors that grains hold on the grain in `cell`, whose activation on `host` has
+/// ended. Each fires once the messages from `host` to its watcher have arrived, because those may
+/// still wait in the watcher's route there. Call it in the cell's turn.
+void notify_watching_grains(Peers& peers, NodeId host, Cell& cell, ExitReason const& reason);
+
 /// Handles the question or its reply. Call it in the peer's turn.
 void on_arrival_frame(Peer& peer, ArrivalFrame const& frame);
 

@@ -473,6 +473,10 @@ void Route::on_ended(GrainControl const& control)
     if (subscription != nullptr && subscription->id() == ExchangeId::of(control)) {
         subscription->on_ended(*control.reason);
     }
+    if (control.from != context_.self) {
+        notify_watching_grains(context_.placement.peers, control.from, context_.cell(),
+                               *control.reason);
+    }
     notify_watchers(context_.cell(), *control.reason);
 }
 
