@@ -4,6 +4,8 @@
 
 #include <future>
 
+#include <janus/supervisor.hpp>
+
 #include "../../core/actor/virtual_world.hpp"
 #include "sample_grains.hpp"
 #include "store/forwarding_store.hpp"
@@ -28,8 +30,18 @@ private:
     janus::String text_;
 };
 
+// Gives up at the first failure of the grain 0 that it counts.
+class Strict final : public janus::Supervisor {
+public:
+    janus::Intensity intensity() const override { return {0, janus::seconds(60)}; }
+    janus::List<janus::ChildSpec> children() const override;
+};
+
 } // namespace commit_queue_test
 
+template <> struct janus::actor_traits<commit_queue_test::Strict> {
+    static constexpr std::string_view name = "commit_queue_test.Strict";
+};
 template <> struct janus::actor_traits<commit_queue_test::Notes> {
     using message = std::int64_t;
     using returned = std::int64_t;
@@ -40,6 +52,11 @@ template <> struct janus::actor_traits<commit_queue_test::Notes> {
 };
 
 namespace commit_queue_test {
+
+janus::List<janus::ChildSpec> Strict::children() const
+{
+    return {janus::child<Notes>("notes", std::int64_t{0})};
+}
 
 janus::Behaviour Notes::run(janus::Mailbox<std::int64_t>& inbox)
 {
@@ -161,6 +178,22 @@ TEST_CASE("a write that the store rejects returns the post that caused it, and n
         co_await pause;
     });
     CHECK(Notes::returned_to == std::vector{culprit});
+}
+
+TEST_CASE("a supervisor counts a rejected write, unless it belongs to a post", "[grain]")
+{
+    SlowDisk disk;
+    bool const is_post = GENERATE(true, false);
+    bool is_alive = false;
+    disk.system.run([&]() -> janus::Task<> {
+        auto starting = janus::start<Strict>();
+        janus::SupervisorRef const strict = co_await starting;
+        janus::grain<Notes>(is_post ? 1 : 0).tell(std::int64_t{20'000});
+        auto pause = janus::sleep(janus::seconds(30));
+        co_await pause;
+        is_alive = strict.is_alive();
+    });
+    CHECK(is_alive == is_post);
 }
 
 // A store that holds all commits back until the test releases them.
