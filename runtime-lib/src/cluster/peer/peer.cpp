@@ -205,7 +205,7 @@ void Peer::publish_progress()
 void Peer::send_message(Address to, Envelope* envelope, DeliveryOptions options)
 {
     if (envelope->operations == &stop_marker) {
-        free_envelope(envelope); // the stop signal that follows has the same effect
+        take_stop_reason(envelope); // the stop signal that follows has the same effect
     } else if (leads_to(to)) {
         sender_.send(to, envelope, options);
     } else {

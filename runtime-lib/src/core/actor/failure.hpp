@@ -46,7 +46,8 @@ FailureText describe_failure(std::exception_ptr const& failure);
 // again at once after the first kind, and after a pause after the second.
 bool is_uncounted_exit(ExitReason const& reason);
 bool is_unavailability(ExitReason const& reason);
-// Returns the exit reason for an error of a grain's own code, which must not pass for one of those.
+// Returns the exit reason for an error that the program has chosen, which must not pass for one of
+// those.
 ExitReason as_own_failure(ExitReason const& reason);
 
 } // namespace janus::detail

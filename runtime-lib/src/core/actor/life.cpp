@@ -17,7 +17,10 @@ public:
     {
         detail::run_turns(runtime, worker);
     }
-    void stop_was_requested(Cell& cell) noexcept override { detail::stop_was_requested(cell); }
+    void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept override
+    {
+        detail::stop_was_requested(cell, reason);
+    }
     bool is_told_to_stop(Cell const& cell) noexcept override { return has_stop_deadline(&cell); }
     void pause_before_next_message(Cell& sender, Address target) noexcept override
     {

@@ -344,9 +344,13 @@ Turn deliver_down(Cell& cell)
     return Turn::continues;
 }
 
-void stop_was_requested(Cell& cell) noexcept
+void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept
 {
-    cold_state_of(cell).stop_requested = true;
+    ColdState& cold_state = cold_state_of(cell);
+    cold_state.stop_requested = true;
+    if (phase_of(cell) != Phase::halting && phase_of(cell) != Phase::stopping) {
+        cold_state.exit_reason = cold_state.grain != nullptr ? as_own_failure(reason) : reason;
+    }
     if (phase_of(cell) == Phase::running) {
         set_phase(cell, Phase::draining);
     }
@@ -356,7 +360,9 @@ void reopen(Cell& cell) noexcept
 {
     cell.restart_due.store(0, std::memory_order_relaxed);
     cell.inbox.fetch_and(~std::uintptr_t{closed}, std::memory_order_acq_rel);
-    cold_state_of(cell).exit_reason = ExitReason{};
+    if (ColdState& cold_state = cold_state_of(cell); !cold_state.stop_requested) {
+        cold_state.exit_reason = ExitReason{};
+    }
     set_phase(cell, Phase::starting);
 }
 

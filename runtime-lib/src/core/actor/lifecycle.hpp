@@ -23,7 +23,7 @@ Cell& open_down_cell(Runtime& runtime, Address supervisor);
 Turn start_incarnation(Cell& cell);
 Turn root_ended(Cell& cell);
 // Called when the stop marker is reached. The actor handles its queued messages and then ends.
-void stop_was_requested(Cell& cell) noexcept;
+void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept;
 // Prepares the cell for a new incarnation, and makes it accept messages again.
 void reopen(Cell& cell) noexcept;
 Turn begin_stop(Cell& cell);

@@ -10,6 +10,7 @@
 #include <janus/spawn.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/failure.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/signal_body.hpp"
@@ -20,6 +21,7 @@
 #include "message/mailbox/in_place.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/mailbox/receiving.hpp"
+#include "message/node_directory.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
@@ -41,7 +43,7 @@ Turn stop_by_request(Cell& cell, Signal& signal)
     ColdState& cold_state = cold_state_of(cell);
     // Without its marker the request was meant for an incarnation that has ended already.
     if (cold_state.stop_requested) {
-        cold_state.exit_reason = signal.reason;
+        stop_was_requested(cell, signal.reason); // a later request replaces the reason
     } else if (phase != Phase::draining) { // an actor that stopped itself drains without a marker
         return Turn::continues;
     }
@@ -95,7 +97,10 @@ Turn linked_exit(Cell& cell, Signal& signal)
     if (!signal.reason.is_abnormal()) {
         return Turn::continues;
     }
-    return end_incarnation(cell, signal.reason);
+    // The runtime gives the reasons that supervisors do not count only to grains and lost nodes.
+    bool const is_own =
+        cold_state.grain != nullptr && !signal.from.is_grain() && signal.reason != node_lost();
+    return end_incarnation(cell, is_own ? as_own_failure(signal.reason) : signal.reason);
 }
 
 // A monitor fires once, and only for the incarnation that created it.

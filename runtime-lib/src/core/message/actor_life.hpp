@@ -4,6 +4,7 @@
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/cell.hpp>
+#include <janus/values/exit_reason.hpp>
 
 #include "message/mailbox/backpressure.hpp"
 #include "message/shared_request.hpp"
@@ -18,7 +19,7 @@ public:
     virtual void run_turns(Runtime& runtime, Worker& worker) = 0;
     // Called in the cell's turn when the stop marker is reached. The actor handles its queued
     // messages and then ends.
-    virtual void stop_was_requested(Cell& cell) noexcept = 0;
+    virtual void stop_was_requested(Cell& cell, ExitReason const& reason) noexcept = 0;
     // Returns whether the running actor is ending because it was told to stop, and not by a crash.
     virtual bool is_told_to_stop(Cell const& cell) noexcept = 0;
     // Called when the running actor has overfilled the mailbox of `target`.

@@ -98,10 +98,17 @@ void request_stop(Address address, ExitReason reason) noexcept
         effects->hold_sending(*new AfterCommit(stop, stop));
         return;
     }
+    // A supervisor restarts a child that has `migrated` without counting, so only a drain may say
+    // so.
+    bool const mimics_drain = !address.is_grain() && holds<ExitReason::migrated>(reason);
+    post_stop(address, mimics_drain ? ExitReason{ExitReason::shutdown{}} : std::move(reason));
+}
+
+void post_stop(Address address, ExitReason reason) noexcept
+{
     // The marker separates earlier messages from later ones, and the signal starts the stop
     // timeout.
-    void* const block = allocate_stable_block(sizeof(Envelope));
-    post_unlimited(address, ::new (block) Envelope(stop_marker));
+    post_unlimited(address, make_stop_marker(reason));
     auto signal = std::make_unique<Signal>(Signal::Kind::stop);
     signal->reason = std::move(reason);
     post_signal(address, std::move(signal));

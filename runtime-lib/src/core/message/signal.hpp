@@ -85,6 +85,8 @@ void post_signal_about(Address to, Signal::Kind kind, Address actor, std::uint64
 // example with `down` and the reason `noproc`.
 void post_signal(Address to, std::unique_ptr<Signal> signal) noexcept;
 void refuse_signal(Signal& signal) noexcept;
+// Works like `request_stop`, but waits for no commit, and accepts the reason `migrated`.
+void post_stop(Address address, ExitReason reason) noexcept;
 // Runs `work` in the cell's turn.
 void post_call(Address to, std::shared_ptr<Call> work) noexcept;
 

@@ -31,7 +31,7 @@ void stop_unless_down(Address child, ExitReason const& reason)
 {
     post_call(child, make_call([reason](Cell& cell) {
                   if (cell.phase.load(std::memory_order_relaxed) != Phase::down) {
-                      request_stop(address_of(cell), reason);
+                      post_stop(address_of(cell), reason);
                   }
               }));
 }

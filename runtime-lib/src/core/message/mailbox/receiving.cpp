@@ -15,7 +15,6 @@
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/in_place.hpp"
 #include "message/mailbox/inbox_level.hpp"
-#include "message/mailbox/marker.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/observation/observer.hpp"
 #include "message/observation/request_trace.hpp"
@@ -26,7 +25,25 @@
 
 namespace janus::detail {
 
-constinit PayloadOperations const stop_marker = marker_operations("stop");
+constinit PayloadOperations const stop_marker{
+    &destroy_payload<ExitReason>, payload_offset<ExitReason>, sizeof(ExitReason), "stop",
+    [](void const*) noexcept { return std::string_view(); }};
+
+Envelope* make_stop_marker(ExitReason const& reason) noexcept
+{
+    void* const block = allocate_stable_block(stop_marker.offset + stop_marker.size);
+    auto* const marker = ::new (block) Envelope(stop_marker);
+    ::new (marker->payload()) ExitReason(reason);
+    return marker;
+}
+
+ExitReason take_stop_reason(Envelope* marker) noexcept
+{
+    ExitReason reason = std::move(*static_cast<ExitReason*>(marker->payload()));
+    stop_marker.destroy(marker->payload());
+    free_envelope(marker);
+    return reason;
+}
 
 namespace {
 
@@ -71,7 +88,7 @@ inline void fetch_soon(Envelope const* envelope) noexcept
         }
         Envelope* const dropped = std::exchange(envelope, envelope->next);
         if (dropped->operations == &stop_marker) {
-            free_envelope(dropped);
+            take_stop_reason(dropped);
         } else {
             drop_undelivered(Address{&cell, dropped->generation}, dropped, Delivery::dead);
         }
@@ -80,6 +97,12 @@ inline void fetch_soon(Envelope const* envelope) noexcept
         Envelope* const dropped = std::exchange(later, later->next);
         drop_undelivered(address_of(cell), dropped, Delivery::dead);
     }
+}
+
+// This is not inlined, so that the loop over the messages needs no space for the reason.
+[[gnu::noinline]] void begin_draining(Cell& cell, Envelope* marker) noexcept
+{
+    cell.runtime->life().stop_was_requested(cell, take_stop_reason(marker));
 }
 
 // A request for the runtime must never reach the code of a grain, which does not know its type.
@@ -108,8 +131,7 @@ template <bool is_long> Envelope* reverse(Cell& cell, Envelope* top, Envelope* i
             continue;
         }
         if (envelope->operations == &stop_marker) [[unlikely]] {
-            free_envelope(envelope);
-            cell.runtime->life().stop_was_requested(cell);
+            begin_draining(cell, envelope);
             // A grain outlives its activation, so its mailbox stays open.
             if (cell.owner.load(std::memory_order_relaxed) != Owner::grain) {
                 close_after(cell, std::exchange(first, nullptr));

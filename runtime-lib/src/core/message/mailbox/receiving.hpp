@@ -4,6 +4,7 @@
 
 #include <janus/detail/message/cell.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/values/exit_reason.hpp>
 
 namespace janus::detail {
 
@@ -28,7 +29,11 @@ inline void set_near_end(Cell& cell, Envelope* envelope) noexcept
                                std::memory_order_relaxed);
     }
 }
-// Marks a stop request in the mailbox. Messages sent after it become dead letters.
+// Marks a stop request in the mailbox. Messages sent after it become dead letters. Its payload is
+// the ExitReason, because the actor may end before the signal of the same request has arrived.
 extern PayloadOperations const stop_marker;
+Envelope* make_stop_marker(ExitReason const& reason) noexcept;
+// Frees a stop marker, and returns its reason.
+ExitReason take_stop_reason(Envelope* marker) noexcept;
 
 } // namespace janus::detail
