@@ -2,6 +2,7 @@
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
 #include "syntax/formatter/formatter.hpp"
+#include "syntax/lexer/lexer.hpp"
 
 #include <catch2.hpp>
 
@@ -53,17 +54,27 @@ std::vector<std::string> all_sources()
     return texts;
 }
 
-// Returns the text with the indentation removed from every line.
+// Returns the text with the indentation removed from every line. The white space in a string that
+// spans lines is a part of its value, and stays.
 std::string without_indentation(std::string const& text)
 {
+    ParsedText parsed(text);
+    auto const list = janus::syntax::lex(parsed.file, parsed.diagnostics).list;
+    std::vector<bool> is_in_string(text.size());
+    for (std::uint32_t index = 0; index < list.size(); ++index) {
+        if (janus::syntax::is_string(list.kinds[index])) {
+            std::fill(is_in_string.begin() + list.tokens[index].begin,
+                      is_in_string.begin() + list.tokens[index].end, true);
+        }
+    }
     std::string result;
     bool at_line_start = true;
-    for (char const character : text) {
-        if (at_line_start && (character == ' ' || character == '\t')) {
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (at_line_start && !is_in_string[at] && (text[at] == ' ' || text[at] == '\t')) {
             continue;
         }
-        result += character;
-        at_line_start = character == '\n';
+        result += text[at];
+        at_line_start = text[at] == '\n';
     }
     return result;
 }
