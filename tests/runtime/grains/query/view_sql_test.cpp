@@ -527,8 +527,11 @@ TEST_CASE("PostgreSQL writes no index entry unless an indexed field changes", "[
     store->renew_owner(); // the session ends, and reports its statistics
     store_calls::result_of<janus::LoadResult>(*store, &Store::read, row_key("ann"));
     std::string const table = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains_'";
-    observer.await("n_tup_upd = 11" + table);
-    CHECK(observer.sql("SELECT n_tup_hot_upd" + table) == 10);
+    // Each of the 11 loads and 11 commits also updates the mark, except that the first one inserts
+    // it. Only the first commit, which sets the indexed field, needs more than a heap-only tuple.
+    observer.await("n_tup_upd = 11 + 21" + table);
+    CHECK(observer.sql("SELECT n_tup_upd - n_tup_hot_upd" + table) == 1);
+    CHECK(observer.sql("SELECT n_tup_ins" + table) == 2); // the row and the mark
 }
 
 TEST_CASE("queries that the store holds up time out, and further ones are refused",
