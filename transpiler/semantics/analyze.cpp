@@ -8,6 +8,7 @@
 #include "semantics/analyse/effects/recursion.hpp"
 #include "semantics/analyse/effects/refusals.hpp"
 #include "semantics/analyse/grains/column_origins.hpp"
+#include "semantics/analyse/grains/migration_steps.hpp"
 #include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/replaced_state.hpp"
 #include "semantics/analyse/grains/startup.hpp"
@@ -79,6 +80,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);
         find_unchanged_state(*program);
+        find_retyped_fields(*program);
         find_column_origins(*program);
         find_refusals(*program);
         find_replaced_state(*program);

@@ -67,6 +67,19 @@ version changed '@revision(2)' Account 'var coins: i64; migrate from 1 to 2 do c
 run schema diff first/bank.jan changed/bank.jan
 grep -q 'city: changes with the revision' output || fail "$called misses the migrated column"
 
+# A field that a step reads with another type, and does not assign, gets its initial value.
+version optional '' Account '@index var rank: ?i64'
+version retyped '@revision(2)' Account '@index var rank: i64 = 5; var had_rank: bool
+    migrate from 1 to 2 do let before: ?i64 = old.rank; had_rank = before != null end'
+run schema diff optional/bank.jan retyped/bank.jan
+grep -q 'rank: changes with the revision' output || fail "$called misses the retyped column"
+
+# A renamed field without `@was` is reported although a step runs.
+version renamed '@revision(2)' Account 'var balance: i64; migrate from 1 to 2 do end'
+JANUS_STORE=renamed.db call first a 1
+JANUS_STORE=renamed.db call renamed a 2
+expect_code 0 'has fields that the program does not know' '@was('
+
 # A deleted step may have changed any column.
 version stepless '@revision(2)' Account 'var coins: i64'
 run schema diff first/bank.jan stepless/bank.jan

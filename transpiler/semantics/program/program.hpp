@@ -278,7 +278,8 @@ struct Migration {
     std::int64_t to = 0;
     Span span;
     Expr* body = nullptr;
-    std::vector<Field const*> writes = {}; // the stored fields that it may change
+    std::vector<Field const*> writes = {};  // the stored fields that it may change
+    std::vector<Field const*> retypes = {}; // those that it reads with another type
 };
 
 /// The annotations of an actor or grain.

@@ -49,7 +49,8 @@ std::int64_t last_revision_changing(Actor const& grain, std::string_view field)
         --last;
     }
     for (Migration const& step : grain.migrations) {
-        if (std::ranges::count(step.writes, field, &Field::name) != 0) {
+        if (std::ranges::count(step.writes, field, &Field::name) != 0 ||
+            std::ranges::count(step.retypes, field, &Field::name) != 0) {
             last = std::max(last, step.to);
         }
     }

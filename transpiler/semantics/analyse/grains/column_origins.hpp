@@ -7,8 +7,8 @@
 namespace janus::semantics {
 
 /// Sets `origin` and `stored_as` of each `ExposedField`. The program must have no errors, and
-/// `Migration::writes` must be known. The origin is 0 for a field that starts at zero or empty, and
-/// is changed by no schema migration.
+/// `Migration::writes` and `retypes` must be known. The origin is 0 for a field that starts at zero
+/// or empty, and is changed by no schema migration.
 void find_column_origins(Program& program);
 
 } // namespace janus::semantics

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 namespace janus::semantics {
@@ -98,6 +99,21 @@ std::string_view effect_on_actors(ReachedNode operation)
            : operation.effects.has({sends})        ? "sends a message"
            : operation.effects.has({uses_self})    ? "uses `self`"
                                                    : "";
+}
+
+void find_retyped_fields(Program& program)
+{
+    for (Actor& grain : program.actors) {
+        for (Migration& step : grain.migrations) {
+            for (IntrinsicCall const* const read : old_fields_in(step)) {
+                if (Local const* const field = converted_field(grain, *read)) {
+                    auto const at = std::ranges::find(grain.state_locals, field);
+                    step.retypes.push_back(
+                        &grain.state[static_cast<std::size_t>(at - grain.state_locals.begin())]);
+                }
+            }
+        }
+    }
 }
 
 void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics)

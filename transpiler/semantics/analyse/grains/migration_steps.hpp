@@ -12,6 +12,9 @@ namespace janus::semantics {
 /// Returns what the operation does to an actor, such as "sends a message", or an empty string.
 std::string_view effect_on_actors(ReachedNode operation);
 
+/// Sets `Migration::retypes`. Such a field gets its initial value unless the step assigns it.
+void find_retyped_fields(Program& program);
+
 void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics
