@@ -239,6 +239,24 @@ TEST_CASE("versions share a written column, and a computed one only with the sam
     CHECK_FALSE(decode_columns(other, written)[by_twice].has_value());
 }
 
+TEST_CASE("completing a row never changes a value by which a query has selected it", "[query]")
+{
+    using namespace janus::detail;
+    auto const completes_with = [](std::int64_t score) {
+        auto columns = player_columns;
+        columns[by_score].origin = 7;
+        janus::GrainView const older{"game.Player", "players", 1, {columns.data(), 2}};
+        janus::GrainView const newer{"game.Player", "players", 1, columns};
+        janus::StoreColumns const none;
+        ColumnValue const key = std::int64_t{1};
+        auto selected = ColumnEncoder(older, &none).encode({key, std::int64_t{10}});
+        return complete_columns(newer, selected, encode_columns(newer, {key, score, 2 * score})) &&
+               decode_columns(newer, selected)[by_twice].has_value();
+    };
+    CHECK(completes_with(10));
+    CHECK_FALSE(completes_with(11));
+}
+
 TEST_CASE("a row that exists only for posts or keyed calls is in no query", "[query]")
 {
     SqliteFile const store;

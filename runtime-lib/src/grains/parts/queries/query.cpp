@@ -108,8 +108,8 @@ SelectPage page_of(std::size_t column, UntypedQuery const& query)
 
 // A row lacks a column that this version has added until the backfill reaches it. That column is
 // computed from the state here, so that adding a field does not disturb the existing queries.
-// Returns false if such a row cannot be read, has been erased since the query, has gone back with
-// the failover of a worker, or is held up by the quarantine.
+// Returns false if such a row cannot be read, has been erased or changed since the query, has gone
+// back with the failover of a worker, or is held up by the quarantine.
 Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const& view,
                          std::vector<ViewResult::Row>& rows)
 {
@@ -141,10 +141,9 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
     auto computing = compute_columns(host, type, std::move(states));
     std::vector<std::optional<StoreColumns>> const computed = co_await computing;
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (!computed[i]) {
+        if (!computed[i] || !complete_columns(view, incomplete[i]->columns, *computed[i])) {
             co_return false;
         }
-        merge_columns(incomplete[i]->columns, *computed[i]);
     }
     co_return true;
 }

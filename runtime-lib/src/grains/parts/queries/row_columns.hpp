@@ -25,9 +25,9 @@ struct RowToCompute {
 };
 
 /// Yields the columns that this program would write for each row, or nothing for a row that the
-/// quarantine has held up. It keeps the members that other versions have
-/// stored, so that their queries continue to work. A row whose computation fails or is quarantined
-/// gets the failed mark, and is logged. It runs the grain's initial values and schema migrations.
+/// quarantine has held up. It keeps the members that other versions have stored, so that their
+/// queries continue to work. A row whose computation fails or is quarantined gets the failed mark,
+/// and is logged. It runs the grain's initial values and schema migrations.
 Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
                                                                GrainType const& type,
                                                                std::vector<RowToCompute> rows);

@@ -343,6 +343,14 @@ std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
     return values;
 }
 
+bool complete_columns(GrainView const& view, StoreColumns& columns, StoreColumns const& later)
+{
+    auto const before = decode_columns(view, columns);
+    merge_columns(columns, later);
+    return std::ranges::equal(before, decode_columns(view, columns),
+                              [](auto const& was, auto const& is) { return !was || was == is; });
+}
+
 bool lacks_column(StoreColumns const& columns, std::string_view name)
 {
     return columns.indexed != hidden_row && !find_json_member(columns.indexed, name);

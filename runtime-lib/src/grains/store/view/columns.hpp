@@ -89,6 +89,9 @@ StoreColumns encode_columns(GrainView const& view, ColumnValues values);
 StoreColumns with_failed_backfill(GrainView const& view, StoreColumns columns);
 /// Adds the members of `other` that `columns` lacks. Both must describe the same state.
 void merge_columns(StoreColumns& columns, StoreColumns const& other);
+/// Merges `later`, which may describe a later state, into `columns`. Returns false if that changes
+/// a value that `columns` had, in which case the caller must discard them.
+bool complete_columns(GrainView const& view, StoreColumns& columns, StoreColumns const& later);
 /// Returns a value for each column of `view`, or nothing for one that is missing.
 std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
                                                        StoreColumns const& columns);
