@@ -46,12 +46,17 @@ std::optional<StoreRow> fit_workflow(StoreRow const& row, StateTypes const* type
     return std::nullopt;
 }
 
+std::string unknown_fields_line(GrainType const& type)
+{
+    return fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        type.name);
+}
+
 // A renamed field looks like an unknown one. Its value is kept, but the program cannot see it.
 void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
 {
-    std::string line = fmt::format(
-        "the stored state of {} has fields that the program does not know; they are kept",
-        grain.type().name);
+    std::string line = unknown_fields_line(grain.type());
     if (reader.likely_rename().is_none()) {
         grain.host().report_once(LogLevel::info, std::move(line));
         return;
@@ -63,9 +68,10 @@ void report_unknown_fields(GrainContext const& grain, StateReader const& reader)
     grain.host().report_once(LogLevel::warning, std::move(line));
 }
 
-bool migrate_schema(GrainType const& type, RowDecoder& decoder, StoreRow const& row,
+bool migrate_schema(GrainContext const& grain, RowDecoder& decoder, StoreRow const& row,
                     GrainState& state)
 {
+    GrainType const& type = grain.type();
     StateReader reader(std::string_view(row.bytes), Unknown::skip);
     read_hidden_fields(reader, state);
     if (!decoder.migrate(*state.object)) {
@@ -77,6 +83,13 @@ bool migrate_schema(GrainType const& type, RowDecoder& decoder, StoreRow const& 
         throw_if_unreadable(type, kept.reason());
         state.keep_unknown_fields(kept);
         state.kept_layout = decoder.layout_to_keep();
+        // `kept` has seen only a part of the row, so it cannot tell which field is missing.
+        if (kept.saw_unknown()) {
+            grain.host().report_once(
+                LogLevel::warning,
+                unknown_fields_line(type) +
+                    ". If a field had another name, write @was(\"that name\") before it");
+        }
     }
     return true;
 }
@@ -128,7 +141,7 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
     std::optional<StoreRow> const fitted = fit_workflow(stored, state.types, *state.object);
     StoreRow const& row = fitted ? *fitted : stored;
     RowDecoder decoder(type, state.types, row);
-    if (row.revision < type.revision && migrate_schema(type, decoder, row, state)) {
+    if (row.revision < type.revision && migrate_schema(grain, decoder, row, state)) {
         return type.upgraded_state_varies;
     }
     PrefaultedHeap const heap(row.bytes.size());
