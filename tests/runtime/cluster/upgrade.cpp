@@ -67,6 +67,7 @@ public:
     }
 
     void on_reminder() { observed.awaited_reminders.erase(key_); }
+    std::uint32_t migrate(std::uint32_t, janus::OldState const&) { return 2; }
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {

@@ -342,6 +342,38 @@ TEST_CASE("an older row is refused unless steps lead from its revision to the pr
     CHECK(problem_without(2).contains("`migrate from 2 to 3 do end`"));
 }
 
+TEST_CASE("an older row of a grain without a schema needs its steps too")
+{
+    struct HandWritten {
+        void encode(janus::StateWriter& writer) const { writer.write_record(state); }
+        void decode(janus::StateReader&) {}
+        void adopt(janus::OldState const&) {}
+        std::uint32_t migrate(std::uint32_t from, janus::OldState const&) { return to[from - 1]; }
+
+        std::vector<std::uint32_t> to;
+        Record state;
+    };
+    RecordType fields{{"coins", 5}};
+    auto const migrate = [&](std::uint32_t from_first, std::uint32_t from_second) {
+        janus::detail::GrainType type{};
+        type.revision = 3;
+        janus::StoreRow row;
+        row.revision = 1;
+        HandWritten object{{from_first, from_second}, {}};
+        object.state.reset(fields);
+        return janus::detail::RowDecoder(type, nullptr, row).migrate(object);
+    };
+    CHECK(migrate(2, 3));
+    CHECK(migrate(3, 0));
+    CHECK_THROWS_AS(migrate(0, 0), janus::EscapedError);
+    CHECK_THROWS_AS(migrate(0, 3), janus::EscapedError);
+    CHECK_THROWS_AS(migrate(2, 0), janus::EscapedError);
+    CHECK_THROWS_AS(migrate(2, 2), janus::EscapedError);
+    CHECK_THROWS_AS(migrate(4, 0), janus::EscapedError);
+    fields.clear();
+    CHECK_FALSE(migrate(0, 0));
+}
+
 TEST_CASE("a schema migration drops no field that its steps have not read")
 {
     constexpr std::size_t number = 5;

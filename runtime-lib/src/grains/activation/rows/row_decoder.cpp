@@ -84,6 +84,16 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
     return kept;
 }
 
+// Without a schema, only the result of the grain's `migrate` shows that a step is missing.
+void RowDecoder::check_step(std::uint32_t from, std::uint32_t to) const
+{
+    if (to <= from || to > type_.revision) {
+        throw_if_unreadable(type_, fmt::format("it is of revision {}, and no `migrate` step leads "
+                                               "from revision {} towards revision {}",
+                                               row_.revision, from, type_.revision));
+    }
+}
+
 StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
 {
     if (types_ == nullptr) {

@@ -28,9 +28,15 @@ public:
     RowDecoder& operator=(RowDecoder const&) = delete;
 
     /// Runs the schema migration, which drops the fields that a step has read and not carried over.
-    /// Returns false if no step applies, in which case the caller must use `decode`.
+    /// Returns false if the row is not older, or if the grain has neither a step nor a field that
+    /// could need one. In that case the caller must use `decode`.
     template <class Object> bool migrate(Object& object)
     {
+        auto const encode = [&] {
+            StateWriter writer;
+            object.encode(writer);
+            return writer.take();
+        };
         if (row_.revision >= type_.revision) {
             return false;
         }
@@ -39,21 +45,21 @@ public:
         object.decode(reader);
         throw_if_unreadable(type_, reader.reason());
         object.adopt(OldState(kept.optional));
-        bool has_stepped = false;
         std::string fields; // the encoded object, after the latest step
         for (std::uint32_t revision = row_.revision; revision < type_.revision;) {
             std::uint32_t const next = object.migrate(revision, old_state_for(revision, fields));
-            if (next != 0 && next < type_.revision) {
-                StateWriter writer;
-                object.encode(writer);
-                fields = writer.take();
+            if (next == 0 && revision == row_.revision && encode().empty()) {
+                return false;
+            }
+            check_step(revision, next);
+            if (next < type_.revision) {
+                fields = encode();
                 note_writes_of_step(revision);
             }
-            has_stepped = has_stepped || next != 0;
-            revision = next == 0 ? revision + 1 : next;
+            revision = next;
         }
         forget_migrated_types();
-        return has_stepped;
+        return true;
     }
 
     /// Returns the encoded fields that `migrate` has left alone, and that are unknown or may have
@@ -88,6 +94,7 @@ private:
     };
 
     KeptFields find_kept_fields() const;
+    void check_step(std::uint32_t from, std::uint32_t to) const;
     StateTypes::Step const* step_from(std::uint32_t revision) const;
     OldState old_state_for(std::uint32_t revision, std::string_view fields) const;
     void note_writes_of_step(std::uint32_t revision);
