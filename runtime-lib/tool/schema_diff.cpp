@@ -31,10 +31,13 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
                            fmt::format("{}; it is stored by number: write `{} = {}`", effect,
                                        one.member.name, one.member.number)});
         } else if (one.kind == added) {
-            all.push_back({!is_revised, one.place,
-                           fmt::format("is a new case in the key; old nodes can neither host nor "
-                                       "refer to such a grain{}",
-                                       is_revised ? "" : ", so raise the grain's @revision")});
+            all.push_back(
+                {!is_revised, one.place,
+                 fmt::format("is a new case in the key; old nodes can neither host nor "
+                             "refer to such a grain{}",
+                             is_revised ? ""
+                                        : ", so raise the grain's @revision, with an empty "
+                                          "`migrate` step")});
         } else if (one.effect != ReadEffect::none) {
             all.push_back(
                 {true, now.name(),

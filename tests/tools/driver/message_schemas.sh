@@ -62,7 +62,7 @@ changed "$named" 1 '@name("bank.Account")' accounts.jan
 changed "$named"'; s/^grain/@name("bank.Account") &/' 0 '' accounts.jan
 
 changed 's/North, South/North, East, South/' 1 'write `South = 1`'
-changed 's/North, South/North, South, East/' 1 "raise the grain's @revision"
+changed 's/North, South/North, South, East/' 1 "raise the grain's @revision, with an empty"
 revised='s/^grain Account.*/@revision(2) &\n    migrate from 1 to 2 do end/'
 changed "s/North, South/North, South, East/; $revised" 0 'East: is a new case'
 changed 's/South }/South { far: bool } }/' 1 'its key has changed'

@@ -89,7 +89,7 @@ std::ptrdiff_t count_quarantined_rows(AttemptLedger const& ledger, LedgerEntry c
 }
 
 // Returns whether two processes may have ended while they ran the work, one of them in isolation.
-// A quarantined row counts as one of them, so that all rows together end only three processes.
+// A quarantined row counts as one of them, so that the rows of one page end only three processes.
 bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work,
                          std::ptrdiff_t quarantined_rows)
 {

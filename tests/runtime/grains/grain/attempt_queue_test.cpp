@@ -101,8 +101,10 @@ TEST_CASE("code that has ended processes for two rows computes no further row", 
     CHECK(plan_backfill({{second, backfill_of(3, 0, State::quarantined)}}).first == quarantined);
 }
 
-TEST_CASE("code that fails for every row ends three processes", "[grain]")
+TEST_CASE("code that fails for every row ends three processes, or four in separate pages",
+          "[grain]")
 {
+    bool const is_one_page = GENERATE(true, false);
     detail::RealRandom random;
     detail::Cell grain{};
     detail::AttemptLedger ledger;
@@ -110,11 +112,11 @@ TEST_CASE("code that fails for every row ends three processes", "[grain]")
     for (bool has_ended = true; has_ended && ended.size() < 9;) {
         detail::AttemptQueue queue(random);
         std::vector<detail::AttemptRequest const*> rows;
-        for (std::uint64_t row = 1; row <= 5; ++row) {
+        for (std::uint64_t row = 1; row <= (is_one_page ? 5U : 1U); ++row) {
             rows.push_back(&queue.add(grain, backfill_of(row)));
         }
         has_ended = false;
-        for (Duration now = seconds(60); !has_ended && now < seconds(70); now = now + seconds(2)) {
+        for (Duration now = seconds(60); !has_ended && now < seconds(90); now = now + seconds(2)) {
             ledger = queue.plan(ledger, {now, Timestamp() + now, Timestamp()});
             auto const first = std::ranges::find(rows, detail::AttemptVerdict::run,
                                                  &detail::AttemptRequest::planned);
@@ -122,11 +124,14 @@ TEST_CASE("code that fails for every row ends three processes", "[grain]")
                 (*first)->show_running((*first)->entry.first);
                 ended.push_back(ledger.back().process);
                 has_ended = true;
+            } else if (rows.size() < 5 &&
+                       rows.back()->planned == detail::AttemptVerdict::quarantined) {
+                rows.push_back(&queue.add(grain, backfill_of(rows.size() + 1)));
             }
         }
     }
     std::ranges::for_each(ended, detail::remove_scoreboard);
-    CHECK(ended.size() == 3);
+    CHECK(ended.size() == (is_one_page ? 3U : 4U));
 }
 
 TEST_CASE("suspects among the effects run in groups that shrink with each loss", "[grain]")
