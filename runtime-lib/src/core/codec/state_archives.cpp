@@ -1,6 +1,7 @@
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/codec/state_writer.hpp>
 
+#include <algorithm>
 #include <cstring>
 
 #include <fmt/format.h>
@@ -128,6 +129,12 @@ void StateReader::fail_to_fit(std::string_view wanted)
 void StateReader::fail_in_length(std::size_t stored, std::size_t wanted)
 {
     fail(fmt::format("has {} elements, but the program expects {}", stored, wanted));
+}
+
+bool detail::DeclaredDefaults::contains(std::string_view name) const
+{
+    std::string const entry = std::string(case_name).append(case_name.empty() ? "" : ".") += name;
+    return std::ranges::find(fields, std::string_view(entry)) != fields.end();
 }
 
 bool StateReader::descend()

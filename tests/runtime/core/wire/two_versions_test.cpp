@@ -80,6 +80,31 @@ template <class Member> struct Holder {
     }
 };
 
+// A struct whose field `login` has a default of literals, which `serialize` does not offer.
+struct Request {
+    Login login{0, 81};
+    std::int64_t port = janus::field_default(Login::required);
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("login", login);
+        janus::offer_default<Login::required>(archive);
+        archive& boost::serialization::make_nvp("port", port);
+    }
+};
+
+} // namespace
+
+} // namespace two_versions
+
+template <> struct janus::type_info<two_versions::Request> {
+    static constexpr std::string_view name = "accounts.Request";
+    static constexpr std::string_view defaults[]{"login", "port"};
+};
+
+namespace two_versions {
+
+namespace {
+
 // The form that `OldAction` takes when a later version gives one of its cases a field.
 struct ActionWithFields {
     struct Refund {
@@ -144,6 +169,14 @@ TEST_CASE("a struct whose default panics cannot be absent from a record that is 
     using Nested = Holder<Holder<std::array<Login, 1>>>;
     CHECK_THROWS_AS(sent_as<janus::List<Nested>>(absent), janus::Panic);
     CHECK(sent_as<janus::List<Holder<janus::Option<Login>>>>(absent).is_ok());
+}
+
+TEST_CASE("a declared default replaces the defaults inside an absent field")
+{
+    using Requests = janus::List<Request>;
+    janus::List<OtherLogin<false>> const older{OtherLogin<false>{}};
+    CHECK(sent_as<Requests>(older).unwrap()[0].login.port == 81);
+    CHECK(janus::decode<Requests>(*janus::encode(older)).unwrap()[0].login.port == 81);
 }
 
 TEST_CASE("flags keep their meaning when a flag is inserted")

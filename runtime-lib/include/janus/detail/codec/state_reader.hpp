@@ -5,6 +5,7 @@
 
 #include <bit>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -19,6 +20,18 @@
 #include <janus/values/placeholder.hpp>
 
 namespace janus {
+
+namespace detail {
+
+// The fields of a Janus struct or case that have a declared default.
+struct DeclaredDefaults {
+    bool contains(std::string_view name) const;
+
+    std::span<std::string_view const> fields; // each is "field" or "Case.field"
+    std::string_view case_name;
+};
+
+} // namespace detail
 
 // How to treat a field that this program does not know.
 enum class Unknown : std::uint8_t { keep, skip, refuse };
@@ -66,6 +79,7 @@ public:
     // Reads the top-level fields into `record`. Call it only once.
     template <class T> void read_record(T& record)
     {
+        frame_.is_complete = !lacks_defaults_;
         if constexpr (detail::Record<T>) {
             record.serialize(*this, 0u);
         }
@@ -132,10 +146,13 @@ private:
     };
     // The state of one record being read. Fields normally arrive in the order in which they are
     // requested, and the others wait in `passed`.
+    using Defaults = detail::DeclaredDefaults;
     struct Frame {
         detail::ByteCursor cursor;
         std::vector<RawField> passed;
         std::string_view absent; // the name of the first requested field that was absent
+        Defaults defaults = {};
+        bool is_complete = false; // the record is known to lack no default
     };
     // One step of the path to the value being read: a field name or an element index.
     struct Step {
@@ -170,7 +187,7 @@ private:
         close();
         frame_ = std::move(outer);
     }
-    template <class T> void read_nested_record(std::string_view body, T& record);
+    template <class T> void read_nested_record(std::string_view body, T& record, Defaults defaults);
     template <class T> void read_nested_value(std::string_view body, T& value);
     template <class T> void read_value(Kind kind, detail::ByteCursor& from, T& value);
     template <class T> void read_body(std::string_view body, T& value);

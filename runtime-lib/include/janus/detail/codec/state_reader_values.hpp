@@ -94,6 +94,18 @@ template <class T> constexpr std::string_view wanted_name()
     }
 }
 
+template <class T> DeclaredDefaults defaults_in([[maybe_unused]] std::size_t case_index = 0)
+{
+    DeclaredDefaults defaults{};
+    if constexpr (requires { type_info<T>::defaults; }) {
+        defaults.fields = type_info<T>::defaults;
+        if constexpr (Sum<T>) {
+            defaults.case_name = type_info<T>::cases[case_index];
+        }
+    }
+    return defaults;
+}
+
 } // namespace detail
 
 template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std::string_view name)
@@ -111,7 +123,7 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
         }
         if (lacks_defaults_ && computed_default != nullptr) {
             computed_default(&value);
-        } else if (lacks_defaults_) {
+        } else if (lacks_defaults_ && !frame_.is_complete && !frame_.defaults.contains(name)) {
             if constexpr (requires { T{}; }) { // This panics if a default inside the field does.
                 detail::in_own_frame([] { static_cast<void>(T{}); });
             }
@@ -137,9 +149,11 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
     step_ = step.outer;
 }
 
-template <class T> void StateReader::read_nested_record(std::string_view body, T& record)
+template <class T>
+void StateReader::read_nested_record(std::string_view body, T& record, Defaults defaults)
 {
     Frame outer = enter(body);
+    frame_.defaults = defaults;
     if constexpr (detail::Record<T>) {
         record.serialize(*this, 0u);
     }
@@ -232,7 +246,7 @@ template <class T> void StateReader::read_body(std::string_view body, T& value)
         read_sum(body, value);
     } else {
         static_assert(Record<T>, "this type cannot be stored");
-        read_nested_record(body, value);
+        read_nested_record(body, value, detail::defaults_in<T>());
     }
 }
 
@@ -402,7 +416,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
         detail::in_own_frame([this, &value] { value.value = this->template make<Payload>(); });
-        read_nested_record(body, janus::as<Payload>(value));
+        read_nested_record(body, janus::as<Payload>(value), detail::defaults_in<T>(index));
         return true;
     };
     return (read(std::integral_constant<std::size_t, indexes>{}) || ...);
