@@ -32,6 +32,14 @@ bool has_too_many_urlencoded(std::string_view text)
     return std::ranges::count(text, '&') >= detail::max_form_fields;
 }
 
+String const& urlencoded_body(HttpRequest const& request)
+{
+    if (has_too_many_urlencoded(request.body.view())) {
+        throw detail::TooManyFormFields();
+    }
+    return request.body;
+}
+
 // Returns nothing if the body is not multipart.
 std::optional<std::vector<detail::FormPart>> form_parts(HttpRequest const& request)
 {
@@ -78,7 +86,7 @@ HashMap<String, String> HttpRequest::form() const
 {
     auto const parts = form_parts(*this);
     if (!parts) {
-        return url_parse_query(body);
+        return url_parse_query(urlencoded_body(*this));
     }
     HashMap<String, String> fields;
     for (detail::FormPart const& part : *parts) {
@@ -91,7 +99,7 @@ List<String> HttpRequest::form_values(String const& name) const
 {
     auto const parts = form_parts(*this);
     if (!parts) {
-        return urlencoded_values(body, name);
+        return urlencoded_values(urlencoded_body(*this), name);
     }
     List<String> values;
     for (detail::FormPart const& part : *parts) {

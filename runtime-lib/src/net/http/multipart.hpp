@@ -25,6 +25,12 @@ std::vector<FormPart> parse_multipart(std::string_view body, std::string_view bo
 /// The server refuses a request with more fields, which would take many times its size in memory.
 inline constexpr std::int64_t max_form_fields = 10'000;
 
+/// Raised by reading such a form from a body whose content type does not announce a form, which the
+/// server cannot refuse beforehand. If it ends a handler, the status is 413.
+struct TooManyFormFields : Panic {
+    TooManyFormFields() : Panic("", "the form has more than 10,000 fields") {}
+};
+
 /// Returns whether the body has more than `max_form_fields` parts.
 bool has_too_many_parts(std::string_view body, std::string_view boundary);
 
