@@ -243,7 +243,7 @@ TEST_CASE("a refused key that the handler passes on is the client's mistake", "[
     };
     CHECK(status_for("KeyReused") == "422");
     CHECK(status_for("KeyTooLong") == "400");
-    CHECK(status_for("MessageTooLarge") == "413");
+    CHECK(status_for("MessageTooLarge") == "500"); // A workflow that has run can fail with it too.
     CHECK(status_for("KeyNotSupported") == "500");
 }
 

@@ -52,9 +52,6 @@ Option<HttpResponse> response_to_refused_key(Error const& error)
     if (error.name() == "KeyTooLong") {
         return error_response(400, "the idempotency key is too long");
     }
-    if (error.name() == "MessageTooLarge") {
-        return error_response(413, "the request is too large to be stored");
-    }
     return none;
 }
 
