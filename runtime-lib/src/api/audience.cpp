@@ -323,7 +323,8 @@ void Audience::update(Viewer& viewer, Deltas& deltas, Duration now)
                 fmt::format_to(fmt::appender(frame), ",\"{}\"", viewer.position.tag.view());
             }
             frame.push_back(']');
-            viewer.link->send_data(String(std::string_view(frame.data(), frame.size())), now);
+            viewer.link->send_data(viewer.id, String(std::string_view(frame.data(), frame.size())),
+                                   now);
             viewer.is_live = true;
             viewer.stale_reason = {};
         }

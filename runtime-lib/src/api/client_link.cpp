@@ -8,6 +8,15 @@
 
 namespace janus::detail {
 
+namespace {
+
+String stale_frame(std::int64_t id, ApiFailure const& reason)
+{
+    return String(fmt::format(R"(["stale",{},{},{}])", id, reason.status, reason.json()));
+}
+
+} // namespace
+
 void ClientLink::add(std::int64_t id, Subscription subscription)
 {
     LockGuard const guard(lock_);
@@ -63,11 +72,14 @@ void ClientLink::send_error(std::int64_t id, ApiFailure const& failure) const
 void ClientLink::send_stale(std::int64_t id, Option<ApiFailure> const& reason)
 {
     LockGuard const guard(lock_);
+    if (!held_.empty()) {
+        held_ids_.try_emplace(id, false);
+    }
     if (!reason) {
         return send_in_order(String(fmt::format(R"(["stale",{}])", id)));
     }
     refusals_.report(*reason, address_);
-    send_in_order(String(fmt::format(R"(["stale",{},{},{}])", id, reason->status, reason->json())));
+    send_in_order(stale_frame(id, *reason));
 }
 
 void ClientLink::send_fresh(std::int64_t id, std::int64_t number)
@@ -113,7 +125,7 @@ bool ClientLink::has_capacity(std::int64_t id, Duration now)
     return false;
 }
 
-void ClientLink::send_data(String const& frame, Duration now)
+void ClientLink::send_data(std::int64_t id, String const& frame, Duration now)
 {
     LockGuard const guard(lock_);
     unacknowledged_.push_back(frame.view().size());
@@ -122,6 +134,7 @@ void ClientLink::send_data(String const& frame, Duration now)
         return send(frame);
     }
     held_.push_back(frame);
+    held_ids_.try_emplace(id, false);
     if (held_data_frames_++ == 0 && actor_ != nullptr) {
         needs_confirmation = true;
         wake(*actor_);
@@ -133,6 +146,7 @@ void ClientLink::confirm_until(Duration time)
     LockGuard const guard(lock_);
     confirmed_until_ = time;
     held_data_frames_ = 0;
+    held_ids_.clear();
     for (String const& frame : std::exchange(held_, {})) {
         send(frame);
     }
@@ -142,6 +156,17 @@ bool ClientLink::holds_frames()
 {
     LockGuard const guard(lock_);
     return !held_.empty();
+}
+
+// The held frames replace this status when they are released, so the feeds need not know of it.
+void ClientLink::report_held(ApiFailure const& reason)
+{
+    LockGuard const guard(lock_);
+    for (auto& [id, is_reported] : held_ids_) {
+        if (!std::exchange(is_reported, true)) {
+            send(stale_frame(id, reason));
+        }
+    }
 }
 
 bool ClientLink::acknowledge(std::int64_t total)

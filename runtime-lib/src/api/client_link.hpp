@@ -61,7 +61,7 @@ public:
     /// Returns true if a data frame may be sent. Otherwise the subscription's feed is told later.
     bool has_capacity(std::int64_t id, Duration now);
     /// Sends a data frame, or holds it and wakes the socket's actor; see `confirm_until`.
-    void send_data(String const& frame, Duration now);
+    void send_data(std::int64_t id, String const& frame, Duration now);
     /// Returns false if the client cannot have received `total` data frames.
     bool acknowledge(std::int64_t total);
     /// Allows data frames until this time of `front_end_time`, and none after it.
@@ -69,6 +69,8 @@ public:
     /// Sends the held frames. Data frames after this time are held until the next call.
     void confirm_until(Duration time);
     bool holds_frames();
+    /// Tells the client that the subscriptions whose updates are held are stale, once for each.
+    void report_held(ApiFailure const& reason);
 
     Caller const caller;
     /// Is set when the link begins to hold frames. The socket's actor clears it.
@@ -91,9 +93,10 @@ private:
     std::int64_t acknowledged_ = 0;
     Duration expires_at_;
     Duration confirmed_until_;
-    std::vector<String> held_;          // begins with a data frame, unless it is empty
-    std::int64_t held_data_frames_ = 0; // they are also the last ones in `unacknowledged_`
-    Cell* actor_;                       // null after `remove_all`
+    std::vector<String> held_;              // begins with a data frame, unless it is empty
+    std::int64_t held_data_frames_ = 0;     // they are also the last ones in `unacknowledged_`
+    std::map<std::int64_t, bool> held_ids_; // true once `report_held` has reported the id
+    Cell* actor_;                           // null after `remove_all`
 };
 
 } // namespace janus::detail

@@ -274,6 +274,7 @@ Task<> SocketActor::on_timer()
         auto identifying = identify_again();
         if (Option<ApiFailure> const outage = co_await identifying) {
             refusal_log_.report(*outage, request_.client);
+            link_->report_held(*outage);
         }
     }
     set_timer();

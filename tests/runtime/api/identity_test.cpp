@@ -109,9 +109,11 @@ TEST_CASE("a view shows no change once credentials of unknown expiry have ended"
     site.act("root", "", 1);
     site.pass(seconds(3));
     CHECK(std::tuple(view.frames, ann.close_code) == std::tuple(2, 0));
+    CHECK(view.status == "stale");
+    CHECK(view.stale_reason != "");
     site.failures.clear();
     site.pass(seconds(2));
-    CHECK(view.frames == 3);
+    CHECK(std::tuple(view.frames, view.status) == std::tuple(3, "live"));
 
     site.signed_out.insert("ann");
     site.pass(seconds(1));
