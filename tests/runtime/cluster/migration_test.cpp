@@ -98,6 +98,64 @@ TEST_CASE("a monitor fires for an activation that ended before its node found th
           janus::detail::has_planted_bugs);
 }
 
+namespace {
+
+// Makes grain 1 on node-1 monitor grain 2. Grain 2 stops when it counts, after a message to grain 1
+// if `sends_result`.
+void watch_second_grain(Grains& sim, std::vector<std::string>& notes, bool sends_result)
+{
+    REQUIRE(sim.move(1, "node-1") == "");
+    REQUIRE(sim.move(2, "node-2") == "");
+    Tally::counted = [&notes, sends_result](std::int64_t key, std::int64_t count) {
+        auto const watched = janus::grain<Tally>(2);
+        if (key == 2) {
+            if (sends_result) {
+                janus::grain<Tally>(1).send(PortMsg::Count{2, {}});
+            }
+            watched.stop(janus::ExitReason{janus::ExitReason::error{"why"}});
+        } else if (count == 1) {
+            janus::monitor(watched, [&notes](janus::Pid, janus::ExitReason const& reason) {
+                notes.push_back("down " + reason.to_text().to_std());
+            });
+        } else {
+            notes.push_back("result");
+        }
+    };
+    REQUIRE(sim.ask(1, 1) == "1");
+    sim.pass(janus::seconds(1));
+}
+
+} // namespace
+
+TEST_CASE("an end that a watching grain has missed follows the last message", "[cluster]")
+{
+    std::vector<std::string> notes;
+    Grains sim(4, 3);
+    watch_second_grain(sim, notes, true);
+    sim.world.cut(0, 2);
+    REQUIRE(sim.move(2, "node-3") == "");
+    sim.flood(2, 2, 1, 0);
+    sim.pass(janus::milliseconds(500));
+    REQUIRE(notes.empty());
+    sim.world.heal();
+    sim.pass(janus::seconds(5));
+    CHECK(notes == std::vector<std::string>{"result", "down error(why)"});
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("an end reaches a watching grain without a lookup of the watcher", "[cluster]")
+{
+    std::vector<std::string> notes;
+    Grains sim(4, 3);
+    watch_second_grain(sim, notes, false);
+    sim.world.store().cut(1, janus::seconds(2), janus::detail::StoreReach::ignored);
+    sim.flood(2, 1, 1, 0);
+    sim.pass(janus::milliseconds(500));
+    CHECK(notes == std::vector<std::string>{"down error(why)"});
+    sim.world.heal();
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("only activations and drains fall back to an unsuitable host", "[cluster]")
 {
     Grains sim(5, 2);

@@ -318,7 +318,7 @@ PolledTask<Lookup::Attempt> Lookup::await_reply(Duration timeout)
     if (reply.node != node) {
         co_return Unlocated{reply.node};
     }
-    resume_watching(context_, reply.epoch, reply.reason);
+    resume_watching(context_, node, reply.epoch, reply.reason);
     co_return Subscription(id, context_.address_on(node), reply.epoch);
 }
 

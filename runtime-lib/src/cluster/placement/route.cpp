@@ -88,7 +88,7 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Protocol>& proto
     Location location = protocol->task().take();
     std::visit([this](auto& next) { state_ = std::move(next); }, location);
     if (Hosting const* const here = state_as<Hosting>()) {
-        resume_watching(context_, here->epoch(), here->recent_end());
+        resume_watching(context_, context_.self, here->epoch(), here->recent_end());
     }
     return std::nullopt;
 }
@@ -362,6 +362,12 @@ void Route::request_migration(PlacementReason reason, NodeId target)
 
 void Route::follow_mailbox(Barrier::Token token, bool flushes)
 {
+    // The token alone must not start a lookup. A hint names a former host, to which messages may
+    // still be on their way.
+    auto const* const unlocated = std::get_if<Unlocated>(&state_);
+    if (unlocated != nullptr && unlocated->hint == 0 && !has_message(context_.cell())) {
+        return;
+    }
     if (state_as<Hosting>() == nullptr) {
         context_.pending().tokens.push_back(std::move(token));
         context_.pending().is_flushing |= flushes;

@@ -8,6 +8,7 @@
 #include "message/mailbox/backpressure.hpp"
 #include "message/observation/turn_sample.hpp"
 #include "peer/cluster_bugs.hpp"
+#include "placement/barrier.hpp"
 
 namespace janus::detail {
 
@@ -134,7 +135,7 @@ void Subscription::report_lost_host(RouteContext& context) const
     }
 }
 
-void resume_watching(RouteContext& context, std::uint64_t epoch,
+void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
                      Option<ExitReason> const& recent_end)
 {
     PendingWork* const pending = context.pending_if_any();
@@ -147,6 +148,9 @@ void resume_watching(RouteContext& context, std::uint64_t epoch,
         return;
     }
     if (recent_end) {
+        if (host != context.self) {
+            notify_watching_grains(context.placement.peers, host, context.cell(), *recent_end);
+        }
         notify_watchers(context.cell(), *recent_end);
     } else if (has_missed_a_host) {
         notify_watchers(context.cell(), ExitReason{ExitReason::migrated{}});

@@ -46,8 +46,8 @@ private:
 bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure = false);
 
 /// Notifies the local monitors and links of an activation that has ended while they had no contact
-/// with a host. `epoch` and `recent_end` come from the new host; see `Hosting::recent_end`.
-void resume_watching(RouteContext& context, std::uint64_t epoch,
+/// with a host. `epoch` and `recent_end` come from the new `host`; see `Hosting::recent_end`.
+void resume_watching(RouteContext& context, NodeId host, std::uint64_t epoch,
                      Option<ExitReason> const& recent_end);
 
 } // namespace janus::detail
