@@ -98,6 +98,10 @@ void request_stop(Address address, ExitReason reason) noexcept
         effects->hold_sending(*new AfterCommit(stop, stop));
         return;
     }
+    // A linked grain would take this reason for the loss of a node, which is not counted.
+    if (reason == node_lost() && !address.is_grain()) {
+        reason = ExitReason{ExitReason::error{String("uncaught node_lost")}};
+    }
     // A supervisor restarts a child that has `migrated` without counting, so only a drain may say
     // so.
     bool const mimics_drain = !address.is_grain() && holds<ExitReason::migrated>(reason);

@@ -119,14 +119,8 @@ void HostedActors::start_child(StartActorFrame const& frame, ActorType const& ty
     child.starts.push_back(frame.start);
     set_delays_drain(true);
     report({ActorReportFrame::accepted, frame.start});
-    post_call(child.address, make_call([&type, given = std::move(arguments),
-                                        is_leaving = is_draining()](Cell& cell) {
+    post_call(child.address, make_call([&type, given = std::move(arguments)](Cell& cell) {
                   reopen(cell);
-                  // The mailbox may still hold the request that was to stop the last incarnation.
-                  // That must not look like a normal end, after which a transient child stays down.
-                  if (is_leaving) {
-                      cold_state_of(cell).exit_reason = ExitReason{ExitReason::migrated{}};
-                  }
                   construct_by_type(cell, type, given);
               }));
     if (is_draining()) {
