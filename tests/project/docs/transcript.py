@@ -24,6 +24,8 @@ from processes import Process, Skip, expect, wait_until
 
 TRANSCRIPT = Path("transcript").absolute()
 BLOCK = Path("block").absolute()
+# A rehearsal prints these lines only if it is slow.
+PROGRESS = re.compile(r"janusc: (rehearsing |recording |(seed|upgrade|rollback) \d+ of \d+ )")
 
 
 class Shell(Process):
@@ -75,7 +77,7 @@ for fence, block in re.findall(r"(?ms)^```([^\n]*)\n(.*?)^```", page):
         for command in re.findall(r"(?m)^\$ (.*)", block):
             shell.enter(command)
 
-found = TRANSCRIPT.read_text().splitlines()
+found = [line for line in TRANSCRIPT.read_text().splitlines() if not PROGRESS.match(line)]
 difference = "\n".join(difflib.unified_diff(expected, found, "page", "output", lineterm=""))
 expect(len(found) == len(expected) and all(map(matches, expected, found)), "\n" + difference)
 if needs_server and not find_programs():
