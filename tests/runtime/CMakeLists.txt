@@ -44,8 +44,9 @@ janus_compile_as_one(cluster cluster)
 janus_compile_as_one(rebalancing cluster/rebalancing)
 
 # A component that is linked on demand is added to the tests that call it.
-target_link_libraries(api_tests PRIVATE $<TARGET_OBJECTS:janus_api> $<TARGET_OBJECTS:janus_jwt>)
-add_dependencies(api_tests janus_api janus_jwt)
+target_link_libraries(api_tests PRIVATE
+  $<TARGET_OBJECTS:janus_api> $<TARGET_OBJECTS:janus_jwt> $<TARGET_OBJECTS:janus_sql>)
+add_dependencies(api_tests janus_api janus_jwt janus_sql)
 
 # `janusc schema diff` is tested against the code that loads rows.
 set(schema_diff "${PROJECT_SOURCE_DIR}/runtime-lib/tool/state_diff.cpp"
