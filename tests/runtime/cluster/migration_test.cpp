@@ -100,18 +100,16 @@ TEST_CASE("a monitor fires for an activation that ended before its node found th
 
 namespace {
 
-// Makes grain 1 on node-1 monitor grain 2. Grain 2 stops when it counts, after a message to grain 1
-// if `sends_result`.
-void watch_second_grain(Grains& sim, std::vector<std::string>& notes, bool sends_result)
+// Makes grain 1 on node-1 monitor grain 2. When grain 2 counts, it sends a message to grain 1 and
+// stops.
+void watch_second_grain(Grains& sim, std::vector<std::string>& notes)
 {
     REQUIRE(sim.move(1, "node-1") == "");
     REQUIRE(sim.move(2, "node-2") == "");
-    Tally::counted = [&notes, sends_result](std::int64_t key, std::int64_t count) {
+    Tally::counted = [&notes](std::int64_t key, std::int64_t count) {
         auto const watched = janus::grain<Tally>(2);
         if (key == 2) {
-            if (sends_result) {
-                janus::grain<Tally>(1).send(PortMsg::Count{2, {}});
-            }
+            janus::grain<Tally>(1).send(PortMsg::Count{2, {}});
             watched.stop(janus::ExitReason{janus::ExitReason::error{"why"}});
         } else if (count == 1) {
             janus::monitor(watched, [&notes](janus::Pid, janus::ExitReason const& reason) {
@@ -131,7 +129,7 @@ TEST_CASE("an end that a watching grain has missed follows the last message", "[
 {
     std::vector<std::string> notes;
     Grains sim(4, 3);
-    watch_second_grain(sim, notes, true);
+    watch_second_grain(sim, notes);
     sim.world.cut(0, 2);
     REQUIRE(sim.move(2, "node-3") == "");
     sim.flood(2, 2, 1, 0);
@@ -147,9 +145,11 @@ TEST_CASE("an end reaches a watching grain without a lookup of the watcher", "[c
 {
     std::vector<std::string> notes;
     Grains sim(4, 3);
-    watch_second_grain(sim, notes, false);
+    watch_second_grain(sim, notes);
+    REQUIRE(sim.ask(2, 0) == "0");
+    // A lookup needs the store. The grain is active and unchanged, so it can end without the store.
     sim.world.store().cut(1, janus::seconds(2), janus::detail::StoreReach::ignored);
-    sim.flood(2, 1, 1, 0);
+    sim.world.node(1).grain<Tally>(2).stop(janus::ExitReason{janus::ExitReason::error{"why"}});
     sim.pass(janus::milliseconds(500));
     CHECK(notes == std::vector<std::string>{"down error(why)"});
     sim.world.heal();
