@@ -145,10 +145,10 @@ template <> struct janus::actor_traits<workflow_classes::Wide>
     using workflow = janus::Workflow<workflow_classes::frame_, workflow_classes::WorkflowGrain_>;
     static constexpr janus::ViewColumn columns[]{
         {"id", janus::ColumnType::text, janus::ColumnRole::key, 1},
-        {"status", janus::ColumnType::text, janus::ColumnRole::indexed, 1},
-        {"step", janus::ColumnType::text, janus::ColumnRole::plain, 1},
-        {"error", janus::ColumnType::text, janus::ColumnRole::plain, 1},
-        {"notes", janus::ColumnType::integer, janus::ColumnRole::plain, 1}};
+        {"status", janus::ColumnType::text, janus::ColumnRole::indexed},
+        {"step", janus::ColumnType::text, janus::ColumnRole::plain},
+        {"error", janus::ColumnType::text, janus::ColumnRole::plain},
+        {"notes", janus::ColumnType::integer, janus::ColumnRole::plain}};
     static constexpr janus::GrainView view{name, "", revision, columns};
     static constexpr std::array<std::string_view, 3> writing_messages{
         "Workflow.Start", "Workflow.Cancel", "input.Note"};
@@ -175,9 +175,8 @@ janus::GrainSchema const Wide{"workflow_classes.Wide", R"json({
         ["error", "String"], ["input", ["option", "workflow_classes.frame"]],
         ["output", ["option", "workflow_classes.WorkflowGrain"]],
         ["frame", "workflow_classes.WideFrame"]],
-  "view": {"name": "", "columns": [["id", "text", "key", 1], ["status", "text", "indexed", 1],
-        ["step", "text", "plain", 1], ["error", "text", "plain", 1],
-        ["notes", "integer", "plain", 1]]},
+  "view": {"name": "", "columns": [["id", "text", "key", 1], ["status", "text", "indexed"],
+        ["step", "text", "plain"], ["error", "text", "plain"], ["notes", "integer", "plain"]]},
   "in_place": [["frame"]], "is_workflow": true, "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
