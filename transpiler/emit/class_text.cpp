@@ -160,7 +160,6 @@ std::string grain_traits(cpp::Actor const& actor)
     bool const is_workflow = !actor.workflow.empty();
     std::string facts;
     if (!is_workflow) {
-        facts += "static constexpr bool grain = true;\n";
         facts += "static constexpr bool hibernates = true;\n";
     }
     facts += capabilities_trait(actor);

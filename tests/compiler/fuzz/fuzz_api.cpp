@@ -78,7 +78,6 @@ template <> struct janus::actor_traits<fuzz_api::Any> {
     using key = std::tuple<String, std::int64_t>;
     static constexpr std::string_view name = "Any";
     static constexpr std::string_view api_name = "Any";
-    static constexpr bool grain = true;
     static constexpr std::array<std::string_view, 1> exposed_calls{"AnyMsg.Call"};
 };
 

@@ -122,7 +122,6 @@ janus::WireMessage const janus::type_info<comments::GaugeMsg>::wire =
     janus::wire_message<comments::GaugeMsg>();
 
 template <> struct janus::actor_traits<comments::Gauge> : janus::actor_interface<comments::Gauge> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr bool has_transient_state = true;
     static constexpr std::array<std::string_view, 3> writing_messages{

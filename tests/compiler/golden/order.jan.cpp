@@ -368,7 +368,6 @@ janus::WireMessage const janus::type_info<order::OrderMsg>::wire =
     janus::wire_message<order::OrderMsg>();
 
 template <> struct janus::actor_traits<order::Stock> : janus::actor_interface<order::Stock> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::array<std::string_view, 2> writing_messages{
         "StockMsg.Reserve", "StockMsg.Release"};

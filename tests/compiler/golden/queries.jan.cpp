@@ -132,7 +132,6 @@ janus::WireMessage const janus::type_info<queries::AccountMsg>::wire =
 
 template <> struct janus::actor_traits<queries::Account>
     : janus::actor_interface<queries::Account> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t revision = 1;
     static constexpr janus::ViewColumn columns[]{

@@ -201,7 +201,6 @@ template <> struct janus::actor_traits<shop::Audit> : janus::actor_interface<sho
 template struct janus::actor_table<shop::Audit>;
 
 template <> struct janus::actor_traits<shop::Shop> : janus::actor_interface<shop::Shop> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"storage_nvme"};
     static constexpr bool has_transient_state = true;

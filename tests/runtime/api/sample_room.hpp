@@ -113,7 +113,6 @@ struct Club : Room {
 struct RoomTraits {
     using message = RoomMsg;
     using key = std::tuple<String>;
-    static constexpr bool grain = true;
     static constexpr std::array<std::string_view, 2> exposed_calls{"RoomMsg.Do", "RoomMsg.Echo"};
     static constexpr std::array<std::string_view, 2> exposed_views{"RoomMsg.Mine", "RoomMsg.All"};
     using error_fields = RoomErrorFields;

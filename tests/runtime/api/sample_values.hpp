@@ -160,7 +160,6 @@ template <> struct janus::type_info<api_test::ShelfMsg> {
 template <> struct janus::actor_traits<api_test::Shelf> {
     using message = api_test::ShelfMsg;
     using key = std::tuple<std::int64_t>;
-    static constexpr bool grain = true;
     static constexpr std::string_view name = "api_test.Shelf";
     static constexpr std::string_view api_name = "Shelf";
     static constexpr std::array<std::string_view, 1> exposed_calls{"ShelfMsg.Put"};

@@ -137,7 +137,6 @@ template <> struct janus::reply_field<world_test::LedgerMsg::Work> {
 template <> struct janus::actor_traits<world_test::Ledger> {
     using message = world_test::LedgerMsg;
     using key = std::tuple<std::int64_t>;
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::array<std::string_view, 1> reentrant{"LedgerMsg.Ping"};
     static constexpr std::string_view name = "world_test.Ledger";

@@ -36,7 +36,6 @@ template <> struct janus::actor_traits<world_test::Lighthouse> {
     using key = std::tuple<std::int64_t>;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"lamp"};
     static constexpr std::string_view name = "world_test.Lighthouse";
-    static constexpr bool grain = true;
 };
 
 template <> struct janus::actor_traits<world_test::Coast> {

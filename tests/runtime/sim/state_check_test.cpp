@@ -103,7 +103,6 @@ template <> struct janus::actor_traits<state_check_test::Careless> {
     using message = std::int64_t;
     using key = std::tuple<janus::String>;
     static constexpr std::string_view name = "state_check_test.Careless";
-    static constexpr bool grain = true;
 };
 
 namespace state_check_test {

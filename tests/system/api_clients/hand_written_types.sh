@@ -48,7 +48,6 @@ template <> struct janus::reply_field<Msg::Read> {
 template <> struct janus::actor_traits<Room> {
     using message = Msg;
     using key = std::tuple<::Caller>;
-    static constexpr bool grain = true;
     static constexpr std::string_view name = "Room", api_name = "Room";
     static constexpr std::array<std::string_view, 4> exposed_calls{"Msg.Allowed", "Msg.Nested",
                                                                    "Msg.Read", "Msg.Refer"};

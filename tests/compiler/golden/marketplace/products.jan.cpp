@@ -198,7 +198,6 @@ janus::WireMessage const janus::type_info<products::ProductMsg>::wire =
 
 template <> struct janus::actor_traits<products::Product>
     : janus::actor_interface<products::Product> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t revision = 1;
     static constexpr janus::ViewColumn columns[]{

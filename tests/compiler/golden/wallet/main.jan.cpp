@@ -362,7 +362,6 @@ janus::WireMessage const janus::type_info<main_::WebhookMsg>::wire =
     janus::wire_message<main_::WebhookMsg>();
 
 template <> struct janus::actor_traits<main_::Account> : janus::actor_interface<main_::Account> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t revision = 1;
     static constexpr bool posts = true;
@@ -376,7 +375,6 @@ template <> struct janus::actor_traits<main_::Account> : janus::actor_interface<
 template struct janus::grain_table<main_::Account>;
 
 template <> struct janus::actor_traits<main_::Webhook> : janus::actor_interface<main_::Webhook> {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t max_post_attempts = 150;
 };

@@ -47,7 +47,6 @@ template <> struct janus::actor_traits<commit_queue_test::Notes> {
     using returned = std::int64_t;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name = "commit_queue_test.Notes";
-    static constexpr bool grain = true;
     static constexpr bool posts = true;
     static constexpr std::uint32_t max_post_attempts = 1;
 };

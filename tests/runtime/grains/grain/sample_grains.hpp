@@ -155,14 +155,12 @@ template <> struct janus::actor_traits<sample::Account> {
     using key = std::tuple<janus::String>;
     static constexpr std::string_view name = "sample.Account";
     static constexpr std::array<std::string_view, 1> writing_messages{"AccountMsg.DepositAndTell"};
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
 };
 template <> struct janus::actor_traits<sample::Visitor> {
     using message = sample::AccountMsg;
     using key = std::tuple<std::int64_t, janus::String>;
     static constexpr std::string_view name = "sample.Visitor";
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr bool durable = false;
     static constexpr std::int64_t idle_timeout_ms = 30;

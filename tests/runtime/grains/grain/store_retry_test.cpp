@@ -57,7 +57,6 @@ template <> struct janus::actor_traits<store_retry_test::Relay> {
     using message = sample::AccountMsg;
     using key = std::tuple<janus::String>;
     static constexpr std::string_view name = "test.Relay";
-    static constexpr bool grain = true;
 };
 template <> struct janus::actor_traits<store_retry_test::Branch> {
     static constexpr std::string_view name = "test.Branch";

@@ -164,7 +164,6 @@ template <> struct janus::actor_traits<caller_workload::Board> {
     using message = caller_workload::BoardMsg;
     using key = std::tuple<String>;
     static constexpr std::string_view name = "callers.Board";
-    static constexpr bool grain = true;
     static constexpr std::array<std::string_view, 1> writing_messages{"BoardMsg.Add"};
     static constexpr std::string_view api_name = "Board";
     static constexpr std::array<std::string_view, 1> exposed_calls{"BoardMsg.Add"};

@@ -147,7 +147,6 @@ template <> struct janus::actor_traits<grain_workload::Saga> {
     using workflow = message;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name = "workload.Saga";
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr bool posts = true;
 };
@@ -155,6 +154,5 @@ template <> struct janus::actor_traits<grain_workload::Diary> {
     using message = grain_workload::SagaMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name = "workload.Diary";
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
 };

@@ -101,7 +101,6 @@ template <> struct janus::actor_traits<grain_workload::Subject> {
     using returned = grain_workload::JobMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr std::string_view name = "workload.Subject";
-    static constexpr bool grain = true;
     static constexpr std::array<janus::ViewColumn, 2> columns{
         {{"key", janus::ColumnType::integer, janus::ColumnRole::key},
          {"last_turn", janus::ColumnType::integer, janus::ColumnRole::indexed}}};

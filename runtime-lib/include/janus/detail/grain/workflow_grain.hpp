@@ -78,7 +78,6 @@ protected:
 
 /// Is the base of the `actor_traits` of a generated workflow.
 struct WorkflowTraits {
-    static constexpr bool grain = true;
     static constexpr bool hibernates = true;
     static constexpr bool posts = true;
 

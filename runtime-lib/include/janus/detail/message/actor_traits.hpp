@@ -50,8 +50,7 @@ constexpr std::string_view shown_name(std::string_view stored)
 }
 
 template <class T>
-inline constexpr bool is_grain = Opaque<T> ? requires { typename InterfaceOf<T>::key; }
-                                           : requires { requires InterfaceOf<T>::grain; };
+inline constexpr bool is_grain = requires { typename InterfaceOf<T>::key; };
 
 } // namespace detail
 
