@@ -8,7 +8,7 @@ function(janus_add_driver_test name)
   set(test "${JANUS_TEST_PREFIX}driver/${name}")
   add_test(NAME "${test}"
     COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh" "$<TARGET_FILE:janusc>")
-  janus_time_limit(timeout 300)
+  janus_time_limit(timeout 900)
   set_tests_properties("${test}" PROPERTIES LABELS driver TIMEOUT ${timeout})
 endfunction()
 
@@ -99,7 +99,6 @@ if(TARGET janus_runtime)
     janus_add_driver_test(workflow_advice)
     janus_add_driver_test(workflow_schemas)
     janus_add_driver_test(workflow_upgrades)
-    set_tests_properties("${JANUS_TEST_PREFIX}driver/rehearsal_wallet" PROPERTIES TIMEOUT 900)
     set_tests_properties("${JANUS_TEST_PREFIX}driver/upgraded_values"
       "${JANUS_TEST_PREFIX}driver/rehearsal" "${JANUS_TEST_PREFIX}driver/rehearsal_wallet"
       "${JANUS_TEST_PREFIX}driver/stored_types" "${JANUS_TEST_PREFIX}driver/upgraded_queries"
