@@ -11,7 +11,7 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, Profile>, 22> spellings{{
+constexpr std::array<std::pair<std::string_view, Profile>, 22> profile_names{{
     {"core", Profile::core},           {"min", Profile::core},        {"teaching", Profile::core},
     {"service", Profile::service},     {"go", Profile::service},      {"backend", Profile::service},
     {"cluster", Profile::cluster},     {"elixir", Profile::cluster},  {"erlang", Profile::cluster},
@@ -77,7 +77,7 @@ private:
             written.remove_suffix(1);
         }
         std::vector<std::string_view> names;
-        for (auto const& [name, profile] : spellings) {
+        for (auto const& [name, profile] : profile_names) {
             names.push_back(name);
             if (name == written) {
                 scope_.profile = profile;
