@@ -62,7 +62,7 @@ add_simulation(sim_membership ${membership_sources})
 janus_compile_together(sim_membership ${membership_sources})
 set(members "${JANUS_TEST_PREFIX}simulations/the membership of")
 add_test(NAME "${members} 12 nodes" COMMAND sim_membership --nodes 12)
-add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only growth)
+add_test(NAME "${members} 66 nodes" COMMAND sim_membership --nodes 66 --only crash)
 set_tests_properties("${members} 12 nodes" "${members} 66 nodes"
   PROPERTIES LABELS simulations TIMEOUT 600)
 
