@@ -62,7 +62,9 @@ tests({
     assert.equal(await run(`curl -s -0 -o /dev/null ${url}/count?cut || printf cut`), "cut");
   },
   async "a form has only so many fields, and they are text"() {
-    assert.equal(await run(`curl -s -d 'a=%ff%${"&".repeat(10000)}b=1' ${url}/form`), '{"a":"\ufffd%"}');
+    const post = (fields) => run(`curl -s -d 'a=%ff%${"&".repeat(fields - 1)}b=1' ${url}/form`);
+    assert.deepEqual(JSON.parse(await post(10000)), { a: "\ufffd%", b: "1" });
+    assert.match(await post(10001), /more than 10,000 fields/);
     assert.equal(await run(`curl -s -F 'a;b=1' ${url}/form`), '{"a;b":"1"}');
   },
   async "uploads of curl and of fetch have their file name and content type"() {
