@@ -101,7 +101,7 @@ wait_until(lambda: find_metrics(b, "janus_evictions_total.* 1$"), "node c is evi
 expect_same(find_metrics(b, series), series_at_start, "a series did not exist from the start")
 manual = (ROOT / "docs/guides/operating.md").read_text()
 # The shop exposes no grain, so it lacks the metrics of the API.
-documented = re.findall(r"(?m)^\| `((?:janus|process)_(?!api_)[a-z_]*)", manual)
+documented = re.findall(r"(?m)^\| `((?:janus|process)_(?!api_)[a-z_]*)[`{]", manual)
 exported = find_metrics(b, r"# HELP (?!shop_)(\S+)")
 expect_same(sorted(exported), sorted(documented), "the manual and the node name different metrics")
 migrations = 'janus_migrations_total{reason="requested",outcome="migrated"} (.*)'
