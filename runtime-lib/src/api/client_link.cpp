@@ -1,5 +1,7 @@
 #include "api/client_link.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "api/api_thresholds.hpp"
@@ -166,6 +168,10 @@ void ClientLink::report_held(ApiFailure const& reason)
         if (!std::exchange(is_reported, true)) {
             send(stale_frame(id, reason));
         }
+    }
+    // A subscription without a held frame might get no later frame that makes it live again.
+    if (std::ranges::any_of(blocked_, [&](std::int64_t id) { return !held_ids_.contains(id); })) {
+        close();
     }
 }
 

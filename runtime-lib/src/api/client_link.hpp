@@ -70,6 +70,7 @@ public:
     void confirm_until(Duration time);
     bool holds_frames();
     /// Tells the client that the subscriptions whose updates are held are stale, once for each.
+    /// Closes the connection if flow control holds up any other subscription.
     void report_held(ApiFailure const& reason);
 
     Caller const caller;

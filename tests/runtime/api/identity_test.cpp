@@ -122,6 +122,27 @@ TEST_CASE("a view shows no change once credentials of unknown expiry have ended"
     CHECK(std::tuple(view.frames, ann.close_code) == std::tuple(3, 1012));
 }
 
+TEST_CASE("no view stays live behind the updates that wait for identify", "[api]")
+{
+    Site site;
+    Browser& ann = site.open("ann");
+    ann.subscribe(whole_room);
+    ann.subscribe(R"("Room",["ann"],"Mine",{})");
+    site.settle();
+    site.failures.emplace("ann", janus::NetError{janus::NetError::Unreachable{}});
+    for (int change = 0; change < 40; ++change) {
+        site.pass(seconds(1));
+        site.act("root", "", 1);
+    }
+    site.pass(seconds(2));
+    CHECK(ann.close_code == 0);
+    site.failures.clear();
+    site.act("ann", "note hello");
+    site.failures.emplace("ann", janus::NetError{janus::NetError::Unreachable{}});
+    site.pass(seconds(2));
+    CHECK(ann.close_code == 1012);
+}
+
 TEST_CASE("frames that arrive together are identified together", "[api]")
 {
     Site site;
