@@ -68,7 +68,6 @@ grain Purse(@secret token: String) implements Msg do
         reply.send($"{cents}") // new
     end end
 end
-@revision(2) // old
 grain Note[T](purse: GrainRef[Msg]) implements Msg do // old
     var texts: [?T] // old
     receive do | Do { reply } => do texts.push(null); reply.send("") end end // old

@@ -522,8 +522,9 @@ std::string schema_of(Program const& program, Actor const& grain)
         return {};
     }
     SchemaWriter writer;
-    // The tools cannot use the schema of a generic grain.
-    bool const is_published = stores_something(grain) && grain.generics.empty();
+    // The tools cannot use the schema of a generic grain, but `schema diff --store` looks for it.
+    bool const is_published =
+        stores_something(grain) && (grain.generics.empty() || grain.options.revision > 1);
     return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
 }
 

@@ -19,7 +19,8 @@ std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
     return all;
 }
 
-// The schema of a grain without rows, or of a generic grain, serves only to compute layouts.
+// The schema of a grain without rows, or of the first revision of a generic grain, serves only to
+// compute layouts.
 bool is_published(std::string_view json)
 {
     return json.find(R"("unpublished": true)") == json.npos;
