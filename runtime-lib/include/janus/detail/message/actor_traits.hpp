@@ -49,8 +49,7 @@ constexpr std::string_view shown_name(std::string_view stored)
     return dot == std::string_view::npos ? stored : stored.substr(dot + 1);
 }
 
-template <class T>
-inline constexpr bool is_grain = requires { typename InterfaceOf<T>::key; };
+template <class T> inline constexpr bool is_grain = requires { typename InterfaceOf<T>::key; };
 
 } // namespace detail
 
