@@ -159,7 +159,7 @@ TEST_CASE("an ask fails only when the last copy of its Reply is gone", "[cluster
     auto const [is_spread, loss] = GENERATE(std::pair(false, dropped), std::pair(true, dropped),
                                             std::pair(true, refused), std::pair(true, node_lost));
     Trio<RelayMsg> trio(is_spread);
-    auto const third = trio.ref(0, 2); // Its node may be gone by the time of the send.
+    auto const third = trio.ref(0, 2); // The third node may crash before the send.
     trio.handlers[0] = [&](RelayMsg& message) -> Task<> {
         janus::Reply<std::int64_t> const reply = janus::as<Relay>(message).reply;
         trio.ref(0, 1).send(Relay{reply, {}});
