@@ -16,6 +16,13 @@ bool OldState::has(String const& name) const
     return !find(detail::field_tag(name.view())).empty();
 }
 
+void OldState::note_read(std::string_view name, StateReader const& reader) const
+{
+    if (unread_ != nullptr && !reader.saw_unknown()) {
+        std::erase(*unread_, detail::field_tag(name));
+    }
+}
+
 void OldState::refuse(std::string_view name)
 {
     std::string const text =

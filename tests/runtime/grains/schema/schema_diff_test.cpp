@@ -374,6 +374,84 @@ TEST_CASE("an older row of a grain without a schema needs its steps too")
     CHECK_FALSE(migrate(0, 0));
 }
 
+namespace {
+
+template <bool is_renamed> struct Purse {
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp(is_renamed ? "points" : "coins", count);
+    }
+
+    std::int64_t count = 0;
+};
+
+std::string encoded_field(char const* name, auto const& value)
+{
+    janus::StateWriter writer;
+    writer.write_field(janus::detail::field_tag(name), value);
+    return writer.take();
+}
+
+// A grain of revision 3 that is written in C++.
+struct Saver {
+    using Step = void (*)(Saver&, janus::OldState const&);
+
+    void encode(janus::StateWriter& writer) const
+    {
+        writer.write_field(janus::detail::field_tag("purse"), purse);
+    }
+    void decode(janus::StateReader&) {}
+    void adopt(janus::OldState const& old) { old.read("purse", purse); }
+    std::uint32_t migrate(std::uint32_t from, janus::OldState const& old)
+    {
+        if (Step const step = steps.at(from - 1)) {
+            step(*this, old);
+        }
+        return from + 1;
+    }
+
+    std::array<Step, 2> steps;
+    Purse<true> purse = {};
+};
+
+std::int64_t migrated_count(std::string bytes, Saver::Step first, Saver::Step second)
+{
+    janus::detail::GrainType type{};
+    type.revision = 3;
+    janus::StoreRow row;
+    row.revision = 1;
+    row.bytes = std::move(bytes);
+    Saver object{{first, second}};
+    janus::detail::RowDecoder(type, nullptr, row).migrate(object);
+    return object.purse.count;
+}
+
+template <class Old> void convert_purse(Saver& saver, janus::OldState const& old)
+{
+    saver.purse.count = old.get<Old>("purse").count;
+}
+
+} // namespace
+
+TEST_CASE("a grain without a schema loses no field that its steps have not read")
+{
+    using janus::EscapedError;
+    std::string const current = encoded_field("purse", Purse<true>{7});
+    CHECK(migrated_count(current, nullptr, nullptr) == 7);
+    CHECK_THROWS_AS(migrated_count(encoded_field("bag", Purse<true>{7}), nullptr, nullptr),
+                    EscapedError);
+    CHECK_THROWS_AS(migrated_count(encoded_field("purse", 7.5), nullptr, nullptr), EscapedError);
+
+    std::string const older = encoded_field("purse", Purse<false>{7});
+    Saver::Step const convert = &convert_purse<Purse<false>>;
+    Saver::Step const overwrite = [](Saver& saver, janus::OldState const&) { ++saver.purse.count; };
+    CHECK(migrated_count(older, convert, overwrite) == 8);
+    CHECK(migrated_count(older, nullptr, convert) == 7);
+    CHECK_THROWS_AS(migrated_count(older, nullptr, nullptr), EscapedError);
+    CHECK_THROWS_AS(migrated_count(older, &convert_purse<Purse<true>>, nullptr), EscapedError);
+    CHECK_THROWS_AS(migrated_count(older, overwrite, convert), EscapedError);
+}
+
 TEST_CASE("a schema migration drops no field that its steps have not read")
 {
     constexpr std::size_t number = 5;

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/core/nvp.hpp>
 
@@ -18,7 +19,11 @@ namespace janus {
 
 class OldState {
 public:
-    explicit OldState(std::string bytes) : bytes_(std::move(bytes)) {}
+    // `unread` holds field tags, and must outlive this object. A field is removed from it when
+    // `get` or `read` has understood all of it.
+    explicit OldState(std::string bytes, std::vector<std::uint32_t>* unread = nullptr)
+        : bytes_(std::move(bytes)), unread_(unread)
+    {}
 
     bool has(String const& name) const;
 
@@ -31,6 +36,7 @@ public:
         if (field.empty() || reader.failed()) {
             refuse(name);
         }
+        note_read(name, reader);
         return value;
     }
 
@@ -48,15 +54,18 @@ public:
             return false;
         }
         value = std::move(read_value);
+        note_read(name, reader);
         return true;
     }
 
 private:
     // Returns the key and value of the first field with this tag, or an empty view.
     std::string_view find(std::uint32_t tag) const;
+    void note_read(std::string_view name, StateReader const& reader) const;
     [[noreturn]] static void refuse(std::string_view name);
 
     std::string bytes_;
+    std::vector<std::uint32_t>* unread_;
 };
 
 namespace detail {

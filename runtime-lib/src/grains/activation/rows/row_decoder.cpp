@@ -6,7 +6,9 @@
 
 #include <janus/error.hpp>
 
+#include "activation/part_kind.hpp"
 #include "codec/encoded_fields.hpp"
+#include "commit/grain_state.hpp"
 #include "schema/migration_rules.hpp"
 
 namespace janus::detail {
@@ -17,6 +19,21 @@ std::string without_brackets(std::string place)
 {
     std::erase_if(place, [](char letter) { return letter == '[' || letter == ']'; });
     return place;
+}
+
+std::vector<std::uint32_t> tags_of_own_fields(GrainType const& type, StoreRow const& row)
+{
+    StateReader reader(std::string_view(row.bytes));
+    GrainState ignored;
+    read_hidden_fields(reader, ignored);
+    Bytes own;
+    reader.remaining_fields(own);
+    throw_if_unreadable(type, reader.reason());
+    std::vector<std::uint32_t> tags;
+    for (FieldCursor fields(own.view()); auto const field = fields.next();) {
+        tags.push_back(field->tag);
+    }
+    return tags;
 }
 
 } // namespace
@@ -33,6 +50,9 @@ void throw_if_unreadable(GrainType const& type, std::string const& problem)
 RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow const& row)
     : type_(type), types_(types), row_(row)
 {
+    if (types == nullptr && row.revision < type.revision) {
+        unread_ = tags_of_own_fields(type, row);
+    }
     if (types == nullptr || (!changes_layout() && row.revision >= type.revision)) {
         return;
     }
@@ -94,6 +114,26 @@ void RowDecoder::check_step(std::uint32_t from, std::uint32_t to) const
     }
 }
 
+// A later step gets the stored value of an unread field, so it would miss an earlier step's change.
+void RowDecoder::check_unread_fields_unchanged(std::string_view before,
+                                               std::string_view after) const
+{
+    for (std::uint32_t const tag : unread_) {
+        if (find_encoded_field(before, tag).bytes != find_encoded_field(after, tag).bytes) {
+            refuse_unread_field(tag);
+        }
+    }
+}
+
+void RowDecoder::refuse_unread_field(std::uint32_t tag) const
+{
+    throw_if_unreadable(type_,
+                        fmt::format("field number {} now has another name or type, and would "
+                                    "be lost. A `migrate` step must read it with `old.get`, "
+                                    "as the type that was stored",
+                                    tag));
+}
+
 StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
 {
     if (types_ == nullptr) {
@@ -106,20 +146,22 @@ StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
 // A stored field that the steps have left alone keeps its old type, for a later step to convert. A
 // field that is neither stored nor written may have been added by a revision in between, so the
 // step gets its default, unless the step asks whether the field exists.
-OldState RowDecoder::old_state_for(std::uint32_t revision, std::string_view fields) const
+OldState RowDecoder::old_state_for(std::uint32_t revision, std::string_view fields)
 {
     StateTypes::Step const* const step = step_from(revision);
     std::string results;
     std::string defaults;
     for (FieldCursor from(fields); auto const field = from.next();) {
-        if (types_ == nullptr || written_.contains(field->tag)) {
+        if (types_ == nullptr ? std::ranges::count(unread_, field->tag) == 0
+                              : written_.contains(field->tag)) {
             results += field->bytes;
         } else if (step != nullptr && LayoutType(step->reads).has_member(field->tag) &&
                    std::ranges::count(step->tests, field->tag) == 0) {
             defaults += field->bytes;
         }
     }
-    return OldState(results + row_.bytes + defaults); // The first field with a tag counts.
+    // The first field with a tag counts.
+    return OldState(results + row_.bytes + defaults, &unread_);
 }
 
 void RowDecoder::note_writes_of_step(std::uint32_t revision)

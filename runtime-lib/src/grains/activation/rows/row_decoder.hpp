@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <janus/detail/codec/old_state.hpp>
 #include <janus/detail/grain/grain_base.hpp>
@@ -44,7 +45,8 @@ public:
         StateReader reader(std::string_view(kept.required), Unknown::skip);
         object.decode(reader);
         throw_if_unreadable(type_, reader.reason());
-        object.adopt(OldState(kept.optional));
+        object.adopt(OldState(kept.optional, &unread_));
+        std::string const adopted = unread_.empty() ? "" : encode();
         std::string fields; // the encoded object, after the latest step
         for (std::uint32_t revision = row_.revision; revision < type_.revision;) {
             std::uint32_t const next = object.migrate(revision, old_state_for(revision, fields));
@@ -54,9 +56,13 @@ public:
             check_step(revision, next);
             if (next < type_.revision) {
                 fields = encode();
+                check_unread_fields_unchanged(adopted, fields);
                 note_writes_of_step(revision);
             }
             revision = next;
+        }
+        if (!unread_.empty() && !adopted.empty()) {
+            refuse_unread_field(unread_.front());
         }
         forget_migrated_types();
         return true;
@@ -95,8 +101,10 @@ private:
 
     KeptFields find_kept_fields() const;
     void check_step(std::uint32_t from, std::uint32_t to) const;
+    void check_unread_fields_unchanged(std::string_view before, std::string_view after) const;
+    void refuse_unread_field(std::uint32_t tag) const;
     StateTypes::Step const* step_from(std::uint32_t revision) const;
-    OldState old_state_for(std::uint32_t revision, std::string_view fields) const;
+    OldState old_state_for(std::uint32_t revision, std::string_view fields);
     void note_writes_of_step(std::uint32_t revision);
     void forget_migrated_types();
     std::optional<LayoutDifference> find_conflict_with_program() const;
@@ -109,6 +117,8 @@ private:
     Layout stored_; // is unknown if the row has no layout, or if there is nothing to compare
     std::set<std::uint32_t>
         written_; // the tags of the fields that the steps so far may have changed
+    // Without a schema, the tags of the stored fields that neither the object nor a step has read.
+    std::vector<std::uint32_t> unread_;
 };
 
 } // namespace janus::detail
