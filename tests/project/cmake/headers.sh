@@ -32,7 +32,10 @@ public:
     void on_down(janus::ExitReason);
     janus::Task<> on_crash();
 };
-struct Virtual final {
+struct Sealed final {
+    Behaviour run(Mailbox<long>&);
+};
+struct Virtual {
     Behaviour run(Mailbox<long>&);
     void on_activate(int), on_deactivate(janus::Pid), on_migrate(janus::Pid);
     void on_reminder(janus::Pid), on_returned(), migrate();
@@ -46,7 +49,8 @@ struct GrainTraits : janus::actor_traits<Plain> {
     static constexpr int revision = 2;
 };
 template <> struct janus::actor_traits<Virtual> : GrainTraits {};
-void use() { janus::spawn<Plain>(), janus::grain<Virtual>(); }
+template <> struct janus::actor_traits<Sealed> : janus::actor_traits<Plain> {};
+void use() { janus::spawn<Plain>(), janus::spawn<Sealed>(), janus::grain<Virtual>(); }
 END
 "$CXX_COMPILER" -std=c++20 "-I$include" -fsyntax-only "$WORK/hooks.cpp" 2>"$WORK/errors" && exit 1
 for hook in on_start on_stop on_down on_activate on_deactivate on_migrate on_reminder on_returned \
@@ -54,6 +58,7 @@ for hook in on_start on_stop on_down on_activate on_deactivate on_migrate on_rem
     grep -q "error.*cannot call .$hook.;" "$WORK/errors" || { echo "$hook is skipped"; exit 1; }
 done
 grep -q 'error.*on_crash. cannot wait' "$WORK/errors"
+grep -q 'error.*remove .final. from the class' "$WORK/errors"
 
 # Include the headers one by one, each followed by the names that it must provide. Repeat that in
 # reverse order, so that no header relies on those before it.

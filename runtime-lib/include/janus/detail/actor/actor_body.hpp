@@ -48,19 +48,20 @@ template <class Hook> Behaviour call_hook(Hook&& hook)
 }
 
 // A name of this class is ambiguous in `HookProbe<T>` if `T` has any member with that name, even a
-// private or an overloaded one. A final class cannot be probed, so only a plain member is found.
+// private or an overloaded one.
 struct HookNames {
     int on_start, on_stop, on_down, on_crash, on_activate, on_deactivate, on_migrate, on_reminder,
         on_returned, migrate, serialize;
 };
 template <class T>
-struct HookProbe : std::conditional_t<std::is_final_v<T>, std::false_type, T>, HookNames {};
-
-#define JANUS_LACKS_MEMBER(T, name) (!requires { &T::name; } && requires { &HookProbe<T>::name; })
+struct HookProbe : std::conditional_t<std::is_final_v<T>, std::false_type, T>, HookNames {
+    static_assert(!std::is_final_v<T>, "remove `final` from the class of this actor or grain, so "
+                                       "that the runtime can check its hooks");
+};
 
 // Fails to compile if the class `T` has a member `name`, although the runtime cannot call it.
-#define JANUS_CHECK_HOOK(T, name, is_callable, parameters)      \
-    static_assert((is_callable) || JANUS_LACKS_MEMBER(T, name), \
+#define JANUS_CHECK_HOOK(T, name, is_callable, parameters)            \
+    static_assert((is_callable) || requires { &HookProbe<T>::name; }, \
                   "the runtime cannot call `" #name "`; it must be public and take " parameters)
 
 template <class T>
