@@ -4,6 +4,7 @@
 
 #include "actor/failure.hpp"
 #include "http/message_writer.hpp"
+#include "http/multipart.hpp"
 #include "net/network.hpp"
 
 namespace janus::detail {
@@ -86,6 +87,18 @@ void report_handler_exception(String const& method, String const& path)
     }
     report_failure(fmt::format("http: the handler of {} {}", method.view(), path.view()),
                    std::current_exception());
+}
+
+HttpResponse respond_to_exception(String const& method, String const& path)
+{
+    try {
+        throw;
+    } catch (TooManyFormFields const& refusal) {
+        return error_response(413, refusal.text());
+    } catch (...) {
+        report_handler_exception(method, path);
+        return http_response(500);
+    }
 }
 
 } // namespace janus::detail

@@ -14,4 +14,8 @@ HttpResponse respond_to_error(String const& method, String const& path,
 /// instead if this task is being cancelled.
 void report_handler_exception(String const& method, String const& path);
 
+/// Returns the response to the exception that is being handled. That is 413 for a form with too
+/// many fields, and otherwise 500, after `report_handler_exception`.
+HttpResponse respond_to_exception(String const& method, String const& path);
+
 } // namespace janus::detail

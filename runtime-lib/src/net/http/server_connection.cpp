@@ -146,11 +146,8 @@ private:
             response = error_response(bad.status, bad.why);
         } catch (NetFailure const&) {
             response = error_response(408, "the request took too long");
-        } catch (TooManyFormFields const& refusal) {
-            response = error_response(413, refusal.text());
         } catch (...) {
-            report_handler_exception(method_, path_);
-            response = http_response(500, "", "text/plain; charset=utf-8");
+            response = respond_to_exception(method_, path_);
         }
         span.set_status(response.status);
         owes_response_ = false;

@@ -6,7 +6,6 @@
 
 #include "http/handler_failure.hpp"
 #include "http/message_writer.hpp"
-#include "http/multipart.hpp"
 #include "http/origin.hpp"
 
 namespace janus {
@@ -111,11 +110,8 @@ Task<Handled> handle_with_cors(std::shared_ptr<CorsPolicy const> policy, HttpReq
                            ? *std::move(result)
                            : respond_to_error(request.method, request.path,
                                               EscapedError(result.error(), result.where()));
-        } catch (TooManyFormFields const& refusal) {
-            response = error_response(413, refusal.text());
         } catch (...) {
-            report_handler_exception(request.method, request.path);
-            response = http_response(500);
+            response = respond_to_exception(request.method, request.path);
         }
     }
     add_cors_headers(response, *policy, origin);
