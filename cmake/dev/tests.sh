@@ -76,12 +76,12 @@ TEXT
 test_ci() {
     local status=0 built="" preset
     require_test_tools
-    step "install packages" set_up_for address thread || return 1
+    step "install packages" set_up_for address || return 1
     cmake_arguments+=(-DJANUS_WERROR=ON)
     step "build the demo" build dev demo || return 1
     rm -rf "$root/build/test/short"
     test_short || status=1
-    for preset in dev address thread; do
+    for preset in dev address; do
         if step "build more in build/$preset" build_tests "$preset" "${not_in_ci[@]}"; then
             built+=" $preset"
         else

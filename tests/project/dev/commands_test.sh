@@ -12,8 +12,8 @@ cp "$1/dev" "$1/CMakePresets.json" .
 cp -R "$1/cmake/dev" "$1/cmake/toolchains" cmake
 echo 'set_up() { :; }' >>cmake/dev/setup.sh
 printf '%s\n' 'a/long' 'program dev/long' >tests/long_tests.txt
-printf '%s\n' '(.*/)?a/rare' 'program .*/rare' 'program (address|thread)/janusc' \
-    'in long: thread/.*' >tests/not_in_ci.txt
+printf '%s\n' '(.*/)?a/rare' 'program .*/rare' 'program address/janusc' \
+    'in long: address/.*' >tests/not_in_ci.txt
 echo '(.*/)?a/needs a tool' >tests/allowed_skips.txt
 unset JANUS_TOOLCHAIN
 export JANUS_ZIG=zig # so that --all downloads nothing
@@ -88,15 +88,15 @@ prints 'Skipped to save time: a 2.Skipped \(needs a tool\): a/needs a tool.*\./d
 FAILING=short dev 1 test
 
 dev 0 test --ci
-for name in a/short a/long address/a/short thread/a/short; do
+for name in a/short a/long address/a/short; do
     ran 1 "$name"
 done
 not_built dev/bin/rare
-ran 0 thread/a/long
+ran 0 address/a/long
 not_built address/bin/janusc
 prints 'run the other tests +[0-9]+ s wall +[0-9]+ s CPU  ok'
 grep -q '^JANUS_WERROR.*=ON' build/dev/CMakeCache.txt || fail "warnings are not errors"
-echo 'twice in long: .*' >>tests/not_in_ci.txt
+sed -i 's/^in long: .*/twice in long: .*/' tests/not_in_ci.txt
 FAILING=long dev 1 test --ci
 ran 0 a/long
 prints 'run the other tests [^:]* FAILED'
