@@ -16,6 +16,14 @@ fields_per_class_max=16
 source_files_per_class_max=2
 files_per_folder_max=60
 
+# An expression for `find` that skips the top folders which are not our sources. The README has its
+# readers create a project of their own in the checkout.
+skip_foreign=(\( -path './build*' -type d -o -path ./.git)
+for manifest in */janus.toml; do
+    [[ ! -e "$manifest" ]] || skip_foreign+=(-o -path "./${manifest%/*}")
+done
+skip_foreign+=(\) -prune -o)
+
 # Prints the project's files below the given folders that have one of the given endings.
 own_files() { # FOLDER... -- ENDING...
     local folders=() names=()
@@ -28,7 +36,7 @@ own_files() { # FOLDER... -- ENDING...
     for ending in "$@"; do
         names+=(-o -name "*$ending")
     done
-    ((${#folders[@]} == 0)) || find "${folders[@]}" \
+    ((${#folders[@]} == 0)) || find "${folders[@]}" "${skip_foreign[@]}" \
         \( -name build -o -name .git -o -name golden -o -name '*_janus' \) -prune -o \
         -type f \( -false "${names[@]}" \) -print | sed 's|^\./||' | sort
 }
@@ -132,7 +140,7 @@ check_folder_sizes() {
 }
 
 check_names() {
-    find . \( -path ./build -o -path ./.git \) -prune -o -print | sed 's|^\./||' | awk -F/ '
+    find . "${skip_foreign[@]}" -print | sed 's|^\./||' | awk -F/ '
         { name = tolower($NF); sub(/\..*/, "", name) }
         name ~ /^(util|utils|utility|utilities|common|helper|helpers|misc)$/ {
             print $0 ":1: a name that says nothing"
@@ -376,8 +384,8 @@ check_architecture() {
     local documented parents
     documented="$(documented_folders | sort)"
     parents="$(sed -n 's|/[^/]*$||p' <<<"$documented" | sort -u)"
-    diff <(echo "$documented") <(find . $parents -mindepth 1 -maxdepth 1 -type d \
-        -not -name '.*' -not -path './build*' 2>/dev/null | sed 's|^\./||' | sort) |
+    diff <(echo "$documented") <(find . $parents -mindepth 1 -maxdepth 1 "${skip_foreign[@]}" \
+        -type d -not -name '.*' -print 2>/dev/null | sed 's|^\./||' | sort) |
         sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder |p' \
             -e 's|^> |docs/internals/architecture.md:1: no table has the folder |p' || true
 }

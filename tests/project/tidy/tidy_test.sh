@@ -26,6 +26,9 @@ put runtime-lib/src/core/seams/clock.cpp 'auto x = std::chrono::steady_clock::no
 put transpiler/platform/right.cpp '#include <sys/prctl.h>\nint x = prctl(1);'
 put runtime-lib/src/core/actor/aligned.hpp 'void f()\n{\n}\nstruct S {\n    alignas(64) int x;\n};'
 put build/util.cpp "$(repeat 101 x)"
+mkdir "$tree/shop"
+put shop/janus.toml ''
+put shop/util.cpp "$(repeat 101 x)"
 
 put transpiler/source/wide.cpp "$(repeat 101 x)"
 put transpiler/source/tall.cpp "$(repeat 800 '\n')"
