@@ -18,7 +18,7 @@ files_per_folder_max=60
 
 # An expression for `find` that skips the top folders which are not our sources. The README has its
 # readers create a project of their own in the checkout.
-skip_foreign=(\( -path './build*' -type d -o -path ./.git)
+skip_foreign=(\( -path ./build -o -path ./.git)
 for manifest in */janus.toml; do
     [[ ! -e "$manifest" ]] || skip_foreign+=(-o -path "./${manifest%/*}")
 done
@@ -385,7 +385,8 @@ check_architecture() {
     documented="$(documented_folders | sort)"
     parents="$(sed -n 's|/[^/]*$||p' <<<"$documented" | sort -u)"
     diff <(echo "$documented") <(find . $parents -mindepth 1 -maxdepth 1 "${skip_foreign[@]}" \
-        -type d -not -name '.*' -print 2>/dev/null | sed 's|^\./||' | sort) |
+        -type d -not -name '.*' -not -path './build*' -print 2>/dev/null |
+        sed 's|^\./||' | sort) |
         sed -n -e 's|^< |docs/internals/architecture.md:1: there is no folder |p' \
             -e 's|^> |docs/internals/architecture.md:1: no table has the folder |p' || true
 }
