@@ -79,10 +79,15 @@ for ((round = 1; round <= rounds; ++round)); do
         is_wanted "$name" ${wanted[@]+"${wanted[@]}"} || continue
         echo "bench: round $round of $rounds, $name" >&2
         for runner in "${runners[@]}"; do
+            # A busy Erlang outlives SIGTERM.
             # shellcheck disable=SC2086
-            output="$(timeout 120 bash -c "$(declare -f run); $(declare -p folder programs here)
+            output="$(timeout --signal KILL 120 bash -c "$(declare -f run)
+                $(declare -p folder programs here)
                 run $runner $program $numbers" 2>/dev/null | grep '^RES' || true)"
-            [[ -n "$output" && -s "$folder/usage" ]] || continue
+            if [[ -z "$output" || ! -s "$folder/usage" ]]; then
+                echo "bench: $runner has no result for $name" >&2
+                continue
+            fi
             echo "$name $runner $output $(cat "$folder/usage")" |
                 awk '{ printf "%s %s %.2f %.2f %d %d\n", $1, $2, $4 / $5, $6 * 1e9 / $5, $7, $5 }' \
                     >>"$results"

@@ -41,7 +41,9 @@ run("idle", [Count]) ->
     Count;
 run("fork_join", [Count, Messages, _]) ->
     Main = self(),
-    Workers = [spawn(fun() -> sine_worker(Messages, 0.0, Main) end) || _ <- lists:seq(1, Count)],
+    % The mailboxes grow long, and each garbage collection would copy them if they were on the heap.
+    Workers = [spawn_opt(fun() -> sine_worker(Messages, 0.0, Main) end,
+                         [{message_queue_data, off_heap}]) || _ <- lists:seq(1, Count)],
     spread(Messages, Workers),
     wait(Count),
     Count * Messages;
