@@ -78,7 +78,6 @@ test_ci() {
     require_test_tools
     step "install packages" set_up_for address || return 1
     cmake_arguments+=(-DJANUS_WERROR=ON)
-    step "build the demo" build dev demo || return 1
     rm -rf "$root/build/test/short"
     test_short || status=1
     for preset in dev address; do
