@@ -179,10 +179,7 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     if (AskError const* const error = reply.reply.refusal()) {
         throw failure_of_handler(*error, api_case);
     }
-    std::shared_ptr<void> value = [&api_case] {
-        DefaultsScope const defaults(SkippedDefaults::panicking);
-        return api_case.reply->make();
-    }();
+    std::shared_ptr<void> value = api_case.reply->make();
     Bytes const* const bytes = reply.reply.reply();
     if (bytes == nullptr || !load_reply(bytes->view(), value.get(), api_case.reply->wire)) {
         throw ApiFailure{500, "Internal", "another version has made the reply", !is_view};

@@ -110,6 +110,7 @@ template <> struct janus::type_info<clash::Clash2> {
 };
 template <> struct janus::type_info<clash::Clash> {
     static constexpr std::string_view name = "clash.Clash";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 5> cases{
         "Message", "Case", "value", "clash", "Clash3"};
     static janus::WireMessage const wire;

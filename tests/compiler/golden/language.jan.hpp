@@ -163,6 +163,7 @@ template <> struct janus::type_info<language::fields_t> {
 };
 template <> struct janus::type_info<language::M> {
     static constexpr std::string_view name = "language.M";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 3> cases{"Go", "Calc", "Bad"};
     static janus::WireMessage const wire;
 };

@@ -53,6 +53,7 @@ template <> struct janus::type_info<names::template_> {
 };
 template <> struct janus::type_info<names::delete_> {
     static constexpr std::string_view name = "names.delete";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 3> cases{"new", "register", "EOF"};
     static janus::WireMessage const wire;
 };

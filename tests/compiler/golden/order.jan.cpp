@@ -37,6 +37,7 @@ struct OrderFrame {
 
 template <> struct janus::type_info<order::OrderFrame> {
     static constexpr std::string_view name = "order.OrderFrame";
+    static constexpr bool is_plain = false;
 };
 
 namespace order {

@@ -117,6 +117,7 @@ template <> struct janus::type_info<order::Cart> {
 };
 template <> struct janus::type_info<order::StockMsg> {
     static constexpr std::string_view name = "order.StockMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 2> cases{"Reserve", "Release"};
     static janus::WireMessage const wire;
 };

@@ -90,11 +90,13 @@ template <> struct janus::type_info<till::PayError> {
 };
 template <> struct janus::type_info<till::LogMsg> {
     static constexpr std::string_view name = "till.LogMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 2> cases{"Line", "Dump"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<till::TillMsg> {
     static constexpr std::string_view name = "till.TillMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 3> cases{"Pay", "Reset", "Report"};
     static janus::WireMessage const wire;
 };

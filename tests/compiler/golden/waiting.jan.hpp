@@ -82,6 +82,7 @@ struct BoxError {
 
 template <> struct janus::type_info<waiting_::BoxMsg> {
     static constexpr std::string_view name = "waiting.BoxMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 6> cases{
         "put", "get", "swap", "check", "note", "quit"};
     static janus::WireMessage const wire;

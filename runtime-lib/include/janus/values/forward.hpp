@@ -20,6 +20,7 @@ template <class T> class Iter;
 template <class T> class List;
 template <class T> class Option;
 template <class T> class PriorityQueue;
+template <class T> class Serialized;
 template <class T> class Set;
 template <class T> class Slice;
 template <class T> class Task;

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include <janus/values/panic.hpp>
+#include <janus/values/value_shape.hpp>
 
 namespace janus {
 
@@ -30,10 +31,41 @@ private:
 };
 
 /// Returns a `T` in which the fields whose defaults are skipped are empty or zero.
-template <class T> T without_defaults(SkippedDefaults skipped)
+template <class T> T construct_skipping(SkippedDefaults skipped)
 {
     DefaultsScope const scope(skipped);
     return T{};
+}
+
+template <class T> constexpr bool holds_cpp_type();
+
+/// A type beside which defaults may still be skipped, such as one of the runtime's own. Its
+/// constructor runs no computed default or, for a `Serialized`, the decoder replaces the value.
+template <class T>
+concept IgnoresSkipping = requires { requires noexcept(T{}); } || is_instance<Serialized, T>;
+
+template <class T> inline constexpr bool has_cpp_argument = false;
+template <template <class...> class Template, class... Arguments>
+inline constexpr bool has_cpp_argument<Template<Arguments...>> =
+    ((holds_cpp_type<Arguments>() && !IgnoresSkipping<Arguments>) || ...);
+
+/// Returns whether `T{}` constructs a type that is written in C++. The `serialize` of such a type
+/// need not visit every member, so a decoder could not make up for a default that it has skipped.
+template <class T> constexpr bool holds_cpp_type()
+{
+    if constexpr (ArrayShape<T>) {
+        return holds_cpp_type<typename T::value_type>();
+    } else if constexpr (DeclaredInJanus<T> || TupleShape<T> || ResultShape<T> || UniqueShape<T>) {
+        return has_cpp_argument<T>;
+    } else {
+        return Record<T> || Sum<T>;
+    }
+}
+
+/// Works like `construct_skipping`, for a decoder. If `T` is a case, `Owner` is its sum.
+template <class T, class Owner = T> T without_defaults(SkippedDefaults skipped)
+{
+    return detail::construct_skipping<T>(holds_cpp_type<Owner>() ? SkippedDefaults::none : skipped);
 }
 
 /// Returns a `T` for a decoder, which must fill in each encoded field or use its `FieldDefault`.
@@ -43,13 +75,13 @@ template <class T> T placeholder_to_decode()
 }
 
 /// Works like `placeholder_to_decode`, but leaves out only the defaults that panic. It serves the
-/// decoders that also read types written in C++, whose absent members keep their initial values.
-template <class T> T default_to_decode()
+/// decoders for which an absent field keeps its initial value.
+template <class T, class Owner = T> T default_to_decode()
 {
-    return detail::without_defaults<T>(SkippedDefaults::panicking);
+    return detail::without_defaults<T, Owner>(SkippedDefaults::panicking);
 }
 
-/// Assigns its computed default to the field at this address. For null, it discards the default.
+/// Assigns its computed default to the field at this address.
 using FieldDefault = void (*)(void* field);
 
 } // namespace detail
@@ -60,7 +92,7 @@ template <class T> constexpr T placeholder()
     if (std::is_constant_evaluated() || __is_trivially_constructible(T)) {
         return T{};
     }
-    return detail::without_defaults<T>(detail::SkippedDefaults::all);
+    return detail::construct_skipping<T>(detail::SkippedDefaults::all);
 }
 
 /// Used by generated code. Returns the default of a field, unless a placeholder is being made.
@@ -95,10 +127,7 @@ template <auto compute, class Archive> void offer_default([[maybe_unused]] Archi
 {
     if constexpr (requires { archive.next_default; }) {
         archive.next_default = [](void* field) {
-            auto value = compute();
-            if (field != nullptr) {
-                *static_cast<decltype(value)*>(field) = static_cast<decltype(value)&&>(value);
-            }
+            *static_cast<decltype(compute())*>(field) = compute();
         };
     }
 }

@@ -58,6 +58,11 @@ concept Sum = requires(T& sum) {
 template <class T>
 concept HasTypeInfo = requires { std::string_view{type_info<T>::name}; };
 
+/// A struct or sum whose `serialize` is generated, and so visits every member. Only the `type_info`
+/// of such a type states `is_plain`, as true or as false.
+template <class T>
+concept DeclaredInJanus = requires { type_info<T>::is_plain; };
+
 /// A type whose `type_info` marks it as an error.
 template <class T>
 concept ErrorType = HasTypeInfo<T> && requires { requires type_info<T>::is_error; };

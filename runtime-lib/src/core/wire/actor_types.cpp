@@ -19,7 +19,6 @@ constinit std::atomic<ActorTypeRegistration const*> last_actor_type{nullptr};
 std::shared_ptr<void> default_arguments(ActorType const& type) noexcept
 {
     try {
-        DefaultsScope const defaults(SkippedDefaults::panicking);
         return type.create_arguments != nullptr ? type.create_arguments() : nullptr;
     } catch (...) {
         return nullptr;

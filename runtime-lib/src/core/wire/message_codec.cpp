@@ -86,7 +86,6 @@ Envelope* new_default_message(WireMessage const& type)
     auto* const envelope = ::new (block) Envelope(payload);
     try {
         MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
-        DefaultsScope const defaults(SkippedDefaults::panicking);
         type.create(envelope->payload());
         return envelope;
     } catch (...) {

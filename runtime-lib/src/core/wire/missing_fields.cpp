@@ -1,7 +1,6 @@
 #include "wire/missing_fields.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace janus::detail {
 
@@ -26,31 +25,7 @@ public:
     bool found = false;
 };
 
-class DefaultCheck final : public PartVisitor {
-public:
-    void field(std::string_view, void* value, WireType const& type) override
-    {
-        if (FieldDefault const computed_default = std::exchange(next_default, nullptr)) {
-            DefaultsScope const scope(SkippedDefaults::none);
-            computed_default(nullptr);
-        }
-        element(value, type);
-    }
-    bool element(void* value, WireType const& type) override
-    {
-        if (type.show != nullptr) {
-            type.show(value, *this);
-        }
-        return true;
-    }
-};
-
 } // namespace
-
-void require_defaults(void* value, WireType const& type)
-{
-    DefaultCheck().element(value, type);
-}
 
 bool declares_default(FieldDefaults const& defaults, std::size_t case_index, std::string_view name)
 {

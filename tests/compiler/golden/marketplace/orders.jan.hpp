@@ -78,6 +78,7 @@ template <> struct janus::type_info<orders::Progress> {
 };
 template <> struct janus::type_info<orders::OrderMsg> {
     static constexpr std::string_view name = "orders.OrderMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 1> cases{"Track"};
     static janus::WireMessage const wire;
 };

@@ -87,6 +87,7 @@ struct AccountRow {
 
 template <> struct janus::type_info<main_::AccountMsg> {
     static constexpr std::string_view name = "main.AccountMsg";
+    static constexpr bool is_plain = false;
     static constexpr std::array<std::string_view, 4> cases{"Open", "Pay", "Deposit", "Balance"};
     static janus::WireMessage const wire;
 };

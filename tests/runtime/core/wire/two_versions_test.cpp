@@ -80,6 +80,22 @@ template <class Member> struct Holder {
     }
 };
 
+// A record that is written in C++, with a member that is neither stored nor sent.
+template <class Member> struct WithUnvisited {
+    std::int64_t port = 0;
+    Member unvisited{};
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("port", port);
+    }
+};
+
+// A sum that is written in C++, whose first case has no defaults.
+template <class Other> struct Either {
+    enum class Case : std::uint8_t { First, Second };
+    janus::Variant<OtherLogin<true>, Other> value;
+};
+
 // A struct whose field `login` has a default of literals, which `serialize` does not offer.
 struct Request {
     Login login{0, 81};
@@ -96,8 +112,20 @@ struct Request {
 
 } // namespace two_versions
 
+template <> struct janus::type_info<two_versions::Login> {
+    static constexpr std::string_view name = "accounts.Login";
+    static constexpr bool is_plain = true;
+    static constexpr std::string_view defaults[]{"token", "port"};
+};
+
+template <class Other> struct janus::type_info<two_versions::Either<Other>> {
+    static constexpr std::string_view name = "Either";
+    static constexpr std::array<std::string_view, 2> cases{"First", "Second"};
+};
+
 template <> struct janus::type_info<two_versions::Request> {
     static constexpr std::string_view name = "accounts.Request";
+    static constexpr bool is_plain = true;
     static constexpr std::string_view defaults[]{"login", "port"};
 };
 
@@ -160,15 +188,34 @@ TEST_CASE("a default that panics is needed only if its field is absent")
     CHECK_THROWS_AS(janus::decode<Logins>(*janus::encode(without_token)), janus::Panic);
 }
 
-TEST_CASE("a struct whose default panics cannot be absent from a record that is written in C++")
+TEST_CASE("the runtime's own types do not make a value need its defaults")
 {
-    janus::List<Holder<OtherLogin<true>>> const present{Holder<OtherLogin<true>>{}};
-    CHECK(sent_as<janus::List<Holder<Login>>>(present).unwrap()[0].member.token == 7);
-    janus::List<OtherLogin<false>> const absent{OtherLogin<false>{}};
-    CHECK_THROWS_AS(sent_as<janus::List<Holder<Login>>>(absent), janus::Panic);
-    using Nested = Holder<Holder<std::array<Login, 1>>>;
-    CHECK_THROWS_AS(sent_as<janus::List<Nested>>(absent), janus::Panic);
-    CHECK(sent_as<janus::List<Holder<janus::Option<Login>>>>(absent).is_ok());
+    auto const beside = [](auto login) {
+        return janus::List<std::tuple<decltype(login), janus::AskError, janus::ExitReason>>{
+            {login, janus::AskError{}, janus::ExitReason{}}};
+    };
+    auto const written = beside(OtherLogin<true>{});
+    CHECK(sent_as<decltype(beside(Login{0, 0}))>(written).is_ok());
+}
+
+TEST_CASE("no decoder leaves out a default inside a record that is written in C++")
+{
+    auto const is_refused = []<class To>(std::type_identity<To>, auto const& value) {
+        janus::List<std::remove_cvref_t<decltype(value)>> const list{value};
+        CHECK_THROWS_AS(sent_as<janus::List<To>>(list), janus::Panic);
+        CHECK_THROWS_AS(janus::decode<janus::List<To>>(*janus::encode(list)), janus::Panic);
+    };
+    OtherLogin<false> const port;
+    using Unvisited = WithUnvisited<Login>;
+    is_refused(std::type_identity<Unvisited>{}, port);
+    is_refused(std::type_identity<std::tuple<Unvisited>>{}, std::tuple{port});
+    is_refused(std::type_identity<std::array<Unvisited, 1>>{}, std::array{port});
+    is_refused(std::type_identity<Either<Unvisited>>{}, Either<OtherLogin<false>>{port});
+    is_refused(std::type_identity<Holder<Login>>{}, port);
+
+    janus::List<Holder<janus::List<OtherLogin<true>>>> const logins{{{OtherLogin<true>{}}}};
+    CHECK(sent_as<janus::List<Holder<janus::List<Login>>>>(logins).unwrap()[0].member[0].token ==
+          7);
 }
 
 TEST_CASE("a declared default replaces the defaults inside an absent field")

@@ -33,6 +33,27 @@ double number_in(std::string const& text)
     return JsonValue::parse(text)->as_number().unwrap();
 }
 
+// Janus generates this for `struct Counted { count: i64 = five() }`.
+struct Counted {
+    static std::int64_t five() { return 5; }
+    std::int64_t count = janus::field_default(five);
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        janus::offer_default<five>(archive);
+        archive& boost::serialization::make_nvp("count", count);
+    }
+};
+
+// A record that is written in C++, with a member that JSON does not have.
+struct Listener {
+    std::int64_t port = 0;
+    Counted unvisited;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("port", port);
+    }
+};
+
 } // namespace
 
 TEST_CASE("JSON is written as it was read", "[json]")
@@ -133,6 +154,13 @@ TEST_CASE("the digits of a JSON number decide whether it is an integer", "[json]
     }
     CHECK(json_decode<double>("1e999").is_error());
     CHECK(json_decode<float>("-1e999").is_error());
+}
+
+TEST_CASE("a member that JSON does not fill in keeps its computed default", "[json]")
+{
+    using janus::json_decode;
+    CHECK(json_decode<Listener>(R"({"port": 1})").unwrap().unvisited.count == 5);
+    CHECK(json_decode<janus::List<Listener>>(R"([{"port": 1}])").unwrap()[0].unvisited.count == 5);
 }
 
 TEST_CASE("a float is written to JSON as it prints", "[json]")

@@ -69,7 +69,8 @@ std::string encode_api_key(JsonPlace const& parts, bool is_text)
     return detail::encode_key(key).unwrap_or(std::string());
 }
 
-template <class T> inline constexpr ApiValueType api_value_type{wire_type<T>, &make_untyped<T>};
+template <class T>
+inline constexpr ApiValueType api_value_type{wire_type<T>, &make_untyped_to_decode<T>};
 
 template <class T, class Protocol>
 bool authorize_message(void* object, Caller const& caller, void const* message)

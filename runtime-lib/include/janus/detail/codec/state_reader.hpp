@@ -65,14 +65,14 @@ public:
     }
 
     // Returns a default value for this reader to fill in. If the default of one of its fields
-    // panics, that panic is put off until the field turns out to be absent.
-    template <class T> T make()
+    // panics, that panic is put off until the field turns out to be absent. See `without_defaults`.
+    template <class T, class Owner = T> T make()
     {
         try {
             return T{};
         } catch (Panic const&) {
             lacks_defaults_ = true;
-            return detail::default_to_decode<T>();
+            return detail::default_to_decode<T, Owner>();
         }
     }
 

@@ -415,7 +415,7 @@ bool StateReader::read_case(std::uint32_t tag, std::string_view body, T& value,
             return false;
         }
         using Payload = typename detail::CasesOf<decltype(value.value)>::template At<index>;
-        detail::in_own_frame([this, &value] { value.value = this->template make<Payload>(); });
+        detail::in_own_frame([this, &value] { value.value = this->template make<Payload, T>(); });
         read_nested_record(body, janus::as<Payload>(value), detail::defaults_in<T>(index));
         return true;
     };

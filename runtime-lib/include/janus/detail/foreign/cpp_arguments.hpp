@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include <janus/detail/foreign/cpp_result.hpp>
+#include <janus/values/forward.hpp>
 
 /// Keeps the name before it from being expanded as a function-like macro.
 #define JANUS_NO_MACRO
@@ -16,8 +17,6 @@
                                           __VA_ARGS__ JANUS_NO_MACRO arguments)) {}
 
 namespace janus {
-
-template <class T> class Serialized;
 
 namespace detail {
 

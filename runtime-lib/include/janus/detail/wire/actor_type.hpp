@@ -44,11 +44,6 @@ template <class T> Body* make_actor_body(Cell& cell, void const* arguments)
         *static_cast<typename ParametersOf<T>::type const*>(arguments));
 }
 
-template <class Parameters> std::shared_ptr<void> create_default_arguments()
-{
-    return std::make_shared<Parameters>();
-}
-
 template <class T> ActorType describe_actor_type()
 {
     using Parameters = typename ParametersOf<T>::type;
@@ -65,7 +60,7 @@ template <class T> ActorType describe_actor_type()
         type.parameters = &wire_type<Parameters>;
     }
     if constexpr (HasDefault<Parameters>) {
-        type.create_arguments = &create_default_arguments<Parameters>;
+        type.create_arguments = &make_untyped_to_decode<Parameters>;
     }
     return type;
 }

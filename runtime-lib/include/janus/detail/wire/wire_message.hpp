@@ -32,7 +32,7 @@ public:
     std::uint32_t const revision;
     detail::PayloadOperations const& payload;
     detail::WireType const& type;
-    void (*const create)(void* place); // constructs a default message; may be null
+    void (*const create)(void* place); // see `default_to_decode`; may be null
     WireMessage const* const next;     // the previously registered type
 };
 
@@ -40,7 +40,7 @@ namespace detail {
 
 template <class M> void create_message(void* place)
 {
-    ::new (place) M{};
+    ::new (place) M(detail::default_to_decode<M>());
 }
 
 } // namespace detail

@@ -201,6 +201,11 @@ struct ReplyWireType {
     void (*put)(void* reply, ReplySlot* slot);
 };
 
+template <class T> std::shared_ptr<void> make_untyped_to_decode()
+{
+    return detail::share_object(new T(detail::default_to_decode<T>()), &delete_object<T>);
+}
+
 template <class T> ReplySlot* create_reply_slot()
 {
     return new ReplySlotOf<T>;
@@ -385,7 +390,7 @@ template <class T> void make_element(T& collection, std::size_t index, PartVisit
 template <class Payload, class T> void make_case(T& sum, PartVisitor& visitor)
 {
     if constexpr (HasDefault<Payload>) {
-        sum.value = detail::without_defaults<Payload>(visitor.skipped);
+        sum.value = detail::without_defaults<Payload, T>(visitor.skipped);
         show_case(janus::as<Payload>(sum), visitor);
     } else {
         visitor.field("a value without defaults", &sum, no_wire_type);
