@@ -2,6 +2,7 @@
 
 #include <catch2.hpp>
 
+#include "activation/grain_host.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "store_cluster.hpp"
 
@@ -39,6 +40,13 @@ struct ShardedCluster : StoreCluster {
         return node;
     }
 };
+
+janus::Behaviour count_success(std::int64_t key, int& successes)
+{
+    auto asking = janus::grain<Tally>(key).ask(PortMsg::Count{1, {}}, janus::seconds(30));
+    janus::Result<std::int64_t> const reply = co_await asking;
+    successes += reply.is_ok() ? 1 : 0;
+}
 
 } // namespace
 
@@ -103,6 +111,32 @@ TEST_CASE("a node without workers gets no grains, is not ready, and passes calls
     sim.world.run_for(janus::seconds(4));
     CHECK(sim.is_ready(node));
     CHECK(sim.move(1, "node-4") == "");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a node without workers passes on a limited number of lookups at once", "[cluster]")
+{
+    constexpr int calls = 600;
+    int successes = 0;
+    ShardedCluster sim;
+    std::size_t const node = sim.start_without_workers(StoreReach::ignored);
+    for (std::size_t worker = 0; worker < ModelShards::workers; ++worker) {
+        for (std::size_t other = 0; other < node; ++other) {
+            sim.shards().cut(other, worker, janus::seconds(1), StoreReach::ignored);
+        }
+    }
+    for (std::int64_t key = 2; key < 2 + calls; ++key) {
+        janus::detail::start_function(sim.world.node(node).runtime(), count_success(key, successes),
+                                      true);
+    }
+    sim.world.run_for(janus::milliseconds(500));
+    std::int64_t cells = 0;
+    for (std::size_t other = 0; other < node; ++other) {
+        cells += janus::detail::host_of(sim.world.node(other).runtime()).cell_count();
+    }
+    CHECK(cells <= 256 + 3); // each node may also know the first grain
+    sim.world.run_for(janus::seconds(20));
+    CHECK(successes == calls);
     CHECK(sim.finish() == "");
 }
 

@@ -47,12 +47,12 @@ PolledTask<Location> Lookup::run(NodeId hint)
         bool const reads_row = needs_row(hint, attempt);
         // The delegate's report may be outdated, so this node also tries the store now and then.
         bool const may_delegate = reads_row && attempt % attempts_per_own_read != 0;
-        if (NodeId const delegate = may_delegate ? choose_delegate() : 0; delegate != 0) {
-            asking.emplace(ask_delegate(delegate));
+        if (may_delegate && choose_delegate() != 0) {
+            asking.emplace(ask_delegate());
         } else if (reads_row) {
             auto finding = find_owner(hint == context_.self);
             owned = co_await finding;
-            release_permit();
+            release_permits();
             if (!owned && request_.number == 0) {
                 break;
             }
@@ -86,12 +86,20 @@ PolledTask<Location> Lookup::run(NodeId hint)
         }
         auto subscribing = asking ? *std::move(asking) : await_reply(subscribe_timeout);
         Attempt found = co_await subscribing;
+        release_permits();
         if (auto* const subscription = std::get_if<Subscription>(&found)) {
             co_return *subscription;
         }
         hint = std::get<Unlocated>(found).hint;
     }
     co_return Unlocated{};
+}
+
+void Lookup::release_permits() noexcept
+{
+    StoreGates& gates = context_.placement.host.store_gates();
+    gates.release(permit_);
+    gates.delegations().release(delegation_permit_);
 }
 
 // Pending subscribers believe that the grain is here, which only the row can decide.
@@ -115,11 +123,17 @@ NodeId Lookup::choose_delegate() const
 }
 
 // The delegate becomes the host or names it. If it names this node, the lookup is repeated until
-// this node can read the row, or has given up its rows.
-PolledTask<Lookup::Attempt> Lookup::ask_delegate(NodeId delegate)
+// this node can read the row, or has given up its rows. The request needs a permit, because the
+// delegate lets a subscriber pass its own line.
+PolledTask<Lookup::Attempt> Lookup::ask_delegate()
 {
-    context_.redirect_subscribers(0);
-    if (!context_.is_needed()) {
+    co_await until([&] {
+        context_.redirect_subscribers(0);
+        StoreGate& gate = context_.placement.host.store_gates().delegations();
+        return pass_gate(gate, context_.grain, delegation_permit_, false) || !context_.is_needed();
+    });
+    NodeId const delegate = context_.is_needed() ? choose_delegate() : 0;
+    if (delegate == 0) {
         co_return Unlocated{};
     }
     subscribe(delegate, {.kind = GrainControl::subscribe, .proposes_host = true});
@@ -135,7 +149,7 @@ PolledTask<Lookup::Attempt> Lookup::ask_delegate(NodeId delegate)
 }
 
 // Follows a transient failure of the store. With `refuses_asks`, all asks in the mailbox have
-// arrived during the outage.
+// arrived during the outage. Later asks are refused too, so every member must have been asked.
 PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure failure,
                                             bool refuses_asks)
 {
@@ -264,7 +278,7 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         NodeId const chosen = knows_all_members ? placement.chooser.choose(*membership, query) : 0;
         // A member that has the type may only lack its proof.
         if (chosen == 0 && (!knows_all_members || has_member_for(*membership, type))) {
-            release_permit();
+            release_permits();
             Countdown const pause(context_.cell(), RouteContext::poll_interval);
             co_await until_end_of(pause);
             continue;
@@ -300,12 +314,12 @@ void Lookup::subscribe(NodeId node, GrainControl request)
 
 // The request is given up as soon as another node waits for this one, so that no cycle of nodes can
 // wait for each other.
-PolledTask<Lookup::Attempt> Lookup::await_reply(Duration timeout)
+PolledTask<Lookup::Attempt> Lookup::await_reply(Duration timeout, bool ends_if_unneeded)
 {
     NodeId const node = request_.node;
     auto const is_decided = [&] {
         return reply_ || request_.number == 0 || context_.is_lost(node) ||
-               context_.has_pending_subscribers();
+               context_.has_pending_subscribers() || (ends_if_unneeded && !context_.is_needed());
     };
     Countdown const deadline(context_.cell(), timeout);
     co_await until(context_.rechecked(is_decided), deadline);
@@ -333,7 +347,7 @@ PolledTask<Lookup::Attempt> Lookup::ask_all_members()
             continue;
         }
         subscribe(member.id, {.kind = GrainControl::subscribe, .only_if_hosted = true});
-        auto subscribing = await_reply(member_timeout);
+        auto subscribing = await_reply(member_timeout, false); // see `recover`
         Attempt found = co_await subscribing;
         if (std::holds_alternative<Subscription>(found)) {
             co_return found;

@@ -12,7 +12,7 @@ class Lookup {
 public:
     /// `hint` is a node that probably knows the host, or 0.
     Lookup(RouteContext& context, NodeId hint) : context_(context), task_(run(hint)) {}
-    ~Lookup() { release_permit(); }
+    ~Lookup() { release_permits(); }
     Lookup(Lookup const&) = delete;
     Lookup& operator=(Lookup const&) = delete;
 
@@ -32,12 +32,12 @@ private:
     NodeId choose_blindly();
     PolledTask<LoadResult> read_and_place(NodeId chosen);
     PolledTask<std::optional<LoadResult>> claim_unless_owned(LoadResult result, View former_view);
-    void release_permit() noexcept { context_.placement.host.store_gates().release(permit_); }
+    void release_permits() noexcept;
     void subscribe(NodeId node, GrainControl request);
-    PolledTask<Attempt> await_reply(Duration timeout);
+    PolledTask<Attempt> await_reply(Duration timeout, bool ends_if_unneeded = true);
     bool needs_row(NodeId hint, int attempt) const;
     NodeId choose_delegate() const;
-    PolledTask<Attempt> ask_delegate(NodeId delegate);
+    PolledTask<Attempt> ask_delegate();
     PolledTask<Attempt> recover(StoreRetry& retry, StoreFailure failure, bool refuses_asks);
     PolledTask<Attempt> ask_all_members();
     void refuse(LoadResult const& result);
@@ -47,6 +47,7 @@ private:
     std::optional<GrainControl> reply_;
     bool has_proposed_host_ = false;
     StorePermit permit_;
+    StorePermit delegation_permit_;
     PolledTask<Location> task_;
 };
 

@@ -56,9 +56,8 @@ bool may_write(GrainType const& type, Envelope& message)
             std::ranges::count(type.writing_messages, name_of_message(message)) != 0);
 }
 
-void refuse_late_activations(GrainContext const& grain, StoreGate::Need need)
+void refuse_late_activations(StoreGate& gate, GrainContext const& grain, StoreGate::Need need)
 {
-    StoreGate& gate = grain.store_gate();
     if (!gate.is_busy()) {
         return;
     }
@@ -191,23 +190,29 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing)
     }
 }
 
-bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urgent)
+bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, bool is_urgent)
 {
     StorePermit::State const before = permit.state;
     if (before == StorePermit::none) {
-        permit.shard = static_cast<std::uint16_t>(grain.store_shard());
-        refuse_late_activations(grain, {.joins_line = !is_urgent});
+        refuse_late_activations(gate, grain, {.joins_line = !is_urgent});
     }
     if (before != StorePermit::held &&
-        !grain.host().store_gates()[permit.shard].try_acquire(
-            permit, grain.cell(), reason_for_permit(grain.cell(), is_urgent))) {
+        !gate.try_acquire(permit, grain.cell(), reason_for_permit(grain.cell(), is_urgent))) {
         wake_when_first_ask_is_abandoned(grain.cell());
         return false;
     }
     if (before == StorePermit::wanted) {
-        refuse_late_activations(grain, {.joins_line = false});
+        refuse_late_activations(gate, grain, {.joins_line = false});
     }
     return true;
+}
+
+bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urgent)
+{
+    if (permit.state == StorePermit::none) {
+        permit.shard = static_cast<std::uint16_t>(grain.store_shard());
+    }
+    return pass_gate(grain.host().store_gates()[permit.shard], grain, permit, is_urgent);
 }
 
 void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)

@@ -53,6 +53,8 @@ void refuse_late_writes(GrainContext const& grain, bool is_committing);
 /// to call it again, and also when the caller of its first ask gives up. Asks that would be late
 /// fail with `Overloaded` before and after the wait, so check afterwards whether the grain is still
 /// needed. See StoreGate.
+bool pass_gate(StoreGate& gate, GrainContext const& grain, StorePermit& permit, bool is_urgent);
+/// Calls `pass_gate` for the gate of the grain's shard.
 bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urgent = false);
 
 /// Destroys a message that is in no mailbox. An ask fails with `error`, and a send becomes a dead

@@ -187,6 +187,7 @@ void StoreGates::close() noexcept
     for (std::size_t shard = 0; shard < shard_count(); ++shard) {
         (*this)[shard].close();
     }
+    delegations_.close();
     publish_congestion();
 }
 
@@ -197,13 +198,13 @@ bool StoreGates::is_congested_cell(Cell const& cell) noexcept
             return true;
         }
     }
-    return false;
+    return delegations_.congested_cell() == &cell;
 }
 
 void StoreGates::publish_congestion() noexcept
 {
     LockGuard const guard(lock_);
-    Cell* any = nullptr;
+    Cell* any = delegations_.congested_cell();
     for (std::size_t shard = 0; shard < shard_count() && any == nullptr; ++shard) {
         any = (*this)[shard].congested_cell();
     }

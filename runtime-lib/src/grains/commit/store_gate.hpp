@@ -101,7 +101,9 @@ private:
 /// store is open, there is one gate. Any thread may use it.
 class StoreGates {
 public:
-    explicit StoreGates(Runtime& runtime) : runtime_(runtime), first_(runtime, *this, 0) {}
+    explicit StoreGates(Runtime& runtime)
+        : runtime_(runtime), first_(runtime, *this, 0), delegations_(runtime, *this, 0)
+    {}
 
     /// Adds the gates of a store that has just been opened. Only the first call has an effect.
     void set_shard_count(std::size_t count);
@@ -110,6 +112,9 @@ public:
     {
         return shard == 0 ? first_ : others_[shard - 1];
     }
+    /// Returns the gate for the lookups that this node passes on, because it cannot use the store.
+    /// They must not wait for this node's own requests, which may hang.
+    StoreGate& delegations() noexcept { return delegations_; }
     void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
     /// Calls `StoreGate::close` for each gate.
     void close() noexcept;
@@ -124,6 +129,7 @@ private:
 
     Runtime& runtime_;
     StoreGate first_;
+    StoreGate delegations_;
     std::deque<StoreGate> others_;
     std::atomic<std::size_t> count_{1};
     Lock lock_;

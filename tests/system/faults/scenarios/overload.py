@@ -13,6 +13,8 @@ from . import scenario
 
 MIN_GOODPUT = 0.8  # of the capacity
 MAX_RECOVERY = 3  # seconds
+# A node has this many claims in flight, and each inserts a row even if its caller gives up.
+MAX_STORE_PERMITS = 512
 
 
 def offer(lab, node, paths, per_second):
@@ -44,6 +46,13 @@ def inserted_rows(lab):
     return int(lab.database.sql(query))
 
 
+def expect_few_rows(lab, node_count):
+    rows = inserted_rows(lab)
+    text = f"{rows} rows were inserted for calls that had been abandoned"
+    lab.expect(rows <= MAX_STORE_PERMITS * node_count, text)
+    lab.record_figure(text, True)
+
+
 def expect_goodput(lab, what, goodput, capacity):
     text = f"{what}: {goodput:.0f} calls a second succeed, and the capacity is {capacity:.0f}"
     lab.record_figure(text, goodput >= MIN_GOODPUT * capacity)
@@ -70,10 +79,8 @@ def abandoned_calls(lab):
     lab.process("primary").resume()
     lab.mark()
     await_success(lab, "the server continues", "/job/x/0/2000")
-    rows = inserted_rows(lab)
     lab.record_figure(f"the node has grown by {growth} MiB", growth <= 30)
-    lab.record_figure(f"rows inserted afterwards: {rows}", True)
-    lab.expect(rows <= 100, f"{rows} rows were inserted for calls that had been abandoned")
+    expect_few_rows(lab, node_count=1)
 
 
 @scenario(starts_workload=False)
@@ -91,8 +98,8 @@ def overloaded_frozen_store(lab):
     text = "MiB before, and after each 50,000 calls: " + ", ".join(map(str, memory))
     # The node grows once more after about 10 s, which is when requests to the store time out.
     lab.record_figure(text, memory[-1] - memory[0] <= 40 and memory[-1] - memory[2] <= 10)
-    rows = inserted_rows(lab)
-    lab.expect(rows <= 100, f"{rows} rows were inserted for calls that had been abandoned")
+    lab.expect(memory[-1] - memory[0] <= 100, "the node has kept the calls")  # on any machine
+    expect_few_rows(lab, node_count=3)
 
 
 @scenario()
