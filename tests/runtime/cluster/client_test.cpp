@@ -129,6 +129,12 @@ struct WithClients : world_test::Grains {
     std::set<std::size_t> clients;
 };
 
+janus::Behaviour ask_briefly(std::int64_t key)
+{
+    auto asking = janus::grain<Tally>(key).ask(PortMsg::Count{1, {}}, milliseconds(100));
+    static_cast<void>(co_await asking);
+}
+
 ActorName first_tally()
 {
     return {.type = "world_test.Tally",
@@ -284,6 +290,24 @@ TEST_CASE("a client that was cut off from all nodes reconnects, and its waiting 
     CHECK(sim.client_peers(0).second == 0);
     CHECK(sim.has_logged("no node can be reached"));
     CHECK(sim.ask(1, 2, client) == "2");
+    CHECK(sim.finish_all() == "");
+}
+
+TEST_CASE("asks that a client gives up during an outage leave no routes behind", "[cluster]")
+{
+    WithClients sim(1);
+    std::size_t const client = sim.connect({0});
+    CHECK(sim.ask(1, 1, client) == "1");
+    sim.world.store().cut(ModelStore::all_nodes, seconds(3), ModelStore::Reach::ignored);
+    for (std::int64_t key = 2; key < 1'500; ++key) {
+        start_function(sim.world.node(client).runtime(), ask_briefly(key), true);
+    }
+    sim.world.run_for(seconds(2));
+    constexpr std::int64_t sent_requests = 3 * 256; // one for each permit of a node
+    CHECK(host_of(sim.world.node(client).runtime()).cell_count() <= sent_requests + 1);
+    sim.world.run_for(seconds(5));
+    CHECK(sim.world.store().rows().size() <= sent_requests + 20);
+    CHECK(sim.ask(1'499, 1, client) == "1");
     CHECK(sim.finish_all() == "");
 }
 

@@ -53,12 +53,14 @@ struct LocateFrame {
     static constexpr FrameKind kind = FrameKind::client_locate;
 
     ActorName grain;
-    std::uint64_t number = 0; // returned as `GrainControl::exchange`
+    std::uint64_t number = 0;   // returned as `GrainControl::exchange`
+    bool only_confirms = false; // the host is needed only if one of those messages still waits
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
         archive& boost::serialization::make_nvp("grain", grain);
         archive& boost::serialization::make_nvp("number", number);
+        archive& boost::serialization::make_nvp("only_confirms", only_confirms);
     }
 };
 

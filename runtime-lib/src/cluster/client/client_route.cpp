@@ -105,8 +105,10 @@ void ClientRoute::send_locate()
     via_->has_sent = false;
     via_->locating.emplace(via_->link->locates);
     via_->locate_number = gateways_.peers.new_number();
-    via_->link->peer.post([grain = address_on_link(), number = via_->locate_number](Peer& peer) {
-        LocateFrame const frame{peer.context().references.name_of(grain), number};
+    via_->only_confirms = host_queries_.empty();
+    via_->link->peer.post([grain = address_on_link(), number = via_->locate_number,
+                           only_confirms = via_->only_confirms](Peer& peer) {
+        LocateFrame const frame{peer.context().references.name_of(grain), number, only_confirms};
         peer.send_frame(grain, to_frame(frame));
     });
 }
@@ -119,6 +121,9 @@ void ClientRoute::on_control(GrainControl const& control)
     if (via_ && via_->locating && control.exchange == via_->locate_number) {
         via_->locating.reset();
         host_ = control.node;
+        if (host_ == 0 && via_->only_confirms) {
+            return; // a query that has arrived since then needs a frame of its own
+        }
         for (Reply<NodeId>& query : std::exchange(host_queries_, {})) {
             reply_at_once(query, host_);
         }

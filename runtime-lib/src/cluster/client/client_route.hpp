@@ -62,6 +62,7 @@ private:
         bool has_sent = false;                      // since the last LocateFrame
         std::optional<WorkCounter::Token> locating; // set until that frame has its reply
         std::uint64_t locate_number = 0;
+        bool only_confirms = false; // see LocateFrame
     };
 
     [[noreturn]] static void never_active();

@@ -123,8 +123,9 @@ void Gateway::on_locate(Peer& peer, LocateFrame const& frame)
     }
     Address const grain = peer.context().references.import_actor(frame.grain, {});
     if (grain.is_grain()) {
-        post_to_route(grain, [found = std::shared_ptr<NodeId>(reply, &reply->host)](Route& route) {
-            route.find_host(found);
+        post_to_route(grain, [found = std::shared_ptr<NodeId>(reply, &reply->host),
+                              only_confirms = frame.only_confirms](Route& route) {
+            route.find_host(found, only_confirms);
         });
     }
 }

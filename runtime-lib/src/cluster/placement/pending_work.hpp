@@ -49,16 +49,19 @@ struct PendingWork {
     std::vector<Barrier::Token> tokens; // from migrating grains that have sent to this grain
     bool is_flushing = false;           // see Route::follow_mailbox
     std::vector<std::shared_ptr<NodeId>> client_queries; // see Route::find_host
+    /// The client queries that share the lookup of the waiting messages, and do not prolong it.
+    std::vector<std::shared_ptr<NodeId>> confirmations;
     /// The row's epoch at the moment when this node's monitors and links lost contact with the
     /// host. The next host reports whether an activation has ended in the meantime.
     std::optional<std::uint64_t> unwatched_since;
 
-    bool is_empty() const
+    bool needs_host() const
     {
-        return subscribers.empty() && commands.empty() && host_queries.empty() &&
-               migration_calls.empty() && tokens.empty() && client_queries.empty() &&
-               !unwatched_since;
+        return !subscribers.empty() || !commands.empty() || !host_queries.empty() ||
+               !migration_calls.empty() || !tokens.empty() || !client_queries.empty() ||
+               unwatched_since.has_value();
     }
+    bool is_empty() const { return !needs_host() && confirmations.empty(); }
 };
 
 } // namespace janus::detail

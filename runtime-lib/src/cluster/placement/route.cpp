@@ -1,6 +1,7 @@
 #include "placement/route.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include <janus/mailbox.hpp>
 
@@ -29,6 +30,25 @@ void admit_waiters(RouteContext& context, Hosting& hosting)
         hosting.grant(subscriber);
     }
     context.reply_to_host_queries(context.self);
+}
+
+// The messages of a client may still be on their way to a former host, which the route has
+// forgotten. The client is therefore answered only when every link has caught up.
+void confirm_without_host(RouteContext& context)
+{
+    PendingWork* const pending = context.pending_if_any();
+    if (pending == nullptr || pending->confirmations.empty()) {
+        return;
+    }
+    Peers& peers = context.placement.peers;
+    auto const replies = std::make_shared<std::vector<std::shared_ptr<NodeId>>>(
+        std::exchange(pending->confirmations, {}));
+    auto const membership = context.placement.membership();
+    for (Member const& member : membership->members) {
+        if (member.is_live() && member.id != context.self) {
+            peers.keep_until_acked(peers.cell_for(member.id), replies);
+        }
+    }
 }
 
 } // namespace
@@ -87,6 +107,11 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Protocol>& proto
     }
     Location location = protocol->task().take();
     std::visit([this](auto& next) { state_ = std::move(next); }, location);
+    if (PendingWork* const pending = context_.pending_if_any();
+        pending != nullptr && !std::holds_alternative<Unlocated>(state_)) {
+        std::ranges::move(std::exchange(pending->confirmations, {}),
+                          std::back_inserter(pending->client_queries));
+    }
     if (Hosting const* const here = state_as<Hosting>()) {
         resume_watching(context_, context_.self, here->epoch(), here->recent_end());
     }
@@ -121,6 +146,7 @@ GrainRoute::Place Route::locate(bool is_wanted)
 std::optional<GrainRoute::Place> Route::advance(Unlocated const& unlocated)
 {
     if (!context_.is_needed()) {
+        confirm_without_host(context_);
         return Place::elsewhere;
     }
     state_ = std::make_unique<Lookup>(context_, unlocated.hint);
@@ -329,9 +355,12 @@ void Route::find_host(Reply<NodeId> reply)
     context_.pending().host_queries.push_back(std::move(reply));
 }
 
-void Route::find_host(std::shared_ptr<NodeId> host)
+void Route::find_host(std::shared_ptr<NodeId> host, bool only_confirms)
 {
-    context_.pending().client_queries.push_back(std::move(host));
+    bool const lacks_host = std::holds_alternative<Unlocated>(state_) || state_as<Lookup>();
+    PendingWork& pending = context_.pending();
+    (only_confirms && lacks_host ? pending.confirmations : pending.client_queries)
+        .push_back(std::move(host));
 }
 
 void Route::migrate(NodeId target, Reply<MigrationOutcome> reply)

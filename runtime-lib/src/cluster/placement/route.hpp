@@ -41,8 +41,9 @@ public:
     /// Replies with the grain's host, or with 0 if it cannot have one.
     void find_host(Reply<NodeId> reply);
     /// Writes the grain's host into `host`, unless it cannot have one. Keeps the pointer like the
-    /// token of `follow_mailbox`, so that its release can trigger the reply to a client.
-    void find_host(std::shared_ptr<NodeId> host);
+    /// token of `follow_mailbox`, so that its release can trigger the reply to a client. With
+    /// `only_confirms`, it gives up if no message is left that needs the host.
+    void find_host(std::shared_ptr<NodeId> host, bool only_confirms);
     /// Asks the grain's host to migrate it to `target`, and replies with the outcome.
     void migrate(NodeId target, Reply<MigrationOutcome> reply);
     /// Asks for a migration on behalf of this node. Does nothing unless the grain is hosted here.

@@ -33,7 +33,7 @@ bool RouteContext::is_watched() const
 bool RouteContext::is_needed() const
 {
     return has_message(cell()) || is_activation_wanted || is_watched() ||
-           cell().cold_state->stop_requested || (pending_ && !pending_->is_empty());
+           cell().cold_state->stop_requested || (pending_ && pending_->needs_host());
 }
 
 void RouteContext::request_activation()
