@@ -37,7 +37,7 @@ private:
     {
         janus::Options made = two_workers();
         made.workers = 1;
-        made.stuck_after = janus::hours(1);
+        made.stuck_after = made.shutdown = janus::hours(1);
         made.admin = "127.0.0.1:0";
         return made;
     }

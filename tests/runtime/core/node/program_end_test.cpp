@@ -10,6 +10,7 @@
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
 #include "../supervision/traced_worker.hpp"
+#include "message/runtime.hpp"
 
 using virtual_world::World;
 
@@ -37,19 +38,11 @@ public:
         std::raise(SIGTERM);
         while (!let_go_->load()) {
         }
-        ended_->store(true);
     }
-    void end() const
-    {
-        let_go_->store(true);
-        while (!ended_->load()) {
-            std::this_thread::yield();
-        }
-    }
+    void end() const { let_go_->store(true); }
 
 private:
     std::shared_ptr<std::atomic<bool>> let_go_ = std::make_shared<std::atomic<bool>>(false);
-    std::shared_ptr<std::atomic<bool>> ended_ = std::make_shared<std::atomic<bool>>(false);
 };
 
 } // namespace
@@ -102,4 +95,10 @@ TEST_CASE("shutdown does not wait long for a main that never suspends", "[progra
     Busy const busy;
     REQUIRE_THROWS_AS(system.run(busy), janus::EscapedError);
     busy.end();
+    // The turn outlasts the function. Stopping before it has ended would abandon its thread.
+    while (system.runtime().has_stuck_turn()) {
+        std::this_thread::yield();
+    }
+    system.stop();
+    CHECK_FALSE(system.has_lost_threads());
 }

@@ -128,10 +128,18 @@ private:
 };
 
 struct Fixture {
+    // The clock runs so fast that shutdown would abandon a turn that has just been released.
+    static janus::Options options()
+    {
+        janus::Options made = two_workers();
+        made.shutdown = janus::hours(1'000);
+        return made;
+    }
+
     HandClock clock;
     SharedLog log;
     Event open;
-    janus::ActorSystem system{two_workers(), janus::Seams{&clock, nullptr, &log}};
+    janus::ActorSystem system{options(), janus::Seams{&clock, nullptr, &log}};
 
     janus::ActorRef<BlockMsg> spawn() { return system.spawn<Blocker>(); }
     void block(janus::ActorRef<BlockMsg> const& actor, janus::ActorRef<BlockMsg> const& other = {},
