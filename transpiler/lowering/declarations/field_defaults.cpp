@@ -3,6 +3,7 @@
 #include "lowering/bodies/body.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "semantics/environment/zero_value.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,7 +55,8 @@ bool is_self_contained(Expr const& value, bool held)
     case ExprKind::call: { // 5.seconds
         Call const& call = as<Call>(value);
         return call.function->kind == FunctionKind::builtin && call.arguments.size() == 1 &&
-               call.arguments[0]->kind == ExprKind::integer;
+               call.arguments[0]->kind == ExprKind::integer &&
+               is_library_type(value.type, {"Duration"});
     }
     default:
         return false;
