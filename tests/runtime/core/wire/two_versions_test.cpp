@@ -108,13 +108,28 @@ struct Request {
     }
 };
 
+// A struct with a field that is boxed, as one is that makes a type recursive.
+struct Chain {
+    janus::Box<Login> link = janus::Box<Login>::of_default();
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("link", link);
+    }
+};
+
 } // namespace
 
 } // namespace two_versions
 
+template <> struct janus::type_info<two_versions::Chain> {
+    static constexpr std::string_view name = "accounts.Chain";
+    static constexpr bool may_skip_defaults = true;
+};
+
 template <> struct janus::type_info<two_versions::Login> {
     static constexpr std::string_view name = "accounts.Login";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::string_view defaults[]{"token", "port"};
 };
 
@@ -188,11 +203,21 @@ TEST_CASE("a default that panics is needed only if its field is absent")
     CHECK_THROWS_AS(janus::decode<Logins>(*janus::encode(without_token)), janus::Panic);
 }
 
+TEST_CASE("a default that panics is needed if the box around it is absent")
+{
+    using Chains = janus::List<Chain>;
+    janus::List<OtherLogin<false>> const without_link{OtherLogin<false>{}};
+    CHECK_THROWS_AS(janus::decode<Chains>(*janus::encode(without_link)), janus::Panic);
+    Chains const chains{Chain{Login{7, 80}}};
+    CHECK(janus::decode<Chains>(*janus::encode(chains)).unwrap()[0].link->token == 7);
+}
+
 TEST_CASE("the runtime's own types do not make a value need its defaults")
 {
     auto const beside = [](auto login) {
-        return janus::List<std::tuple<decltype(login), janus::AskError, janus::ExitReason>>{
-            {login, janus::AskError{}, janus::ExitReason{}}};
+        std::tuple const values{login, janus::AskError{}, janus::ExitReason{}, janus::Duration{},
+                                janus::range(1, 2)};
+        return janus::List<std::remove_const_t<decltype(values)>>{values};
     };
     auto const written = beside(OtherLogin<true>{});
     CHECK(sent_as<decltype(beside(Login{0, 0}))>(written).is_ok());

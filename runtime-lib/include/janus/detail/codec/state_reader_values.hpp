@@ -94,6 +94,18 @@ template <class T> constexpr std::string_view wanted_name()
     }
 }
 
+// Panics if a default inside the initial value of a field does.
+template <class T> void run_defaults_of([[maybe_unused]] T const& initial)
+{
+    if constexpr (BoxShape<T>) {
+        if (initial) {
+            detail::run_defaults_of(*initial);
+        }
+    } else if constexpr (requires { T{}; }) {
+        detail::in_own_frame([] { static_cast<void>(T{}); });
+    }
+}
+
 template <class T> DeclaredDefaults defaults_in([[maybe_unused]] std::size_t case_index = 0)
 {
     DeclaredDefaults defaults{};
@@ -124,9 +136,7 @@ template <class T> void StateReader::read_field(std::uint32_t tag, T& value, std
         if (lacks_defaults_ && computed_default != nullptr) {
             computed_default(&value);
         } else if (lacks_defaults_ && !frame_.is_complete && !frame_.defaults.contains(name)) {
-            if constexpr (requires { T{}; }) { // This panics if a default inside the field does.
-                detail::in_own_frame([] { static_cast<void>(T{}); });
-            }
+            detail::run_defaults_of(value);
         }
         if (!detail::has_no_empty_box(value)) {
             fail("is missing");
