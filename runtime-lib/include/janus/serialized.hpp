@@ -13,6 +13,7 @@
 #include <janus/input_archive.hpp>
 #include <janus/output_archive.hpp>
 #include <janus/string.hpp>
+#include <janus/values/placeholder.hpp>
 
 namespace janus {
 
@@ -43,7 +44,7 @@ private:
 };
 
 template <class T> struct Archived final : ArchivedValue {
-    Archived() = default;
+    Archived() : value(initial_value()) {}
     explicit Archived(T initial) : value(std::move(initial)) {}
 
     void save_to(OutputArchive& archive) const override { archive << value; }
@@ -54,7 +55,14 @@ template <class T> struct Archived final : ArchivedValue {
         value = std::move(loaded);
     }
 
-    T value = T();
+    // A decoder cannot make up for a default that it has skipped inside the class.
+    static T initial_value()
+    {
+        DefaultsScope const scope(SkippedDefaults::none);
+        return T();
+    }
+
+    T value;
 };
 
 void show_archived_value(void const* value, PartVisitor& visitor);

@@ -7,6 +7,7 @@
 #include <janus/codec.hpp>
 #include <janus/input_archive.hpp>
 #include <janus/output_archive.hpp>
+#include <janus/serialized.hpp>
 
 #include "ledger.hpp"
 
@@ -161,4 +162,20 @@ TEST_CASE("a C++ class nests at most 64 levels deep in both directions")
     std::string deeper = deepest.substr(0, 1);
     janus::detail::append_counted(deeper, deepest);
     CHECK_THROWS_WITH(restored<std::tuple<Nest>>(deeper), ContainsSubstring("deeper than 64"));
+}
+
+namespace {
+
+// A class with a member whose default is computed, as that of a generated struct may be.
+struct Account {
+    static std::int64_t five() { return 5; }
+    std::int64_t limit = janus::field_default(five);
+    template <class Archive> void serialize(Archive& archive, unsigned) { archive & limit; }
+};
+
+} // namespace
+
+TEST_CASE("a decoder leaves out no default inside a C++ class")
+{
+    CHECK(janus::detail::placeholder_to_decode<janus::Serialized<Account>>()->limit == 5);
 }
