@@ -318,8 +318,11 @@ std::string json_names_fact(cpp::DataType const& type)
 std::string facts_of(cpp::DataType const& type)
 {
     std::string facts = type.error ? "static constexpr bool is_error = true;\n" : "";
+    if (type.is_plain) {
+        facts += "static constexpr bool is_plain = true;\n";
+    }
     if (type.kind == cpp::DataKind::structure || type.kind == cpp::DataKind::sum) {
-        facts += fmt::format("static constexpr bool is_plain = {};\n", type.is_plain);
+        facts += "static constexpr bool may_skip_defaults = true;\n";
     }
     if (type.flags) {
         facts += "static constexpr bool is_flags = true;\n";

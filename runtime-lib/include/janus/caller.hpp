@@ -24,6 +24,7 @@ struct Caller {
 
 template <> struct type_info<Caller> {
     static constexpr std::string_view name = "Caller";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> defaults{"roles"};
 };
 

@@ -112,6 +112,7 @@ struct ClusterEvent {
 /// Used by generated code.
 template <> struct type_info<ClusterEvent> {
     static constexpr std::string_view name = "ClusterEvent";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 4> cases{"Up", "Draining", "Down", "Cut"};
 };
 

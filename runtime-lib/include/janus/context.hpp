@@ -40,6 +40,8 @@ struct CapabilityError {
 template <> struct type_info<CapabilityError> {
     /// The name of the type.
     static constexpr std::string_view name = "CapabilityError";
+    /// Its constructor runs no computed default.
+    static constexpr bool may_skip_defaults = true;
     /// Marks the type as an error type.
     static constexpr bool is_error = true;
     /// Encodes the fields of the error.

@@ -72,6 +72,7 @@ struct Url {
 
 template <> struct type_info<Url> {
     static constexpr std::string_view name = "Url";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// Splits an absolute URL (RFC 3986). After the host, non-ASCII characters, double quotes,

@@ -13,6 +13,7 @@
 #include <janus/string.hpp>
 #include <janus/task.hpp>
 #include <janus/values/io_error.hpp>
+#include <janus/values/placeholder.hpp>
 
 namespace janus {
 
@@ -71,6 +72,11 @@ struct Arena {
     template <class Archive> void serialize(Archive&, unsigned) {}
 };
 
+namespace detail {
+template <> inline constexpr bool is_builtin_record<Allocator> = true;
+template <> inline constexpr bool is_builtin_record<Arena> = true;
+} // namespace detail
+
 /// Opens a file. Mode `r` reads the whole file into memory, `w` creates or truncates the file, and
 /// `a` appends to it. Any other mode fails with `Other`.
 IoTask<File> open_file(String path, String mode = "r");
@@ -121,6 +127,7 @@ struct ProcessOutput {
 
 template <> struct type_info<ProcessOutput> {
     static constexpr std::string_view name = "ProcessOutput";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// Runs a program with empty standard input and waits until it ends. The program is looked up in

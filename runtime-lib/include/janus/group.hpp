@@ -51,6 +51,7 @@ struct GroupEvent {
 /// Used by generated code.
 template <> struct type_info<GroupEvent> {
     static constexpr std::string_view name = "GroupEvent";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Presence", "Gap"};
     /// Lets an event reach a member that is a supervised child on another node.
     static WireMessage const wire;

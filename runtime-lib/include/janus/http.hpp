@@ -129,14 +129,17 @@ struct HttpResponse {
 
 template <> struct type_info<HttpUpload> {
     static constexpr std::string_view name = "HttpUpload";
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct type_info<HttpRequest> {
     static constexpr std::string_view name = "HttpRequest";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> defaults{"address", "forwarded_host",
                                                               "scheme"};
 };
 template <> struct type_info<HttpResponse> {
     static constexpr std::string_view name = "HttpResponse";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// A function that responds to a request. If it fails or panics, the server logs the reason and

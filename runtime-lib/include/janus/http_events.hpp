@@ -26,6 +26,7 @@ struct HttpEvent {
 
 template <> struct type_info<HttpEvent> {
     static constexpr std::string_view name = "HttpEvent";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// A handle of a stream of events, which one task may read at a time. The connection is closed when

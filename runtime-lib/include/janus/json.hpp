@@ -52,6 +52,7 @@ struct JsonError {
 
 template <> struct type_info<JsonError> {
     static constexpr std::string_view name = "JsonError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 1> cases{"Syntax"};
@@ -111,6 +112,7 @@ private:
 
 template <> struct type_info<JsonValue> {
     static constexpr std::string_view name = "JsonValue";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// Parses a JSON document; see `JsonValue::parse`.

@@ -72,6 +72,7 @@ struct JwtError {
 
 template <> struct type_info<JwtError> {
     static constexpr std::string_view name = "JwtError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 5> cases{"Missing", "Expired", "Invalid",
@@ -103,6 +104,7 @@ struct JwtClaims {
 
 template <> struct type_info<JwtClaims> {
     static constexpr std::string_view name = "JwtClaims";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// A handle of an immutable key, which works with exactly one algorithm.

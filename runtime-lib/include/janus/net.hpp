@@ -69,6 +69,7 @@ struct NetError {
 
 template <> struct type_info<NetError> {
     static constexpr std::string_view name = "NetError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 6> cases{
@@ -125,6 +126,7 @@ struct NetEvent {
 
 template <> struct type_info<NetEvent> {
     static constexpr std::string_view name = "NetEvent";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 4> cases{"Text", "Binary", "Eof", "Closed"};
     // Unhandled events are not logged, because a client could flood the log.
     static constexpr bool may_be_ignored = true;
@@ -163,6 +165,7 @@ struct NetFraming {
 
 template <> struct type_info<NetFraming> {
     static constexpr std::string_view name = "NetFraming";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"lines", "length", "raw"};
 };
 

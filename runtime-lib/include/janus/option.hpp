@@ -39,7 +39,7 @@ public:
     using value_type = T;
 
     /// Creates an option without a value.
-    constexpr Option() noexcept : nothing_() {}
+    constexpr Option() : nothing_() {}
     constexpr Option(None) : nothing_() {}
     /// Creates an option that holds `value`.
     constexpr Option(T const& value) : value_(value), is_some_(true) {}

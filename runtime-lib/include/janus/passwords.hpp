@@ -46,6 +46,7 @@ struct PasswordError {
 
 template <> struct type_info<PasswordError> {
     static constexpr std::string_view name = "PasswordError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 3> cases{"Overloaded", "TooLong", "BadHash"};

@@ -42,6 +42,7 @@ struct RegexMatch {
 
 template <> struct type_info<RegexMatch> {
     static constexpr std::string_view name = "RegexMatch";
+    static constexpr bool may_skip_defaults = true;
 };
 
 /// A compiled pattern, which is immutable and cheap to copy.

@@ -103,14 +103,16 @@ struct Err {
 template <> struct janus::type_info<clash::Message> {
     static constexpr std::string_view name = "clash.Message";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<clash::Clash2> {
     static constexpr std::string_view name = "clash.Clash2";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<clash::Clash> {
     static constexpr std::string_view name = "clash.Clash";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 5> cases{
         "Message", "Case", "value", "clash", "Clash3"};
     static janus::WireMessage const wire;
@@ -127,6 +129,7 @@ template <> struct janus::type_info<clash::Err> {
     static constexpr std::string_view name = "clash.Err";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"value", "Error"};
     static janus::ErrorCodec const codec;
 };

@@ -58,11 +58,13 @@ template <> struct janus::type_info<comments::Level> {
 template <> struct janus::type_info<comments::Span> {
     static constexpr std::string_view name = "comments.Span";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr janus::RenamedInJson json_names[]{{"low", "from"}};
 };
 template <> struct janus::type_info<comments::GaugeMsg> {
     static constexpr std::string_view name = "comments.GaugeMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Set", "Reset", "Clear"};
     static janus::WireMessage const wire;
 };

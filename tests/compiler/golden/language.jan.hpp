@@ -137,33 +137,39 @@ struct Area {
 template <> struct janus::type_info<language::Sq> {
     static constexpr std::string_view name = "language.Sq";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<language::Rc> {
     static constexpr std::string_view name = "language.Rc";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<language::Node> {
     static constexpr std::string_view name = "language.Node";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <class T> struct janus::type_info<language::Stack<T>> {
     static constexpr std::string_view name = "language.Stack";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<language::E> {
     static constexpr std::string_view name = "language.E";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"A", "B"};
     static janus::ErrorCodec const codec;
 };
 template <> struct janus::type_info<language::fields_t> {
     static constexpr std::string_view name = "language.fields_t";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<language::M> {
     static constexpr std::string_view name = "language.M";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Go", "Calc", "Bad"};
     static janus::WireMessage const wire;
 };

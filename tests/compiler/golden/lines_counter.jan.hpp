@@ -28,7 +28,7 @@ struct CounterMsg {
 
 template <> struct janus::type_info<lines_counter::CounterMsg> {
     static constexpr std::string_view name = "lines_counter.CounterMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"increment", "get"};
     static janus::WireMessage const wire;
 };

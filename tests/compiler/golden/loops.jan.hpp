@@ -24,6 +24,7 @@ struct GridMsg {
 template <> struct janus::type_info<loops::GridMsg> {
     static constexpr std::string_view name = "loops.GridMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Add"};
     static janus::WireMessage const wire;
 };

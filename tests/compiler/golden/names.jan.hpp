@@ -50,10 +50,11 @@ struct delete_ {
 template <> struct janus::type_info<names::template_> {
     static constexpr std::string_view name = "names.template";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<names::delete_> {
     static constexpr std::string_view name = "names.delete";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"new", "register", "EOF"};
     static janus::WireMessage const wire;
 };

@@ -37,7 +37,7 @@ struct OrderFrame {
 
 template <> struct janus::type_info<order::OrderFrame> {
     static constexpr std::string_view name = "order.OrderFrame";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace order {

@@ -110,30 +110,35 @@ struct OrderRow {
 template <> struct janus::type_info<order::Parcel> {
     static constexpr std::string_view name = "order.Parcel";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<order::Cart> {
     static constexpr std::string_view name = "order.Cart";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<order::StockMsg> {
     static constexpr std::string_view name = "order.StockMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Reserve", "Release"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<order::OrderMsg> {
     static constexpr std::string_view name = "order.OrderMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Decide"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<order::ShipmentRow> {
     static constexpr std::string_view name = "order.ShipmentRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<order::OrderRow> {
     static constexpr std::string_view name = "order.OrderRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace order {

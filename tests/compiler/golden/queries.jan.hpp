@@ -51,12 +51,14 @@ template <> struct janus::type_info<queries::Tier> {
 template <> struct janus::type_info<queries::AccountMsg> {
     static constexpr std::string_view name = "queries.AccountMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Visit"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<queries::AccountRow> {
     static constexpr std::string_view name = "queries.AccountRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace queries {

@@ -32,10 +32,12 @@ struct Tree {
 template <> struct janus::type_info<recursion::Point> {
     static constexpr std::string_view name = "recursion.Point";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<recursion::Tree> {
     static constexpr std::string_view name = "recursion.Tree";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace recursion {

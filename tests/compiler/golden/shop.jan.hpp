@@ -73,13 +73,13 @@ struct AuditMsg {
 
 template <> struct janus::type_info<shop::StockMsg> {
     static constexpr std::string_view name = "shop.StockMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Add", "Take", "List"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<shop::AuditMsg> {
     static constexpr std::string_view name = "shop.AuditMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Sold", "Count"};
     static janus::WireMessage const wire;
 };

@@ -85,18 +85,19 @@ template <> struct janus::type_info<till::PayError> {
     static constexpr std::string_view name = "till.PayError";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"TooLittle", "Closed"};
     static janus::ErrorCodec const codec;
 };
 template <> struct janus::type_info<till::LogMsg> {
     static constexpr std::string_view name = "till.LogMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Line", "Dump"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<till::TillMsg> {
     static constexpr std::string_view name = "till.TillMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Pay", "Reset", "Report"};
     static janus::WireMessage const wire;
 };

@@ -159,17 +159,20 @@ template <> struct janus::type_info<values::Level> {
 template <> struct janus::type_info<values::Shape> {
     static constexpr std::string_view name = "values.Shape";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Rect", "Circle", "Empty"};
 };
 template <> struct janus::type_info<values::Tree> {
     static constexpr std::string_view name = "values.Tree";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Leaf", "Node", "Nil"};
 };
 template <> struct janus::type_info<values::CalcError> {
     static constexpr std::string_view name = "values.CalcError";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"DivByZero", "Overflow"};
     static janus::ErrorCodec const codec;
 };
@@ -177,17 +180,20 @@ template <> struct janus::type_info<values::WideError> {
     static constexpr std::string_view name = "values.WideError";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"DivByZero", "Overflow", "Other"};
     static janus::ErrorCodec const codec;
 };
 template <> struct janus::type_info<values::Point> {
     static constexpr std::string_view name = "values.Point";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::string_view defaults[]{"y"};
 };
 template <class A, class B> struct janus::type_info<values::Pair<A, B>> {
     static constexpr std::string_view name = "values.Pair";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace values {

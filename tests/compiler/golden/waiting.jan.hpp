@@ -82,7 +82,7 @@ struct BoxError {
 
 template <> struct janus::type_info<waiting_::BoxMsg> {
     static constexpr std::string_view name = "waiting.BoxMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 6> cases{
         "put", "get", "swap", "check", "note", "quit"};
     static janus::WireMessage const wire;
@@ -91,6 +91,7 @@ template <> struct janus::type_info<waiting_::BoxError> {
     static constexpr std::string_view name = "waiting.BoxError";
     static constexpr bool is_error = true;
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Empty", "TooBig"};
     static janus::ErrorCodec const codec;
 };

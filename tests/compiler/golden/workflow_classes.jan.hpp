@@ -96,34 +96,41 @@ struct PlainRow {
 template <> struct janus::type_info<workflow_classes::frame_> {
     static constexpr std::string_view name = "workflow_classes.frame";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<workflow_classes::WorkflowGrain_> {
     static constexpr std::string_view name = "workflow_classes.WorkflowGrain";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<workflow_classes::Message> {
     static constexpr std::string_view name = "workflow_classes.Message";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<workflow_classes::input_> {
     static constexpr std::string_view name = "workflow_classes.input";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Note"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<workflow_classes::Other> {
     static constexpr std::string_view name = "workflow_classes.Other";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 2> cases{"Ping", "Pong"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<workflow_classes::WideRow> {
     static constexpr std::string_view name = "workflow_classes.WideRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<workflow_classes::PlainRow> {
     static constexpr std::string_view name = "workflow_classes.PlainRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace workflow_classes {

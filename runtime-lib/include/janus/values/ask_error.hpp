@@ -185,6 +185,7 @@ struct AskError {
 
 template <> struct type_info<AskError> {
     static constexpr std::string_view name = "AskError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 15> cases{

@@ -31,6 +31,7 @@ struct ChannelError {
 
 template <> struct type_info<ChannelError> {
     static constexpr std::string_view name = "ChannelError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 1> cases{"ChannelClosed"};

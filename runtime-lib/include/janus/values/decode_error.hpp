@@ -39,6 +39,7 @@ struct DecodeError {
 
 template <> struct type_info<DecodeError> {
     static constexpr std::string_view name = "DecodeError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 1> cases{"Invalid"};

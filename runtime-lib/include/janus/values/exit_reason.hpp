@@ -81,6 +81,7 @@ struct ExitReason {
 
 template <> struct type_info<ExitReason> {
     static constexpr std::string_view name = "ExitReason";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 9> cases{
         "normal", "shutdown", "killed", "error", "panic", "noproc", "pledge", "idle", "migrated"};
 };

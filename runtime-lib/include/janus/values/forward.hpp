@@ -16,6 +16,8 @@ struct Unit;
 
 template <class T> class Box;
 template <class T> class Deque;
+template <class M> class GrainRef;
+template <class M> class Group;
 template <class T> class Iter;
 template <class T> class List;
 template <class T> class Option;

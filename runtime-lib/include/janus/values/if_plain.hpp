@@ -13,7 +13,6 @@
 namespace janus {
 
 template <class M> class ActorRef;
-template <class M> class GrainRef;
 class JsonValue;
 
 namespace detail {
@@ -27,8 +26,8 @@ template <class T> inline constexpr bool has_plain_arguments = true;
 
 } // namespace detail
 
-/// Returns whether destroying a `T` is known to release nothing but memory. janusc sets
-/// `is_plain` in the `type_info` of each type whose fields are plain if its type arguments are.
+/// Returns whether destroying a `T` is known to release nothing but memory. janusc adds
+/// `is_plain` to the `type_info` of each type whose fields are plain if its type arguments are.
 template <class T> constexpr bool is_plain()
 {
     if constexpr (detail::UniqueShape<T> || detail::ArrayShape<T>) {

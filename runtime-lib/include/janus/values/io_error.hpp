@@ -69,6 +69,7 @@ struct IoError {
 
 template <> struct type_info<IoError> {
     static constexpr std::string_view name = "IoError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 8> cases{

@@ -156,6 +156,7 @@ struct ConvertError {
 
 template <> struct type_info<ConvertError> {
     static constexpr std::string_view name = "ConvertError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 1> cases{"OutOfRange"};

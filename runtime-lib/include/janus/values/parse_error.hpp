@@ -36,6 +36,7 @@ struct ParseError {
 
 template <> struct type_info<ParseError> {
     static constexpr std::string_view name = "ParseError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 3> cases{"Empty", "Invalid", "OutOfRange"};

@@ -37,35 +37,38 @@ template <class T> T construct_skipping(SkippedDefaults skipped)
     return T{};
 }
 
-template <class T> constexpr bool holds_cpp_type();
-
-/// A type beside which defaults may still be skipped, such as one of the runtime's own. Its
-/// constructor runs no computed default or, for a `Serialized`, the decoder replaces the value.
+/// Holds for the runtime's records that have no `type_info`. Their constructors skip no default.
 template <class T>
-concept IgnoresSkipping = requires { requires noexcept(T{}); } || is_instance<Serialized, T>;
+inline constexpr bool is_builtin_record =
+    Among<T, Duration, Error, Timestamp, Unit> || is_instance<GrainRef, T> ||
+    is_instance<Group, T> || is_instance<Serialized, T>;
 
-template <class T> inline constexpr bool has_cpp_argument = false;
+template <class T> constexpr bool may_skip_defaults();
+
+template <class T> inline constexpr bool arguments_may_skip_defaults = true;
 template <template <class...> class Template, class... Arguments>
-inline constexpr bool has_cpp_argument<Template<Arguments...>> =
-    ((holds_cpp_type<Arguments>() && !IgnoresSkipping<Arguments>) || ...);
+inline constexpr bool arguments_may_skip_defaults<Template<Arguments...>> =
+    (may_skip_defaults<Arguments>() && ...);
 
-/// Returns whether `T{}` constructs a type that is written in C++. The `serialize` of such a type
-/// need not visit every member, so a decoder could not make up for a default that it has skipped.
-template <class T> constexpr bool holds_cpp_type()
+/// Returns whether a decoder can make up for every default that it skips in `T{}`. It cannot if
+/// `T{}` constructs a record that is written in C++, whose `serialize` need not visit every member.
+template <class T> constexpr bool may_skip_defaults()
 {
     if constexpr (ArrayShape<T>) {
-        return holds_cpp_type<typename T::value_type>();
-    } else if constexpr (DeclaredInJanus<T> || TupleShape<T> || ResultShape<T> || UniqueShape<T>) {
-        return has_cpp_argument<T>;
+        return may_skip_defaults<typename T::value_type>();
+    } else if constexpr (requires { requires type_info<T>::may_skip_defaults; } || TupleShape<T> ||
+                         ResultShape<T> || UniqueShape<T>) {
+        return arguments_may_skip_defaults<T>;
     } else {
-        return Record<T> || Sum<T>;
+        return is_builtin_record<T> || !(Record<T> || Sum<T>);
     }
 }
 
 /// Works like `construct_skipping`, for a decoder. If `T` is a case, `Owner` is its sum.
 template <class T, class Owner = T> T without_defaults(SkippedDefaults skipped)
 {
-    return detail::construct_skipping<T>(holds_cpp_type<Owner>() ? SkippedDefaults::none : skipped);
+    return detail::construct_skipping<T>(may_skip_defaults<Owner>() ? skipped
+                                                                    : SkippedDefaults::none);
 }
 
 /// Returns a `T` for a decoder, which must fill in each encoded field or use its `FieldDefault`.

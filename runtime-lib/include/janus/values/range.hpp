@@ -6,6 +6,7 @@
 
 #include <janus/list.hpp>
 #include <janus/values/integer_types.hpp>
+#include <janus/values/placeholder.hpp>
 #include <janus/values/text.hpp>
 
 namespace janus {
@@ -107,6 +108,10 @@ private:
     T last_{};
     bool empty_ = true;
 };
+
+namespace detail {
+template <Integer T> inline constexpr bool is_builtin_record<Range<T>> = true;
+}
 
 /// Returns `first..last`, which includes `last`. It is empty if `last < first`.
 template <Integer T> constexpr Range<T> range(T first, std::type_identity_t<T> last)

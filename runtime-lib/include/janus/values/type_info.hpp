@@ -24,7 +24,8 @@ template <class E> struct EnumCase {
 /// unless the type is a struct. Errors add `is_error = true` and `codec`; see `ErrorCodec`.
 /// Messages add `wire`; see `WireMessage`. A message may also have `stored_name` and
 /// `former_names`, as `@name` and `@was` give them. `defaults` lists the fields that JSON and other
-/// nodes may leave out.
+/// nodes may leave out. `may_skip_defaults = true` is for generated types and the runtime's own. It
+/// promises that `serialize` visits each member whose construction runs a computed default.
 template <class T> struct type_info;
 
 /// Describes a message case that has one `Reply` field. `pointer` is the pointer to that member.
@@ -57,11 +58,6 @@ concept Sum = requires(T& sum) {
 /// A type for which `type_info` is specialized.
 template <class T>
 concept HasTypeInfo = requires { std::string_view{type_info<T>::name}; };
-
-/// A struct or sum whose `serialize` is generated, and so visits every member. Only the `type_info`
-/// of such a type states `is_plain`, as true or as false.
-template <class T>
-concept DeclaredInJanus = requires { type_info<T>::is_plain; };
 
 /// A type whose `type_info` marks it as an error.
 template <class T>

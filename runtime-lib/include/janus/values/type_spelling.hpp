@@ -26,7 +26,6 @@
 namespace janus {
 
 template <class M> class ActorRef;
-template <class M> class GrainRef;
 
 namespace detail {
 

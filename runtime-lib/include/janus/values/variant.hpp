@@ -61,10 +61,7 @@ public:
     /// Creates a variant that holds a default value of the first case.
     template <class First = At<0>>
         requires requires { First(); }
-    Variant() noexcept(noexcept(First())) : index_(0)
-    {
-        ::new (static_cast<void*>(bytes_)) First();
-    }
+    Variant() : index_(0) { ::new (static_cast<void*>(bytes_)) First(); }
     /// Creates a variant that holds `content`, whose type selects the case.
     template <class T, class Case = std::remove_cvref_t<T>>
         requires detail::Among<Case, Cases...>

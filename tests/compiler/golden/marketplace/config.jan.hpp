@@ -34,5 +34,6 @@ struct Config {
 template <> struct janus::type_info<config::Config> {
     static constexpr std::string_view name = "config.Config";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::string_view defaults[]{"address", "port", "provider_url", "packing_time"};
 };

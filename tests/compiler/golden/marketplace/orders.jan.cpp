@@ -51,7 +51,7 @@ struct OrderFrame {
 
 template <> struct janus::type_info<orders::OrderFrame> {
     static constexpr std::string_view name = "orders.OrderFrame";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace orders {

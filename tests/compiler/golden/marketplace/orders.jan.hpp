@@ -75,16 +75,18 @@ template <> struct janus::type_info<orders::Stage> {
 template <> struct janus::type_info<orders::Progress> {
     static constexpr std::string_view name = "orders.Progress";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<orders::OrderMsg> {
     static constexpr std::string_view name = "orders.OrderMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Track"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<orders::OrderRow> {
     static constexpr std::string_view name = "orders.OrderRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace orders {

@@ -120,24 +120,29 @@ struct ProductRow {
 template <> struct janus::type_info<products::Line> {
     static constexpr std::string_view name = "products.Line";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<products::ProductMsg> {
     static constexpr std::string_view name = "products.ProductMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 4> cases{"Offer", "Reserve", "Release", "Sell"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<products::Listing> {
     static constexpr std::string_view name = "products.Listing";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<products::Sales> {
     static constexpr std::string_view name = "products.Sales";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 template <> struct janus::type_info<products::ProductRow> {
     static constexpr std::string_view name = "products.ProductRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace products {

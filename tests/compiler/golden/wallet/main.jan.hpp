@@ -87,19 +87,21 @@ struct AccountRow {
 
 template <> struct janus::type_info<main_::AccountMsg> {
     static constexpr std::string_view name = "main.AccountMsg";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 4> cases{"Open", "Pay", "Deposit", "Balance"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<main_::WebhookMsg> {
     static constexpr std::string_view name = "main.WebhookMsg";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 1> cases{"Notify"};
     static janus::WireMessage const wire;
 };
 template <> struct janus::type_info<main_::AccountRow> {
     static constexpr std::string_view name = "main.AccountRow";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
 };
 
 namespace main_ {

@@ -141,6 +141,7 @@ template <class Other> struct janus::type_info<two_versions::Either<Other>> {
 template <> struct janus::type_info<two_versions::Request> {
     static constexpr std::string_view name = "accounts.Request";
     static constexpr bool is_plain = true;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::string_view defaults[]{"login", "port"};
 };
 

@@ -54,6 +54,11 @@ struct Listener {
     }
 };
 
+// `noexcept` does not mean that a constructor runs no computed default.
+struct NothrowListener : Listener {
+    NothrowListener() noexcept {}
+};
+
 } // namespace
 
 TEST_CASE("JSON is written as it was read", "[json]")
@@ -161,6 +166,8 @@ TEST_CASE("a member that JSON does not fill in keeps its computed default", "[js
     using janus::json_decode;
     CHECK(json_decode<Listener>(R"({"port": 1})").unwrap().unvisited.count == 5);
     CHECK(json_decode<janus::List<Listener>>(R"([{"port": 1}])").unwrap()[0].unvisited.count == 5);
+    auto const tuple = json_decode<std::tuple<NothrowListener, bool>>(R"([{"port": 1}, true])");
+    CHECK(std::get<0>(*tuple).unvisited.count == 5);
 }
 
 TEST_CASE("a float is written to JSON as it prints", "[json]")

@@ -6,10 +6,7 @@
 #include <janus/caller.hpp>
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/wire/message_name.hpp>
-
-namespace janus {
-template <class M> class GrainRef;
-}
+#include <janus/values/forward.hpp>
 
 namespace janus::detail {
 

@@ -46,7 +46,7 @@ template <class In, class Out> struct Workflow {
 /// Used by generated code.
 template <class In, class Out> struct type_info<Workflow<In, Out>> {
     static constexpr std::string_view name = "Workflow";
-    static constexpr bool is_plain = false;
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"Start", "Result", "Cancel"};
     static inline WireMessage const wire = wire_message<Workflow<In, Out>>();
 };

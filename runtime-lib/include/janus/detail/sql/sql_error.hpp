@@ -90,6 +90,7 @@ struct SqlError {
 
 template <> struct type_info<SqlError> {
     static constexpr std::string_view name = "SqlError";
+    static constexpr bool may_skip_defaults = true;
     static constexpr bool is_error = true;
     static ErrorCodec const codec;
     static constexpr std::array<std::string_view, 9> cases{

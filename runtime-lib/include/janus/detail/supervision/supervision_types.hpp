@@ -96,6 +96,7 @@ struct ChildStatus {
 
 template <> struct type_info<ChildStatus> {
     static constexpr std::string_view name = "ChildStatus";
+    static constexpr bool may_skip_defaults = true;
 };
 
 } // namespace janus

@@ -46,6 +46,7 @@ struct NurseryResult {
 
 template <> struct type_info<NurseryResult> {
     static constexpr std::string_view name = "NurseryResult";
+    static constexpr bool may_skip_defaults = true;
     static constexpr std::array<std::string_view, 3> cases{"success", "child_failed", "cancelled"};
 };
 
