@@ -224,6 +224,26 @@ TEST_CASE("a limited number of grains wait for the store, whatever the timeout",
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("lookups that wait for a lease stay in a line, and all finish", "[overload]")
+{
+    constexpr std::int64_t calls = 600;
+    LoadGenerator sim(3);
+    for (std::size_t other : {1U, 2U}) {
+        sim.world.cut(0, other);
+        sim.world.cut(other, 0);
+    }
+    sim.run_for(seconds(8));
+    REQUIRE(!sim.world.member(0).placement().lease.is_held());
+    Outcomes const& outcomes = sim.repeat({sim.new_keys(), seconds(60)}, calls, {});
+    sim.run_for(milliseconds(200));
+    // Only a line makes senders pause and asks fail, and so limits the number of lookups.
+    CHECK(sim.host().store_gates().stalled_lookups().waiting_count() >= calls - 512);
+    sim.world.heal();
+    sim.run_for(seconds(30));
+    CHECK(outcomes.count("") == calls);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a mailbox that is stalled by an outage refuses with StorageFailed", "[overload]")
 {
     LoadGenerator sim(1);

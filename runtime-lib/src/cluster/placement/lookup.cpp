@@ -95,11 +95,17 @@ PolledTask<Location> Lookup::run(NodeId hint)
     co_return Unlocated{};
 }
 
+// A subscriber is urgent, because its own node has admitted the work and has begun it.
+bool Lookup::may_use_store()
+{
+    return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers());
+}
+
 void Lookup::release_permits() noexcept
 {
     StoreGates& gates = context_.placement.host.store_gates();
     gates.release(permit_);
-    gates.delegations().release(delegation_permit_);
+    gates.stalled_lookups().release(stall_permit_);
 }
 
 // Pending subscribers believe that the grain is here, which only the row can decide.
@@ -129,8 +135,8 @@ PolledTask<Lookup::Attempt> Lookup::ask_delegate()
 {
     co_await until([&] {
         context_.redirect_subscribers(0);
-        StoreGate& gate = context_.placement.host.store_gates().delegations();
-        return pass_gate(gate, context_.grain, delegation_permit_, false) || !context_.is_needed();
+        StoreGate& gate = context_.placement.host.store_gates().stalled_lookups();
+        return pass_gate(gate, context_.grain, stall_permit_, false) || !context_.is_needed();
     });
     NodeId const delegate = context_.is_needed() ? choose_delegate() : 0;
     if (delegate == 0) {
@@ -170,11 +176,7 @@ PolledTask<Lookup::Attempt> Lookup::recover(StoreRetry& retry, StoreFailure fail
 // if `request_` has proposed a host whose reply will decide.
 PolledTask<std::optional<LoadResult>> Lookup::find_owner(bool expects_own_row)
 {
-    // A subscriber is urgent, because its own node has admitted the work and has begun it.
-    co_await until([&] {
-        return pass_store_gate(context_.grain, permit_, context_.has_pending_subscribers()) ||
-               !context_.is_needed();
-    });
+    co_await until([&] { return may_use_store() || !context_.is_needed(); });
     if (!context_.is_needed()) {
         co_return std::nullopt;
     }
@@ -278,9 +280,8 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         NodeId const chosen = knows_all_members ? placement.chooser.choose(*membership, query) : 0;
         // A member that has the type may only lack its proof.
         if (chosen == 0 && (!knows_all_members || has_member_for(*membership, type))) {
-            release_permits();
-            Countdown const pause(context_.cell(), RouteContext::poll_interval);
-            co_await until_end_of(pause);
+            auto pausing = pause_for_host(!has_lease);
+            co_await pausing;
             continue;
         }
         if (chosen == 0) {
@@ -299,6 +300,24 @@ PolledTask<std::optional<LoadResult>> Lookup::claim_unless_owned(LoadResult resu
         result = co_await claiming;
     }
     co_return result;
+}
+
+// A node may lack its lease for any length of time. The lookups therefore take turns to pause, and
+// the others wait in a line, whose length is limited. Ends with a permit for the store, if needed.
+PolledTask<> Lookup::pause_for_host(bool lacks_lease)
+{
+    release_permits();
+    StoreGate& gate = context_.placement.host.store_gates().stalled_lookups();
+    co_await until([&] {
+        return pass_gate(gate, context_.grain, stall_permit_, context_.has_pending_subscribers()) ||
+               !context_.is_needed();
+    });
+    if (!lacks_lease || !context_.has_lease()) { // it may have returned during the wait in line
+        Countdown const pause(context_.cell(), RouteContext::poll_interval);
+        co_await until_end_of(pause);
+    }
+    release_permits();
+    co_await until([&] { return may_use_store() || !context_.is_needed(); });
 }
 
 void Lookup::subscribe(NodeId node, GrainControl request)

@@ -32,6 +32,8 @@ private:
     NodeId choose_blindly();
     PolledTask<LoadResult> read_and_place(NodeId chosen);
     PolledTask<std::optional<LoadResult>> claim_unless_owned(LoadResult result, View former_view);
+    PolledTask<> pause_for_host(bool lacks_lease);
+    bool may_use_store();
     void release_permits() noexcept;
     void subscribe(NodeId node, GrainControl request);
     PolledTask<Attempt> await_reply(Duration timeout, bool ends_if_unneeded = true);
@@ -47,7 +49,7 @@ private:
     std::optional<GrainControl> reply_;
     bool has_proposed_host_ = false;
     StorePermit permit_;
-    StorePermit delegation_permit_;
+    StorePermit stall_permit_; // of `StoreGates::stalled_lookups`
     PolledTask<Location> task_;
 };
 

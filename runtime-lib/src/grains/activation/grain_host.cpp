@@ -169,7 +169,7 @@ bool GrainHost::lacks_store(std::uint32_t generation)
 Cell* GrainHost::congested_store_of(std::uint32_t generation)
 {
     Cell* const own = store_gates_[store_shard_of(*this, name_of(generation).key)].congested_cell();
-    return own != nullptr ? own : store_gates_.delegations().congested_cell();
+    return own != nullptr ? own : store_gates_.stalled_lookups().congested_cell();
 }
 
 bool GrainHost::is_congested_store(Cell const& cell)

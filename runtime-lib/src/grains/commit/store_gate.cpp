@@ -32,7 +32,8 @@ std::size_t StoreGate::max_holders() const noexcept
 
 std::size_t StoreGate::max_waiting() const noexcept
 {
-    return max_waiting_grains / gates_.shard_count();
+    bool const serves_all_shards = this == &gates_.stalled_lookups();
+    return max_waiting_grains / (serves_all_shards ? 1 : gates_.shard_count());
 }
 
 bool StoreGate::try_acquire(StorePermit& permit, Cell& cell, Reason reason)
@@ -187,7 +188,7 @@ void StoreGates::close() noexcept
     for (std::size_t shard = 0; shard < shard_count(); ++shard) {
         (*this)[shard].close();
     }
-    delegations_.close();
+    stalled_lookups_.close();
     publish_congestion();
 }
 
@@ -198,13 +199,13 @@ bool StoreGates::is_congested_cell(Cell const& cell) noexcept
             return true;
         }
     }
-    return delegations_.congested_cell() == &cell;
+    return stalled_lookups_.congested_cell() == &cell;
 }
 
 void StoreGates::publish_congestion() noexcept
 {
     LockGuard const guard(lock_);
-    Cell* any = delegations_.congested_cell();
+    Cell* any = stalled_lookups_.congested_cell();
     for (std::size_t shard = 0; shard < shard_count() && any == nullptr; ++shard) {
         any = (*this)[shard].congested_cell();
     }

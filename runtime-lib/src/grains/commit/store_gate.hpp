@@ -42,6 +42,8 @@ public:
     {}
 
     StoreLoad& load() noexcept { return load_; }
+    /// Returns this gate's part of `max_waiting_grains`.
+    std::size_t max_waiting() const noexcept;
 
     /// Returns true once the permit is held. Otherwise the grain is in line, and `cell` is woken
     /// when it should ask again.
@@ -76,7 +78,6 @@ private:
 
     Duration now() const noexcept;
     std::size_t max_holders() const noexcept;
-    std::size_t max_waiting() const noexcept;
     StoreLoad::Need behind_line(std::uint64_t requests, Duration time) const noexcept;
     void leave_line(Line::iterator place) noexcept;
     void update_congestion();
@@ -102,7 +103,7 @@ private:
 class StoreGates {
 public:
     explicit StoreGates(Runtime& runtime)
-        : runtime_(runtime), first_(runtime, *this, 0), delegations_(runtime, *this, 0)
+        : runtime_(runtime), first_(runtime, *this, 0), stalled_lookups_(runtime, *this, 0)
     {}
 
     /// Adds the gates of a store that has just been opened. Only the first call has an effect.
@@ -112,9 +113,9 @@ public:
     {
         return shard == 0 ? first_ : others_[shard - 1];
     }
-    /// Returns the gate for the lookups that this node passes on, because it cannot use the store.
-    /// They must not wait for this node's own requests, which may hang.
-    StoreGate& delegations() noexcept { return delegations_; }
+    /// Returns the gate for the lookups that cannot claim a row, and so are passed on or wait for
+    /// a lease. They must not wait for this node's own requests, which may hang.
+    StoreGate& stalled_lookups() noexcept { return stalled_lookups_; }
     void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
     /// Calls `StoreGate::close` for each gate.
     void close() noexcept;
@@ -129,7 +130,7 @@ private:
 
     Runtime& runtime_;
     StoreGate first_;
-    StoreGate delegations_;
+    StoreGate stalled_lookups_;
     std::deque<StoreGate> others_;
     std::atomic<std::size_t> count_{1};
     Lock lock_;
