@@ -1,6 +1,7 @@
 #include "admin/stored_rows.hpp"
 
 #include "activation/grain_host.hpp"
+#include "activation/limited_reads.hpp"
 #include "admin/api_error.hpp"
 #include "commit/stored_state.hpp"
 #include "delivery/row_posts.hpp"
@@ -39,14 +40,14 @@ StoredPosts FoundRow::posts() const
 Task<std::vector<StoreKey>> list_stored_keys(GrainHost& host, StoreKey from, std::size_t limit)
 {
     Completion<ListResult> const listed;
-    host.store().list(std::move(from), limit, listed.callback());
+    LimitedReads(host).list(std::move(from), limit, listed.callback());
     return await_listed_keys(listed);
 }
 
 Task<std::vector<StoreKey>> list_due_keys(GrainHost& host, Timestamp until, std::size_t limit)
 {
     Completion<ListResult> const listed;
-    host.store().due(1, until.millis(), limit, listed.callback());
+    LimitedReads(host).due(1, until.millis(), limit, listed.callback());
     return await_listed_keys(listed);
 }
 
@@ -54,7 +55,7 @@ Task<std::vector<FoundRow>> read_stored_rows(GrainHost& host, std::vector<StoreK
 {
     std::vector<Completion<LoadResult>> const reads(keys.size());
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        host.store().read(keys[i], reads[i].callback());
+        LimitedReads(host).read(keys[i], reads[i].callback());
     }
     Deadline const deadline = deadline_in(admin_store_timeout.millis());
     std::vector<FoundRow> rows;

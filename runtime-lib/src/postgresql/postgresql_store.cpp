@@ -15,6 +15,7 @@
 #include "postgresql/postgresql_views.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/server_problems.hpp"
+#include "store/request_limit.hpp"
 #include "store/runtime_rows.hpp"
 
 namespace janus::detail {
@@ -27,6 +28,8 @@ constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 // The types serve only a warning, for which a locked table or a silent worker must not delay a
 // start.
 constexpr std::chrono::seconds max_wait_for_types{3};
+// ViewThreads limits the queries by each field, but it sees a query only after its proof.
+constexpr std::size_t max_open_proofs = 16 * ViewThreads::max_waiting;
 
 // A server that cannot be examined is a problem too.
 void examine(std::shared_ptr<SessionGroup> group, std::string const& server,
@@ -176,13 +179,16 @@ public:
             return views_.submit(request, std::move(done));
         }
         // The listing carries the proof, and concurrent queries share its commit.
-        auto submit = [this, request, done = std::move(done)](ListResult const& proof) {
+        Listed submit = [this, request, done](ListResult const& proof) {
             if (proof.status == StoreStatus::done) {
                 views_.submit(request, done);
             } else {
                 done({.failure = proof.failure});
             }
         };
+        if (!proofs_.try_add(submit, max_open_proofs)) {
+            return done({.refusal = ViewResult::Refusal::overloaded});
+        }
         main_->add({.call = Call::list, .write = {}, .limit = 1, .listed = std::move(submit)});
     }
     std::uint64_t owner() const override { return context_.owner; }
@@ -258,6 +264,7 @@ private:
     std::unique_ptr<LaneRouter> router_;
     ShardRouter* shards_ = nullptr; // points to router_, if the store is on Citus
     PostgresqlMarking marking_{group_};
+    RequestLimit proofs_; // the listings that precede queries
     SharedSession view_session_{group_};
     ViewThreads views_{
         [this] { return make_postgresql_views(group_, view_session_, context_.wanted_timeline); }};

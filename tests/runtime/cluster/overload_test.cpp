@@ -4,6 +4,8 @@
 
 #include <janus/cluster.hpp>
 
+#include "activation/grain_presence.hpp"
+#include "activation/limited_reads.hpp"
 #include "load_generator.hpp"
 #include "peer/peer.hpp"
 
@@ -222,6 +224,39 @@ TEST_CASE("a limited number of grains wait for the store, whatever the timeout",
     CHECK(sim.host().store_gates()[0].waiting_count() == 0);
     CHECK(Meter::turns == 0);
     CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a stalled store gets a limited number of reads that belong to no grain", "[overload]")
+{
+    using janus::detail::GrainPresence;
+    constexpr std::size_t limit = janus::detail::StoreGate::max_waiting_grains;
+    std::map<GrainPresence, std::size_t> answers;
+    LoadGenerator sim(1);
+    std::string const key = *janus::detail::encode_key(std::tuple{std::int64_t{1}});
+    auto const search = [&](std::size_t count) {
+        sim.world.node(0).run([&] {
+            for (; count > 0; --count) {
+                find_presence(sim.host(), janus::detail::grain_type<Meter>(), key,
+                              [&](GrainPresence found) { ++answers[found]; });
+            }
+        });
+    };
+    sim.world.store().cut(0, seconds(1), ModelStore::Reach::ignored);
+    search(limit + 100);
+    CHECK(answers[GrainPresence::unknown] == 100);
+    for (std::size_t i = 0; i < limit; ++i) {
+        janus::detail::LimitedReads(sim.host()).list({}, 1, [](auto const&) {});
+    }
+    Duration const begun = sim.now();
+    auto const list = [] { return janus::grain_keys<std::int64_t>("world_test.Meter"); };
+    CHECK(sim.world.node(0).run(list).is_error());
+    CHECK(sim.now() - begun < milliseconds(100));
+    sim.world.run_for(seconds(30));
+    REQUIRE(answers[GrainPresence::unknown] + answers[GrainPresence::absent] == limit + 100);
+    answers.clear();
+    search(1);
+    sim.world.run_for(seconds(1));
+    CHECK(answers[GrainPresence::absent] == 1);
 }
 
 TEST_CASE("lookups that wait for a lease stay in a line, and all finish", "[overload]")

@@ -234,6 +234,28 @@ TEST_CASE("a failover that undoes a deletion loses no later write", "[cluster][p
     CHECK(depots.finish() == "");
 }
 
+TEST_CASE("the purge pauses while the store holds many of its requests", "[cluster][purge]")
+{
+    Depots depots(1, "none");
+    janus::detail::ModelStore& store = depots.world.store();
+    auto const add_row = [&](std::int64_t key, std::size_t size) {
+        store.rows()[row_key(key)] = {.bytes = std::string(size, 'x'), .epoch = 1, .owner = 99};
+    };
+    constexpr std::int64_t first_locked = 10;
+    for (std::int64_t key = first_locked; key < first_locked + 4; ++key) {
+        add_row(key, std::size_t{16} << 20);
+        store.lock_row(row_key(key), seconds(100));
+    }
+    depots.world.run_for(seconds(5));
+    add_row(sink, 0);
+    depots.world.run_for(seconds(90));
+    CHECK(depots.has_row(sink));
+    depots.world.run_for(seconds(60));
+    CHECK(!depots.has_row(sink));
+    CHECK(!store.rows().contains(row_key(first_locked)));
+    CHECK(depots.finish() == "");
+}
+
 TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]")
 {
     Depots depots(1, "none");

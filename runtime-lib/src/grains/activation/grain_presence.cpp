@@ -2,8 +2,10 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <utility>
 
+#include "activation/limited_reads.hpp"
 #include "message/runtime.hpp"
 #include "store/runtime_rows.hpp"
 
@@ -44,9 +46,9 @@ void find_presence(GrainHost& host, GrainType const& type, std::string key, Pres
     if (type.persist == Persist::never && host.routes == nullptr) {
         return done(GrainPresence::absent);
     }
-    Store* store = nullptr;
+    std::optional<LimitedReads> store;
     try {
-        store = &host.store();
+        store.emplace(host);
     } catch (StoreError const&) {
         return done(GrainPresence::possible); // the activation reports why the store cannot open
     }

@@ -11,6 +11,7 @@
 #include <unordered_map>
 
 #include "commit/grain_context.hpp"
+#include "store/request_limit.hpp"
 #include "store/store_load.hpp"
 #include "store/store_permit.hpp"
 
@@ -42,6 +43,8 @@ public:
     {}
 
     StoreLoad& load() noexcept { return load_; }
+    /// Counts the shard's `LimitedReads`.
+    RequestLimit& reads() noexcept { return reads_; }
     /// Returns this gate's part of `max_waiting_grains`.
     std::size_t max_waiting() const noexcept;
 
@@ -86,6 +89,7 @@ private:
     StoreGates& gates_;
     std::size_t const shard_;
     StoreLoad load_;
+    RequestLimit reads_;
     std::atomic<Cell*> congested_cell_{nullptr};
     std::atomic<std::size_t> waiting_count_{0};
 
@@ -116,6 +120,8 @@ public:
     /// Returns the gate for the lookups that cannot claim a row, and so are passed on or wait for
     /// a lease. They must not wait for this node's own requests, which may hang.
     StoreGate& stalled_lookups() noexcept { return stalled_lookups_; }
+    /// Counts the listings of `LimitedReads`, which need all shards.
+    RequestLimit& listings() noexcept { return listings_; }
     void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
     /// Calls `StoreGate::close` for each gate.
     void close() noexcept;
@@ -132,6 +138,7 @@ private:
     StoreGate first_;
     StoreGate stalled_lookups_;
     std::deque<StoreGate> others_;
+    RequestLimit listings_;
     std::atomic<std::size_t> count_{1};
     Lock lock_;
     std::optional<Duration> last_congestion_; // when senders last began to pause

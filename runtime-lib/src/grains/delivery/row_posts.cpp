@@ -3,6 +3,7 @@
 #include <janus/codec.hpp>
 
 #include "activation/grain_host.hpp"
+#include "activation/limited_reads.hpp"
 #include "codec/change_log.hpp"
 #include "commit/stored_state.hpp"
 #include "store/checksum.hpp"
@@ -76,7 +77,8 @@ PolledTask<Option<StoredPosts>> read_posts_of(GrainHost& host, GrainId grain,
                                               std::function<void()> notify)
 {
     Completion<LoadResult> reading(std::move(notify));
-    host.store().read({grain.type.to_std(), std::string(grain.key.view())}, reading.callback());
+    LimitedReads(host).read({grain.type.to_std(), std::string(grain.key.view())},
+                            reading.callback());
     LoadResult found = co_await reading;
     if (found.status != StoreStatus::done) {
         co_return none;

@@ -25,7 +25,7 @@ bool has_work_or_damage(StoreRow& row)
 
 } // namespace
 
-Task<RowVisibility> check_visibility(Store& store, GrainType const& type,
+Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
                                      std::vector<TimedRow> rows)
 {
     RowTime const now(wall_milliseconds(current_cell()));

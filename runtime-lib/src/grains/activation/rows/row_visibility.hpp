@@ -8,6 +8,8 @@
 #include <janus/store.hpp>
 #include <janus/task.hpp>
 
+#include "activation/limited_reads.hpp"
+
 namespace janus::detail {
 
 struct TimedRow {
@@ -21,7 +23,7 @@ struct RowVisibility {
 };
 
 /// Decides which rows of the type may be shown. It reads only those whose times leave that open.
-Task<RowVisibility> check_visibility(Store& store, GrainType const& type,
+Task<RowVisibility> check_visibility(LimitedReads store, GrainType const& type,
                                      std::vector<TimedRow> rows);
 
 } // namespace janus::detail

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
+#include "activation/limited_reads.hpp"
 #include "activation/rows/query_error.hpp"
 #include "activation/rows/row_visibility.hpp"
 #include "message/node_directory.hpp"
@@ -47,7 +48,7 @@ std::string next_candidate(std::string const& key, std::string_view prefix)
 }
 
 struct KeyQuery {
-    Store& store;
+    LimitedReads store;
     GrainType const* type; // null if the program lacks it
     std::string name;
     std::string prefix;
@@ -124,7 +125,7 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
                                      shown_name(type.view())));
         co_return to_ask_error(query_error("NotOnClient"));
     }
-    KeyQuery query{host.store(),
+    KeyQuery query{LimitedReads(host),
                    find_grain_type(host, type.view()),
                    type.to_std(),
                    prefix.to_std(),

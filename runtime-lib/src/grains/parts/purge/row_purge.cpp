@@ -19,6 +19,9 @@ namespace janus::detail {
 
 namespace {
 
+// An edit may hold a copy of its row. This is twice as much as the scan reads at once.
+constexpr std::size_t max_open_request_bytes = std::size_t{64} << 20;
+constexpr std::size_t bytes_per_request = 1'024; // roughly, and without a row
 // A node with a copy of a session takes its row over within seconds, unless the node is cut off.
 constexpr Duration min_orphaned_session_time = minutes(30);
 // A row with many replies is rewritten about this often while they expire.
@@ -306,7 +309,11 @@ void RowPurge::remove_at(RowTime time)
 PolledTask<std::optional<StoreRow>> RowPurge::read(StoreKey key)
 {
     Completion<LoadResult> reading(context_.notify);
-    context_.store.read(std::move(key), reading.callback());
+    Store::Loaded done = reading.callback();
+    if (!context_.requests.try_add(done, max_open_request_bytes, bytes_per_request)) {
+        co_return std::nullopt;
+    }
+    context_.store.read(std::move(key), std::move(done));
     LoadResult found = co_await reading;
     if (found.status != StoreStatus::done) {
         co_return std::nullopt;
@@ -332,7 +339,11 @@ PolledTask<bool> RowPurge::apply(RowEdit change)
     }
     RowEdit::Kind const kind = change.kind;
     Completion<CommitResult> editing(context_.notify);
-    edit_while_unused(context_, grain_, std::move(change), std::move(cleanup_), editing.callback());
+    Store::Committed done = editing.callback();
+    if (!context_.requests.try_add(done, max_open_request_bytes, bytes_per_request + row_bytes_)) {
+        co_return false;
+    }
+    edit_while_unused(context_, grain_, std::move(change), std::move(cleanup_), done);
     CommitResult const result = co_await editing;
     if (result.status == StoreStatus::done && kind != RowEdit::Kind::postpone) {
         context_.host.runtime().get<GrainMetrics>().purged_rows.increment(

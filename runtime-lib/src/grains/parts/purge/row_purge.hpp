@@ -8,6 +8,7 @@
 #include "delivery/row_posts.hpp"
 #include "delivery/stored_replies.hpp"
 #include "store/purging.hpp"
+#include "store/request_limit.hpp"
 
 namespace janus::detail {
 
@@ -15,7 +16,8 @@ struct PurgeContext {
     GrainHost& host;
     Store& store;
     PurgePeriod const& period;
-    std::function<void()> notify = {}; ///< Has the tasks polled. Any thread may call it.
+    std::function<void()> notify = {};  ///< Has the tasks polled. Any thread may call it.
+    mutable RequestLimit requests = {}; ///< The scan abandons those that take too long.
 };
 
 /// The grain to which a row belongs.

@@ -151,7 +151,7 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
 // Expired rows stay in the index until the scan has erased them, so further pages fill their
 // places, and those of the rows outside `range`. A grain that is written between two pages can be
 // in both, and is returned once.
-Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView const& view,
+Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, GrainView const& view,
                                 SelectPage page, std::optional<WholeTextRange> const& range)
 {
     std::size_t const wanted = page.limit;
@@ -160,7 +160,7 @@ Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView c
     };
     ViewResult visible{StoreStatus::done};
     for (std::set<std::string> earlier_keys;;) {
-        auto selecting = call_view(store, {view, page});
+        auto selecting = call_view(host.store(), {view, page});
         ViewResult found = co_await selecting;
         if (found.status != StoreStatus::done || (type.expiry == Duration() && !range)) {
             co_return found;
@@ -169,7 +169,7 @@ Task<ViewResult> select_visible(Store& store, GrainType const& type, GrainView c
         for (ViewResult::Row const& row : found.rows) {
             rows.push_back({{std::string(view.type), row.key}, row.times});
         }
-        auto checking = check_visibility(store, type, std::move(rows));
+        auto checking = check_visibility(LimitedReads(host), type, std::move(rows));
         RowVisibility const checked = co_await checking;
         if (checked.failure) {
             co_return ViewResult{.failure = *checked.failure};
@@ -195,7 +195,7 @@ Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage 
                              std::optional<WholeTextRange> const& range)
 {
     GrainView const& view = type.exposed->view;
-    auto selecting = select_visible(host.store(), type, view, page, range);
+    auto selecting = select_visible(host, type, view, page, range);
     ViewResult result = co_await selecting;
     if (result.refusal == ViewResult::Refusal::not_ready &&
         host.runtime().should_inject(bugs::ignores_incomplete_index)) {

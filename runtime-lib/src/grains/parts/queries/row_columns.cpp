@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/limited_reads.hpp"
 #include "activation/rows/state_restoring.hpp"
 #include "actor/failure.hpp"
 #include "message/runtime.hpp"
@@ -99,13 +100,13 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
         reads->results.resize(keys.size());
         reads->pending = keys.size();
         for (std::size_t i = 0; i < keys.size(); ++i) {
-            host.store().read({std::string(type.name), keys[i]},
-                              [reads, i, done](LoadResult found) {
-                                  reads->results[i] = std::move(found);
-                                  if (--reads->pending == 0) {
-                                      done(std::move(reads->results));
-                                  }
-                              });
+            LimitedReads(host).read({std::string(type.name), keys[i]},
+                                    [reads, i, done](LoadResult found) {
+                                        reads->results[i] = std::move(found);
+                                        if (--reads->pending == 0) {
+                                            done(std::move(reads->results));
+                                        }
+                                    });
         }
     });
     std::vector<LoadResult> results = co_await reading;
