@@ -54,7 +54,7 @@ struct CancellationError {
 template <> struct type_info<CancellationError> {
     /// The name of the type.
     static constexpr std::string_view name = "CancellationError";
-    /// Its constructor runs no computed default.
+    /// A decoder may skip defaults while it constructs this type.
     static constexpr bool may_skip_defaults = true;
     /// Marks the type as an error type.
     static constexpr bool is_error = true;

@@ -40,7 +40,7 @@ struct CapabilityError {
 template <> struct type_info<CapabilityError> {
     /// The name of the type.
     static constexpr std::string_view name = "CapabilityError";
-    /// Its constructor runs no computed default.
+    /// A decoder may skip defaults while it constructs this type.
     static constexpr bool may_skip_defaults = true;
     /// Marks the type as an error type.
     static constexpr bool is_error = true;

@@ -105,7 +105,7 @@ struct OsProcess {
 template <> struct type_info<OsOutput> {
     /// The name of the type.
     static constexpr std::string_view name = "OsOutput";
-    /// Its constructor runs no computed default.
+    /// A decoder may skip defaults while it constructs this type.
     static constexpr bool may_skip_defaults = true;
     /// The names of the cases.
     static constexpr std::array<std::string_view, 3> cases{"Output", "Errors", "Ended"};
@@ -115,7 +115,7 @@ template <> struct type_info<OsOutput> {
 template <> struct type_info<OsProcess> {
     /// The name of the type.
     static constexpr std::string_view name = "OsProcess";
-    /// Its constructor runs no computed default.
+    /// A decoder may skip defaults while it constructs this type.
     static constexpr bool may_skip_defaults = true;
     /// The names of the cases.
     static constexpr std::array<std::string_view, 3> cases{"Write", "Subscribe", "CloseInput"};
