@@ -1,146 +1,115 @@
 #include "postgresql/database_watch.hpp"
 
-#include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/format.h>
+
+#include <janus/values/print.hpp>
 
 #include "postgresql/server_clock.hpp"
 #include "store/replaced_store.hpp"
 
 namespace janus::detail {
 
-bool DatabaseWatch::is_check_due()
+namespace {
+
+// A process that is killed leaves its row behind. The row of a process that is merely frozen or cut
+// off must outlast any such outage, because that process exits if its row is missing.
+constexpr char const* remove_old_counters_sql = R"(
+    DELETE FROM janus_processes WHERE raised_at < now() - interval '7 days' /*+AND bucket = ?*/)";
+constexpr char const* add_counter_sql = R"(
+    INSERT INTO janus_processes (id, count, raised_at/*+, bucket*/) VALUES ($1, 0, now()/*+, ?*/)
+    ON CONFLICT DO NOTHING)";
+// The stored count is higher than the known one if the result of a commit was lost.
+constexpr char const* raise_counter_sql = R"(
+    UPDATE janus_processes SET count = count + 1, raised_at = now()
+    WHERE id = $1 AND count >= $2 /*+AND bucket = ?*/ RETURNING count)";
+
+} // namespace
+
+void DatabaseWatch::check(Session& session, Tables const& tables, Log& log, bool can_rejoin)
 {
     LockGuard const guard(lock_);
-    return writes_.is_check_due(time_since_boot());
-}
-
-// A backup of the whole server shows one instant, so the newest mark stands for all others. The
-// marks of the batch's own tables show whether only one of those was replaced.
-void DatabaseWatch::queue_guards(Batch& batch, TableUses const& uses, SessionMarks const& marks)
-{
-    LockGuard const guard(lock_);
-    std::optional<WriteMark> const newest = writes_.newest();
-    std::set<MarkedTable> guarded = uses.read;
-    guarded.insert(uses.written.begin(), uses.written.end());
-    if (newest && !guarded.contains(newest->table)) {
-        queue_record_guard(batch.server(), *newest, table_);
-        batch.skip_result();
-    } else if (!newest && table_ != 0) {
-        auto const make_sql = [this] {
-            return fmt::format("SELECT 1 / ({} = $1)::int", table_id_sql(tables_));
-        };
-        batch.server().queue_cached("guard_table", make_sql, {table_});
-        batch.skip_result();
-    }
-    for (MarkedTable const& table : guarded) {
-        std::optional<WriteMark> const mark = writes_.newest_of(table);
-        if (mark && !(uses.written.contains(table) && marks.continues(*mark))) {
-            queue_mark_guard(batch.server(), *mark, batch.types(), table_);
-            batch.skip_result();
-        }
-    }
-}
-
-// A commit on a former primary can end after another session has checked the new one. A tool
-// makes no checks, but the coordinator of Citus must learn of its writes too.
-SessionMarks::Writer DatabaseWatch::writer_for(Session const& session)
-{
-    LockGuard const guard(lock_);
-    return {writer_, table_, [this, &session](WriteMark const& mark) {
-                LockGuard const noting(lock_);
-                if (timeline_ == 0 || session.timeline() == timeline_) {
-                    writes_.note(mark);
-                }
-            }};
-}
-
-std::optional<WriteMark> DatabaseWatch::newest()
-{
-    LockGuard const guard(lock_);
-    return writes_.newest();
-}
-
-void DatabaseWatch::forget()
-{
-    LockGuard const guard(lock_);
-    writes_ = {};
-}
-
-bool DatabaseWatch::may_be_from_guard(PostgresError const& error)
-{
-    constexpr std::string_view division_by_zero = "22012";
-    return error.sqlstate() == division_by_zero || error.is_damaged_page();
-}
-
-void DatabaseWatch::check(Session& session, Log& log, bool writes_back, Extent extent)
-try {
-    LockGuard const guard(lock_);
-    if (timeline_ != 0 && !seen_timelines_.contains(session.timeline()) &&
+    std::uint64_t const timeline = session.timeline();
+    if (timeline_ != 0 && !seen_timelines_.contains(timeline) &&
         is_recovered_to_target(session.server())) {
         exit_for_replaced_store(log, store_, "its server was recovered to a point in time");
     }
-    bool const has_failed_over = timeline_ != session.timeline();
-    std::vector<WriteMark> marks = writes_.all();
-    if (has_failed_over) { // the size of a loss matters, so the whole of each slot is read
-        std::ranges::for_each(marks, [](WriteMark& mark) { mark.count = 0; });
-    } else if (auto const newest = writes_.newest(); newest && extent == Extent::newest_bucket) {
-        std::erase_if(marks,
-                      [&](auto const& mark) { return mark.table.tables != newest->table.tables; });
+    // On Citus, the shard with the counter may have moved to another worker.
+    if (std::exchange(tables_, tables) != tables) {
+        count_ = 0;
     }
-    KnownWrites::Loss const loss = compare(session.server(), log, marks);
-    if (loss >
-        (has_failed_over && writes_back ? KnownWrites::Loss::recent : KnownWrites::Loss::none)) {
-        exit_for_replaced_store(log, store_, "it lacks writes that it had confirmed");
+    // A promotion raises the timeline. pg_upgrade and a move by logical replication can lower it.
+    if (timeline_ != 0 && timeline > timeline_ && !has_synchronous_standby_) {
+        on_lossy_failover(timeline, log, can_rejoin);
     }
-    timeline_ = session.timeline();
-    seen_timelines_.insert(timeline_);
-    writes_.finish_check(time_since_boot());
-} catch (PostgresError const& error) {
-    LockGuard const guard(lock_);
-    // A locked table must not make every batch wait for a check. The guards protect them meanwhile.
-    if (error.kind() == PostgresError::Kind::locked && extent == Extent::newest_bucket) {
-        return writes_.finish_check(time_since_boot());
+    while (!try_raise(session)) {
+        if (timeline == timeline_ || count_ == 0) {
+            exit_for_replaced_store(log, store_, "it lacks writes that it had confirmed");
+        }
+        on_lossy_failover(timeline, log, can_rejoin);
+        count_ = 0;
     }
-    // A damaged page must fail only the requests that need it.
-    if (!error.is_damaged_page() || writes_.all().empty()) {
-        throw;
-    }
-    writes_ = {};
+    timeline_ = timeline;
+    seen_timelines_.insert(timeline);
 }
 
-// The caller holds the lock.
-KnownWrites::Loss DatabaseWatch::compare(Pipeline& server, Log& log,
-                                         std::vector<WriteMark> const& marks)
+// Returns false if the counter is missing or has gone back. The commit waits for the disk and for
+// a synchronous standby like any other, because the counter must survive whatever the rows survive.
+bool DatabaseWatch::try_raise(Session& session)
 {
+    Pipeline& server = session.server();
     Duration const asked_at = time_since_boot();
-    if (marks.empty()) {
-        server.queue(("SELECT " + store_status_sql(tables_)).c_str());
+    auto const make_status_sql = [] {
+        return fmt::format("SELECT {}, current_setting('synchronous_standby_names') <> ''",
+                           server_time_sql);
+    };
+    server.queue_cached("status", make_status_sql, {});
+    if (count_ == 0) {
+        server.queue(tables_.sql(remove_old_counters_sql).c_str());
+        server.queue(tables_.sql(add_counter_sql).c_str(), {process_});
     }
-    for (auto first = marks.begin(); first != marks.end();) {
-        auto const last = std::find_if(first, marks.end(), [&](WriteMark const& mark) {
-            return mark.table.tables != first->table.tables;
-        });
-        queue_mark_reads(server, {first, last});
-        first = last;
-    }
-    std::vector<Pipeline::Rows> const results = server.run();
+    server.queue_cached(tables_.key_of("raise_counter"),
+                        [this] { return tables_.sql(raise_counter_sql); }, {process_, count_});
+    std::vector<Pipeline::Rows> const results = server.commit();
     if (NodeClock* const clock = clock_) {
-        clock->compare(clock_reading_of(results.back().number(1), asked_at));
+        clock->compare(clock_reading_of(results.front().number(0), asked_at));
     }
-    std::uint64_t const former_table = std::exchange(table_, results.back().number(0));
-    if (former_table != 0 && former_table != table_) {
-        exit_for_replaced_store(log, store_, "its tables were created again");
+    if (results.back().count() == 0) {
+        return false;
     }
-    KnownWrites::Loss loss = KnownWrites::Loss::none;
-    auto mark = marks.begin();
-    for (Pipeline::Rows const& rows : results) {
-        for (int row = 0; row < rows.count() && mark != marks.end(); ++row, ++mark) {
-            loss = std::max(loss, writes_.compare(*mark, count_reached(rows, row, writer_)));
-        }
+    count_ = results.back().number(0);
+    has_synchronous_standby_ = results.front().number(1) != 0 && session.waits_for_standby();
+    return true;
+}
+
+// There is no orderly shutdown, because the grains and their hooks would write from a lost state.
+void DatabaseWatch::on_lossy_failover(std::uint64_t timeline, Log& log, bool can_rejoin)
+{
+    if (can_rejoin) {
+        group_.lossy_timeline = timeline;
+        return;
     }
-    return loss;
+    log.write(LogLevel::error,
+              fmt::format("store '{}' has failed over to a standby that may lack the last commits. "
+                          "The process ends, so that no grain replies from a lost state. Start it "
+                          "again. A synchronous standby prevents this",
+                          store_));
+    output().flush();
+    std::_Exit(1);
+}
+
+void DatabaseWatch::queue_removal(Pipeline& server)
+{
+    LockGuard const guard(lock_);
+    if (count_ != 0) {
+        // The end of a process must not wait for a standby.
+        server.queue("SELECT set_config('synchronous_commit', 'off', true)");
+        server.queue(
+            tables_.sql("DELETE FROM janus_processes WHERE id = $1 /*+AND bucket = ?*/").c_str(),
+            {process_});
+    }
 }
 
 // A standby can inherit a recovery target with the files of its primary, but a standby has also

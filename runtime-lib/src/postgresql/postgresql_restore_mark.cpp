@@ -1,5 +1,7 @@
 #include "postgresql/postgresql_restore_mark.hpp"
 
+#include <fmt/format.h>
+
 #include <janus/store.hpp>
 
 namespace janus::detail {
@@ -17,15 +19,20 @@ RestoreMark read_postgresql_mark(Pipeline& server)
 } // namespace
 
 // `pg_restore` and the script of `pg_dump` create the index of a table after they have loaded its
-// rows. Once `janus_writes` is whole, the marks reveal any other table that is not.
+// rows.
 void require_whole_store(Pipeline& server, std::string_view name)
 {
     require_finished_restore(name, read_postgresql_mark(server));
-    server.queue("SELECT FROM pg_index WHERE indrelid = 'janus_writes'::regclass AND indisprimary");
-    if (server.run().back().count() == 0) {
-        throw PostgresError("its restore is unfinished, because janus_writes has no primary key",
-                            PostgresError::Kind::refused,
-                            "Wait for pg_restore or psql to end, or restore into a new database.");
+    server.queue(R"(
+        SELECT id::text FROM (
+            SELECT unnest('{janus_changes, janus_format, janus_processes, janus_types}'::regclass[])
+            UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'janus_grains'::regclass) t(id)
+        WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = id AND indisprimary))");
+    if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
+        throw PostgresError(
+            fmt::format("its restore is unfinished, because {} has no primary key", found.bytes(0)),
+            PostgresError::Kind::refused,
+            "Wait for pg_restore or psql to end, or restore into a new database.");
     }
 }
 

@@ -188,16 +188,6 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                 SELECT i.etag FROM janus_grains i
                 WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/)))",
                        whole_key_sql(), stored_key_sql(whole_key_sql())));
-    report("its row is missing", fmt::format(R"(
-        SELECT type, {} FROM janus_keys g WHERE /*+bucket = ? AND*/ (
-            SELECT bool_or(etag <> 0) FROM janus_grains i
-            WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/) IS NOT TRUE)",
-                                             whole_key_sql()));
-    report("janus_keys lacks its key", fmt::format(R"(
-        SELECT type, {} FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/ AND (
-            SELECT true FROM janus_keys k
-            WHERE k.type = g.type AND k.key = g.key /*+AND k.bucket = ?*/) IS NULL)",
-                                                   whole_key_sql()));
     report("the index of reminders is damaged at the time of its reminder",
            fmt::format(R"(
         SELECT type, {} FROM (
@@ -211,7 +201,7 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                 /*+AND i.bucket = ?*/) END)",
                        whole_key_sql()));
     report(orphaned_changes_text, R"(
-        SELECT DISTINCT type, key FROM janus_changes c WHERE type > chr(1) /*+AND bucket = ?*/
+        SELECT DISTINCT type, key FROM janus_changes c WHERE type > '' /*+AND bucket = ?*/
             AND (SELECT bool_or(g.bytes IS NOT NULL) FROM janus_grains g
                  WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/) IS NOT TRUE)");
 }

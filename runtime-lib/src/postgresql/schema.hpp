@@ -19,6 +19,9 @@ bool has_store(Pipeline& server);
 // These two queue the creation of tables that may exist already.
 void queue_row_tables(Pipeline& server, Tables tables);
 void queue_format(Pipeline& server, RestoreMark mark);
+void queue_format_row(Pipeline& server, RestoreMark mark);
+// Returns whether all tables of an existing store were emptied, as a test suite does between runs.
+bool is_emptied_store(Pipeline& server);
 // Creates a store without buckets, unless another program has just created the store.
 void create_tables(Pipeline& server, RestoreMark mark = no_restore);
 // Throws PostgresError if there is no store or a type's table is missing, and StoreError if the

@@ -61,22 +61,16 @@ void prepare_claims(Preparer const& prepare)
         WHERE g.type = ANY (ARRAY[c.type]) AND g.key = c.key /*+AND g.bucket = ?*/
             AND g.owner = ANY ($4::int8[]) /*+AND length(c.key) * 0 = 0*/)");
     prepare("end_proof", R"(
-        WITH dropped AS (DELETE FROM janus_keys WHERE type = $1 AND key = $2 /*+AND bucket = ?*/)
         DELETE FROM janus_grains WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ RETURNING etag)");
     prepare("release", R"(
         DELETE FROM janus_grains
         WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");
 }
 
-// A grain whose row is lost gets a wrong checksum, so that it is refused and repaired like any
-// other damaged grain.
 void prepare_reads(Preparer const& prepare)
 {
     prepare("read", R"(
-        SELECT owner, etag, epoch, write_id, revision, stored_at,
-            CASE WHEN etag <> 0 THEN checksum ELSE coalesce((
-                SELECT 1 FROM janus_keys k
-                WHERE k.type = r.type AND k.key = r.key /*+AND k.bucket = ?*/), checksum) END,
+        SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
             CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
                 WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END,
@@ -140,13 +134,6 @@ void prepare_commits(Preparer const& prepare)
     prepare("append", guarded("", R"(
         INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
         SELECT $1, $2, etag, $10/*+, ?*/ FROM written RETURNING etag)"));
-    // If the commit has met a conflict, the lock keeps a purge from leaving the key without a row.
-    prepare("add_keys", R"(
-        INSERT INTO janus_keys (type, key/*+, bucket*/)
-        SELECT type, key/*+, ?*/ FROM unnest($1::text[], $2::bytea[]) c(type, key)
-        WHERE (SELECT etag <> 0 FROM janus_grains g
-               WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/ FOR KEY SHARE)
-        ON CONFLICT DO NOTHING)");
     if (prepare.tables.has_buckets()) {
         return; // such a store never loses a commit, so nothing is written back
     }

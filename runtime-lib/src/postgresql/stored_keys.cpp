@@ -15,12 +15,6 @@ bool has_long_key(BatchingStore::Request const& request)
 
 } // namespace
 
-bool may_be_first_commit(BatchingStore::Request const& request)
-{
-    return request.call == BatchingStore::Call::commit &&
-           (request.write.expect_etag == 0 || request.write.restores);
-}
-
 void StoredKeys::look_up(Pipeline& server, BatchingStore::Requests requests)
 {
     std::vector<StoreKey const*> asked;
@@ -50,7 +44,9 @@ StoredKey StoredKeys::of(Request const& request) const
 bool StoredKeys::queue_whole_key(Pipeline& server, Tables tables, Request const& request) const
 {
     StoreWrite const& write = request.write;
-    if (!may_be_first_commit(request) || !shortened_.contains(write.key)) {
+    bool const may_be_first_commit =
+        request.call == BatchingStore::Call::commit && (write.expect_etag == 0 || write.restores);
+    if (!may_be_first_commit || !shortened_.contains(write.key)) {
         return false;
     }
     std::string const sql = tables.sql(R"(

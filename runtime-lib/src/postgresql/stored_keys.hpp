@@ -53,7 +53,4 @@ std::string whole_key_sql();
 /// Returns an SQL expression for the key under which the row with the key `whole` is stored.
 std::string stored_key_sql(std::string_view whole);
 
-/// Returns whether the request may write a row for the first time.
-bool may_be_first_commit(BatchingStore::Request const& request);
-
 } // namespace janus::detail

@@ -40,8 +40,7 @@ std::string Tables::sql(std::string_view statement) const
     return String(adapted)
         .replace("janus_grains", "janus_catalog")
         .replace("janus_changes", "janus_catalog_changes")
-        .replace("janus_keys", "janus_catalog_keys")
-        .replace("janus_writes", "janus_catalog_writes")
+        .replace("janus_processes", "janus_catalog_processes")
         .to_std();
 }
 

@@ -25,9 +25,9 @@ public:
     Tables with_partition(std::string partition) const;
 
     bool has_buckets() const { return kind_ >= Kind::one_bucket; }
-    /// Adapts a statement that names `janus_grains`, `janus_changes`, `janus_keys` and
-    /// `janus_writes`. The text of a comment that begins with `+` applies only with buckets, and
-    /// that of one with `-` only without them. A question mark there stands for the bucket.
+    /// Adapts a statement that names `janus_grains`, `janus_changes` or `janus_processes`. The text
+    /// of a comment that begins with `+` applies only with buckets, and that of one with `-` only
+    /// without them. A question mark there stands for the bucket.
     std::string sql(std::string_view statement) const;
     /// Returns the key for `Pipeline::queue_cached` that a statement has for these tables.
     std::string key_of(std::string_view statement) const;

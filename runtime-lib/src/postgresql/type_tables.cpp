@@ -14,7 +14,6 @@ namespace {
 // with those rights. The new table gets the grants of `janus_grains`, and no others. Unlike
 // CREATE TABLE ... PARTITION OF, attaching a table takes no lock that readers or writers wait for.
 // No plain write changes a column of the index for the purge, so it stays a heap-only update.
-// The second value of the partition is the type of its marks; see write_marks.hpp.
 constexpr char const* creating_function_sql = R"(
     CREATE OR REPLACE FUNCTION janus_create_type_table() RETURNS trigger LANGUAGE plpgsql
     SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -45,8 +44,8 @@ constexpr char const* creating_function_sql = R"(
         LOOP
             EXECUTE step;
         END LOOP;
-        EXECUTE format('ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%L, %L)',
-                       parent, own, NEW.type, NEW.type || chr(1));
+        EXECUTE format('ALTER TABLE %s ATTACH PARTITION %s FOR VALUES IN (%L)',
+                       parent, own, NEW.type);
         RETURN NULL;
     END $$)";
 
@@ -72,8 +71,8 @@ PostgresError missing_table(std::string_view type)
     return {fmt::format("its table {} with the grains of {} is missing or detached",
                         table_of_type(type), type),
             PostgresError::Kind::refused,
-            "Restore the store from a backup. To give these grains up instead, delete the rows of "
-            "their type from janus_types, janus_keys and janus_writes."};
+            "Restore the store from a backup. To give these grains up instead, delete the row of "
+            "their type from janus_types."};
 }
 
 } // namespace

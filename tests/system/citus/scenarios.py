@@ -6,6 +6,7 @@ import os
 import random
 import re
 import runpy
+import shutil
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -14,11 +15,10 @@ from types import SimpleNamespace
 from unittest import mock
 
 HERE = Path(__file__).parent
-sys.path += [str(HERE), str(HERE.parent / "faults"), str(HERE.parent / "cluster")]
+sys.path += [str(HERE), str(HERE.parent / "faults")]
 
 import postgresql
 from citus import Citus, Schema
-from damaged_tables import check_tables
 from network import SUBNET, Network
 from nodes import configure, request
 from processes import Process, attempt, await_output, run, wait_until
@@ -126,7 +126,7 @@ def bad_input(lab):
 
         calls = ["undistribute_table('{}')"]
         calls += ["alter_distributed_table('{}', shard_count => 4, cascade_to_colocated => true)"]
-        for table in "janus_grains", "janus_changes", "janus_keys", "janus_writes":
+        for table in "janus_grains", "janus_changes", "janus_processes":
             for call in calls:
                 command = [*service.schema.psql(), "-c", "SELECT " + call.format(table)]
                 expect("identity column" in attempt(*command).stderr, f"{call} was not refused")
@@ -323,12 +323,27 @@ def forwarded_write(lab):
         adder.check_store()
 
 
-def damaged_tables(lab):
-    """A table that is emptied, dropped or replaced leads to the right data or to a refusal."""
-    lab.citus.sql("ALTER ROLE app SET citus.shard_count = 4")
-    wanted = os.environ.get("TABLES", "")
-    check_tables(lambda: Schema(lab.citus), lambda case: re.search(wanted, str(case)))
-    lab.citus.sql("ALTER ROLE app RESET citus.shard_count")
+def restored_worker(lab):
+    """A node exits if one worker is set back to a snapshot of its disk."""
+    worker = lab.citus.workers[0]
+    with Service(lab, "counters", count=1) as service:
+        Adder(service, COUNTERS).add(1)
+        worker.kill()
+        run("cp", "-a", worker.data, "snapshot")
+        shards = ", ".join(service.schema.shards_of(worker.start()))
+        query = (
+            "SELECT max(count) FROM janus_processes"
+            f" WHERE get_shard_id_for_distribution_column('janus_grains', bucket) IN ({shards})"
+        )
+        counter = lambda: int(service.schema.sql(query))
+        saved = counter()
+        wait_until(lambda: counter() > saved + 1, "the node has raised the worker's counter")
+        worker.kill()
+        shutil.rmtree(worker.data)
+        Path("snapshot").rename(worker.data)
+        worker.start()
+        service.nodes[0].await_log("was replaced or set back")
+        service.nodes[0].expect_exit(1)
 
 
 def copied_coordinator(lab):
@@ -596,7 +611,7 @@ def wallet(lab):
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
 SCENARIOS += [partial_reach, new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
 SCENARIOS += [features, wallet, rebalance, upgrade]
-SCENARIOS += [damaged_tables, split_shard, copied_coordinator]
+SCENARIOS += [restored_worker, split_shard, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)
 expect(set(names) <= set(by_name), "the scenarios are: " + " ".join(by_name))

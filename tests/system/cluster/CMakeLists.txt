@@ -4,7 +4,7 @@
 foreach(name certificates managed_postgresql
     upgrade joint_stop failover reach failing_node hanging_node refusals pooler deployment
     examples rehearsed_store remote_actors posts queries repair inspection
-    replaced_store restore_drill former_primary frozen_store
+    replaced_store restored_database restore_drill former_primary frozen_store
     clients keyed_upgrade wrong_clock round_trips)
   set(test "${JANUS_TEST_PREFIX}cluster/${name}")
   add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/${name}.py")
@@ -38,13 +38,6 @@ foreach(engine sqlite postgresql)
     COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/deleted_values.py" ${engine})
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
-endforeach()
-
-foreach(extent sample all)
-  set(test "${JANUS_TEST_PREFIX}cluster/damaged_tables ${extent}")
-  add_test(NAME "${test}"
-    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/damaged_tables.py" ${extent})
-  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 1200 SKIP_RETURN_CODE 77)
 endforeach()
 
 # A hundred unoptimised nodes would need more than a few cores only to probe each other.

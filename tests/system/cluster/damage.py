@@ -295,8 +295,6 @@ def check_index(server):
     intact = (server.data / path).read_bytes()
     (server.data / path).write_bytes(intact.replace(b"cart08", b"cart09"))
     server.start()
-    replies = attempt("shop", "--store", server.url(), input="add cart08 d\n").stdout
-    expect_equal(carts_in(replies), {})
     expect_output('Cart ["cart08"]', *STATE, "verify", "--store", server.url(), code=1)
     dumped = attempt(*STATE, "dump", "--store", server.url())
     expect(dumped.returncode == 1 and b"cart08".hex() in dumped.stdout, "cart08 is not rescued")
@@ -331,29 +329,6 @@ def check_pages(server):
         file.write_bytes(intact)  # the server has not cached the damaged page
 
 
-def check_deleted_rows(server):
-    """A grain whose row was deleted by hand is named, refused and repaired like a damaged one."""
-    store = "--store", server.url()
-    Path("whole.dump").write_text(run(*STATE, "dump", *store) + "\n")
-    server.sql("DELETE FROM janus_grains WHERE position('cart1' IN key) > 0")
-    expect_output("20 intact, 0 unverified, 10 damaged", *STATE, "verify", *store, code=1)
-    expect_equal(carts_in(attempt("shop", *store, input="add cart11 d\n").stdout), {})
-    run(*STATE, "rm", "main.Cart", "cart12", *store)
-    expect_output("20 intact, 0 unverified, 9 damaged", *STATE, "verify", *store, code=1)
-    run(*STATE, "restore", "whole.dump", *store)
-    expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", *store)
-
-
-def check_emptied_keys(server):
-    """The store is refused until the statement in the message has added the keys again."""
-    store = "--store", server.url()
-    server.sql("DELETE FROM janus_keys")
-    refusal = attempt("shop", *store, input="add cart11 d\n").stderr
-    expect("janus_keys lacks the keys" in refusal, "a store without its keys is served")
-    server.sql(re.search("INSERT INTO.*NOTHING", refusal)[0])
-    expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", *store)
-
-
 def check_dropped_members(server):
     """Only a store that has had a cluster may have forgotten a member."""
     node = "shop", "--store", server.url(), "--cluster", "shop", "--listen", ANY_PORT
@@ -379,9 +354,7 @@ def check_postgresql(has_files):
     server.start()
     fill(server.url(), None, "a", "b", *CHANGES)
     expect_output("30 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", server.url())
-    check_deleted_rows(server)
     if has_files:
-        check_emptied_keys(server)
         check_dropped_members(server)
         check_index(server)
         check_pages(server)

@@ -7,7 +7,6 @@ import sqlite3
 from pathlib import Path
 
 from nodes import ANY_PORT, configure
-from postgresql import Server, find_programs
 from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
 
 FILE = "data/shop.db"
@@ -118,60 +117,3 @@ add(shop, "ann", "pears")
 run("cp", "backup/shop.db", FILE)
 shop.await_log("its file was overwritten")
 shop.expect_exit(1)
-
-server = Server().create()
-(server.data / "postgresql.auto.conf").write_text("fsync = off\n")  # makes each restart quick
-server.start()
-
-
-def start_with_database(name, *options):
-    server.sql(f"CREATE DATABASE {name}")
-    configure(store=server.url(name))
-    return start(*options)
-
-
-for mode, options in ("alone", []), ("member", IN_CLUSTER):
-    for kind, prelude in ("clean", ""), ("data-only", "DELETE FROM janus_grains;"):
-        name = mode + kind[:4]
-        shop = start_with_database(name, *options)
-        selection = "--" + kind, "-t", "janus_grains*"
-        dump = run(find_programs() / "pg_dump", *selection, server.url(name))
-        add(shop, "bob", "figs")
-        run(*server.psql(name), "--single-transaction", "-f", "-", input=f"{prelude}\n{dump}\n")
-        expect_noticed(shop, repair=[*server.psql(name), "-c", "DELETE FROM janus_writes"])
-
-# Another process continues from the backup, and passes the frozen one's count of writes.
-shop = start_with_database("overtaken")
-selection = "--data-only", "-t", "janus_(grains*|writes|changes)"
-dump = run(find_programs() / "pg_dump", *selection, server.url("overtaken"))
-add(shop, "bob", "figs")
-shop.freeze()
-server.sql("SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE datname ~ '^over'")
-run(*server.psql("overtaken"), input=f"TRUNCATE janus_grains, janus_writes;\n{dump}\n")
-run("shop", input="add bob plums\n" * 10)
-shop.resume()
-shop.await_log("was replaced or set back")
-shop.expect_exit(1)
-
-# The copy of one table has every write of this process, but lacks those of another one.
-shop = start_with_database("other")
-run("shop", input="add bob figs\n")
-dump = run(find_programs() / "pg_dump", "--data-only", "-t", "janus_grains*", server.url("other"))
-run("shop", input="add bob plums\n")
-run(*server.psql("other"), "-1", "-f", "-", input=f"DELETE FROM janus_grains;\n{dump}\n")
-shop.send("add bob lost")
-shop.await_log("lacks writes that janus_writes records")
-shop.expect_exit(1)
-
-# A crash loses nothing, but a snapshot of the disk does, although the timeline stays the same.
-shop = start_with_database("snapshot")
-run(*server.psql("snapshot"), "-c", "VACUUM FULL janus_grains")
-server.kill()
-run("cp", "-a", server.data, "snapshot")
-server.start()
-add(shop, "bob", "figs")
-server.kill()
-shutil.rmtree(server.data)
-Path("snapshot").rename(server.data)
-server.start()
-expect_noticed(shop)

@@ -17,8 +17,6 @@ from processes import expect, expect_equal
 
 SOCKET = ".s.PGSQL.5432"
 GRAINS = 6
-# The checks for a replaced store name the grain of an earlier write.
-CHECK = re.compile(rb"SELECT (1 / count|bytes IS NOT NULL)")
 CLAIM = re.compile(rb"INSERT INTO janus_grains")
 
 
@@ -36,7 +34,7 @@ def in_thread(function, *arguments):
 
 
 def transactions_from(client):
-    """Yields the messages up to each Sync, and their statements with the values, except checks."""
+    """Yields the messages up to each Sync, and their statements with the values."""
     stream, prepared = client.makefile("rb"), {}
     header, data, binds = stream.read(4), b"", b""  # the first message has no type
     while header:
@@ -45,8 +43,8 @@ def transactions_from(client):
         if header[:1] == b"P":
             name, sql = body.split(b"\0")[:2]
             prepared[name] = sql
-        elif header[:1] == b"B" and not CHECK.match(sql := prepared[body.split(b"\0")[1]]):
-            binds += sql + body
+        elif header[:1] == b"B":
+            binds += prepared[body.split(b"\0")[1]] + body
         if len(header) == 4 or header[:1] in b"SQX":
             yield data, binds
             data = binds = b""

@@ -7,7 +7,7 @@
 
 namespace janus::detail {
 
-inline constexpr std::int64_t store_format = 7;
+inline constexpr std::int64_t store_format = 8;
 
 /// Throws StoreError unless `found` is `store_format`. Call it before anything is written to the
 /// store. `name` is its address without passwords.

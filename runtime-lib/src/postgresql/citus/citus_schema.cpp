@@ -112,13 +112,12 @@ void create_distributed_tables(Session& session, RestoreMark mark)
         queue_row_tables(server, Tables::all_buckets());
         server.queue("SELECT create_distributed_table('janus_grains', 'bucket',"
                      " colocate_with => 'none')");
-        for (std::string_view const table : {"janus_changes", "janus_keys", "janus_writes"}) {
+        for (std::string_view const table : {"janus_changes", "janus_processes"}) {
             server.queue("SELECT create_distributed_table($1::text::regclass, 'bucket',"
                          " colocate_with => 'janus_grains')",
                          {table});
         }
-        server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint,"
-                     " type text, slot bigint, count bigint)");
+        server.queue("CREATE TABLE janus_buckets (shard bigint PRIMARY KEY, bucket bigint)");
         server.queue(fill_buckets_sql, {buckets});
         queue_row_tables(server, Tables::catalog());
         queue_format(server, mark);
@@ -133,7 +132,7 @@ void refuse_distributed_tables(Pipeline& server)
     server.queue(R"(
         SELECT logicalrelid::text FROM pg_dist_partition
         WHERE logicalrelid::text
-            ~ '^janus_(grains.*|changes|keys|writes|types|members|heartbeats|format)$'
+            ~ '^janus_(grains.*|changes|processes|types|members|heartbeats|format)$'
         ORDER BY logicalrelid::text <> 'janus_grains')");
     if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
         throw PostgresError(

@@ -12,21 +12,21 @@ constexpr Duration coordinator_timeout = seconds(5);
 
 constexpr char const* shard_map_query = R"(
     SELECT b.shard, b.bucket, p.shardid, p.groupid::bigint, p.xmin::text::bigint, n.nodename,
-        n.nodeport::text, b.type, b.slot, b.count
+        n.nodeport::text
     FROM (SELECT *, get_shard_id_for_distribution_column('janus_grains', bucket) AS id
           FROM janus_buckets OFFSET 0) b
     LEFT JOIN pg_dist_placement p ON p.shardid = b.id
     LEFT JOIN pg_dist_node n ON n.groupid = p.groupid AND n.noderole = 'primary'
     ORDER BY b.shard)";
 
-// Exactly four tables of the store must be distributed: by `bucket`, with their shards together.
+// Exactly three tables of the store must be distributed: by `bucket`, with their shards together.
 // The partitions of `janus_grains` always follow that table.
 constexpr char const* layout_query = R"(
-    SELECT count(*) = 4 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
-        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_keys', 'janus_writes')
+    SELECT count(*) = 3 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
+        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_processes')
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|keys|writes|types|members|heartbeats|buckets|catalog.*)$')";
+        ~ '^janus_(grains|changes|processes|types|members|heartbeats|buckets|catalog.*)$')";
 
 // A missing row would change the shard of most keys, whose grains would then seem to be new. The
 // colocation group keeps the original number of shards when one of them is split.
@@ -43,7 +43,7 @@ ShardMap read_shard_map(Pipeline& server)
     if (server.run().back().number(0) == 0) {
         throw PostgresError(
             "the distribution of its tables was changed by hand", PostgresError::Kind::refused,
-            "Only janus_grains, janus_changes, janus_keys and janus_writes may be "
+            "Only janus_grains, janus_changes and janus_processes may be "
             "distributed: all by the column bucket, and colocated with each other.");
     }
     server.queue(buckets_query);
@@ -51,8 +51,10 @@ ShardMap read_shard_map(Pipeline& server)
     server.queue(shard_map_query);
     std::vector<Pipeline::Rows> const results = server.run();
     if (results[0].number(0) == 0) {
-        throw PostgresError("its table janus_buckets does not have one row for each shard",
-                            PostgresError::Kind::refused, "Restore that table from a backup.");
+        throw PostgresError(
+            "its table janus_buckets does not have one row for each shard",
+            PostgresError::Kind::refused,
+            "Restore that table from a backup. To begin again instead, drop the schema.");
     }
     ShardMap map;
     if (results[1].count() != 0) {
@@ -71,12 +73,6 @@ ShardMap read_shard_map(Pipeline& server)
             {rows.number(1, row), rows.number(2, row), rows.number(3, row), rows.number(4, row)});
         map.workers[map.shards.back().group] = {std::string(rows.bytes(5, row)), "",
                                                 std::string(rows.bytes(6, row))};
-        if (!rows.is_null(9, row)) {
-            MarkedTable const table{Tables::of_bucket(map.shards.back().bucket),
-                                    std::string(rows.bytes(7, row))};
-            map.writes.insert(
-                {map.shards.back().id, {table, rows.number(8, row), rows.number(9, row)}});
-        }
     }
     return map;
 }
@@ -146,21 +142,6 @@ template <class Use> auto Coordinator::with_session(Use use)
 ShardMap Coordinator::read_map()
 {
     return with_session(read_shard_map);
-}
-
-// The commit need not wait for a standby, because a former record is true too. A store that was
-// created again has other shard ids, and so gets no record of its predecessor.
-void Coordinator::record(ShardMap::Writes const& writes)
-{
-    with_session([&](Pipeline& server) {
-        server.queue("SELECT set_config('synchronous_commit', 'local', true)");
-        for (auto const& [shard_id, mark] : writes) {
-            server.queue("UPDATE janus_buckets SET type = $2, slot = $3, count = $4"
-                         " WHERE get_shard_id_for_distribution_column('janus_grains', bucket) = $1",
-                         {shard_id, mark.table.type, mark.slot, mark.count});
-        }
-        server.run();
-    });
 }
 
 std::set<std::uint64_t> Coordinator::find_dead(std::set<std::uint64_t> const& owners)

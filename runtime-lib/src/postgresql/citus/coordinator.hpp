@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "postgresql/connection/session.hpp"
-#include "postgresql/write_marks.hpp"
 
 namespace janus::detail {
 
@@ -24,13 +23,9 @@ struct ShardMap {
         friend bool operator==(Shard const&, Shard const&) = default;
     };
 
-    /// Holds at most one write for each `Shard::id`.
-    using Writes = std::map<std::uint64_t, WriteMark>;
-
     std::vector<Shard> shards;                 ///< In the order of `shard_of`.
     std::map<std::uint64_t, Endpoint> workers; ///< By group; only those that have shards.
     Endpoint coordinator;                      ///< Its address in its own metadata.
-    Writes writes;                             ///< What `Coordinator::record` has stored.
 };
 
 class Coordinator {
@@ -40,8 +35,6 @@ public:
     /// All of these throw PostgresError of the kind `refused`, so that a lane does not take the
     /// error for one of its own transaction.
     ShardMap read_map();
-    /// Stores recent writes, which reveal a worker that was set back.
-    void record(ShardMap::Writes const& writes);
     /// Returns those of the processes whose advisory locks are free.
     std::set<std::uint64_t> find_dead(std::set<std::uint64_t> const& owners);
     /// Calls `find_type_table`.

@@ -1,7 +1,6 @@
 #include "postgresql/citus/shard_router.hpp"
 
 #include <future>
-#include <ranges>
 
 #include <fmt/format.h>
 
@@ -27,7 +26,6 @@ ShardRouter::ShardRouter(LaneContext& context, Lane& main,
                      [this] {
                          try {
                              refresh();
-                             record_writes();
                          } catch (PostgresError const&) { // the main lane reports an outage
                          }
                          refresh_alarm_.set((time_since_boot() + map_refresh_interval).millis());
@@ -38,13 +36,7 @@ ShardRouter::ShardRouter(LaneContext& context, Lane& main,
     follow(std::move(map));
 }
 
-ShardRouter::~ShardRouter()
-{
-    try {
-        record_writes();
-    } catch (PostgresError const&) { // the former record is true too
-    }
-}
+ShardRouter::~ShardRouter() = default;
 
 std::vector<std::string> ShardRouter::connect()
 {
@@ -185,7 +177,6 @@ void ShardRouter::end_move_if_idle(std::size_t index)
         return;
     }
     Shard moved = std::exchange(shard, {workers_.at(map_->shards[index].group).get()});
-    ++move_count_;
     for (std::vector<Request>* const requests : {&moved.taken_back, &moved.arrived_during_move}) {
         for (Request& request : *requests) {
             ++shard.pending;
@@ -226,31 +217,6 @@ void ShardRouter::refresh()
                             "Restart the program.");
     }
     follow(std::move(map));
-}
-
-void ShardRouter::note_write(ShardMap::Shard const& shard, WriteMark mark)
-{
-    LockGuard const guard(lock_);
-    unrecorded_.insert_or_assign(shard.group, std::pair(shard.id, std::move(mark)));
-}
-
-// After a failure, the same writes are recorded by the next call.
-void ShardRouter::record_writes()
-{
-    decltype(unrecorded_) taken;
-    if (LockGuard const guard(lock_); !unrecorded_.empty()) {
-        taken.swap(unrecorded_);
-    } else {
-        return;
-    }
-    try {
-        auto const writes = std::views::values(taken);
-        coordinator_.record({writes.begin(), writes.end()});
-    } catch (PostgresError const&) {
-        LockGuard const guard(lock_);
-        unrecorded_.merge(taken);
-        throw;
-    }
 }
 
 void ShardRouter::follow(ShardMap map)

@@ -51,10 +51,6 @@ public:
     ShardMap const& map_of_snapshot() const { return snapshot_map_; }
     /// Reads the map again, and begins to follow the moves in it. Throws PostgresError.
     void refresh();
-    /// Remembers a worker's newest write, which the coordinator then gets within a second.
-    void note_write(ShardMap::Shard const& shard, WriteMark mark);
-    /// Returns a number that rises whenever a shard has moved.
-    std::uint64_t move_count() const { return move_count_; }
     /// Takes the requests whose shards have moved, and returns the others.
     Requests take_back_moved(Requests requests);
 
@@ -68,7 +64,6 @@ private:
     };
 
     void follow(ShardMap map);
-    void record_writes();
     void end_move_if_idle(std::size_t index);
     std::vector<StoreFailure> ping_all();
 
@@ -81,9 +76,7 @@ private:
     Lock lock_;
     std::shared_ptr<ShardMap const> map_;
     std::vector<Shard> shards_;
-    std::map<std::uint64_t, std::unique_ptr<WorkerLane>> workers_;            // by group
-    std::map<std::uint64_t, std::pair<std::uint64_t, WriteMark>> unrecorded_; // by group
-    std::atomic<std::uint64_t> move_count_{0};
+    std::map<std::uint64_t, std::unique_ptr<WorkerLane>> workers_; // by group
     TableCreator table_creator_;
     AlarmThread refresh_alarm_;
 };

@@ -28,72 +28,15 @@ Tables tables_of_shard(ShardMap const& map, std::size_t shard)
 
 WorkerLane::WorkerLane(LaneContext& context, ShardRouter& router, std::uint64_t group,
                        std::shared_ptr<SessionGroup> sessions)
-    : Lane(context,
-           std::make_shared<RowServer>(std::move(sessions), context, Tables::all_buckets()),
+    : Lane(context, std::make_shared<RowServer>(std::move(sessions), context),
            BatchQueue::Order::route),
       router_(router), group_(group)
 {}
 
-// The marks of a shard move with it.
-void WorkerLane::follow_map()
-{
-    if (std::uint64_t const moves = router_.move_count();
-        std::exchange(move_count_, moves) != moves) {
-        server_->watch.forget();
-    }
-    map_ = router_.map();
-}
-
 bool WorkerLane::wants_session()
 {
-    follow_map();
+    map_ = router_.map();
     return map_->workers.contains(group_);
-}
-
-// After the start, each table is compared with its record when a session first writes to it.
-void WorkerLane::on_opened()
-{
-    check_server();
-    std::set<Tables> own;
-    for (ShardMap::Shard const& shard : map_->shards) {
-        if (shard.group == group_ && !has_found_tables_whole_) {
-            own.insert(Tables::of_bucket(shard.bucket));
-        }
-    }
-    if (std::optional<PostgresError> const stale = find_stale_table(session_.server(), own)) {
-        throw *stale;
-    }
-    has_found_tables_whole_ = true;
-    require_recorded_writes();
-}
-
-void WorkerLane::note_newest_write()
-{
-    std::optional<WriteMark> const newest = server_->watch.newest();
-    for (ShardMap::Shard const& shard : map_->shards) {
-        if (newest && newest->table.tables == Tables::of_bucket(shard.bucket)) {
-            router_.note_write(shard, *newest);
-        }
-    }
-}
-
-// A backup of a worker is consistent in itself, and the processes that knew more may have ended.
-void WorkerLane::require_recorded_writes()
-try {
-    for (ShardMap::Shard const& shard : map_->shards) {
-        if (shard.group == group_ && map_->writes.contains(shard.id)) {
-            queue_record_guard(session_.server(), map_->writes.at(shard.id), 0);
-        }
-    }
-    session_.server().run();
-} catch (PostgresError const& error) {
-    if (!DatabaseWatch::may_be_from_guard(error)) {
-        throw;
-    }
-    throw PostgresError("it lacks writes that the coordinator records, so it was set back",
-                        PostgresError::Kind::refused,
-                        "Restore the store from a dump. To give the missing writes up instead, "
-                        "stop all nodes and run: UPDATE janus_buckets SET count = NULL;");
 }
 
 PostgresError WorkerLane::explain(PostgresError const& error)
@@ -121,6 +64,26 @@ void WorkerLane::check_server()
     has_standby_ = verify_citus_server(session_, group_, &map_->coordinator);
 }
 
+void WorkerLane::check_periodically()
+{
+    check_server();
+    check_watch();
+}
+
+ShardMap::Shard const& WorkerLane::first_own_shard() const
+{
+    auto const own = std::ranges::find(map_->shards, group_, &ShardMap::Shard::group);
+    if (own == map_->shards.end()) {
+        throw PostgresError("its shards have moved away", PostgresError::Kind::refused);
+    }
+    return *own;
+}
+
+Tables WorkerLane::own_tables()
+{
+    return Tables::of_bucket(first_own_shard().bucket);
+}
+
 // A ping has no row, and no statement.
 Tables WorkerLane::tables_of(Request const& request)
 {
@@ -130,7 +93,7 @@ Tables WorkerLane::tables_of(Request const& request)
 
 Lane::Requests WorkerLane::admit(Requests requests)
 {
-    follow_map();
+    map_ = router_.map();
     return router_.take_back_moved(requests);
 }
 
@@ -167,9 +130,6 @@ try {
     queue_placement_check(shard_ids);
     session_.server().queue("COMMIT");
     batch.run();
-    if (!std::ranges::all_of(requests, &Request::only_reads)) {
-        note_newest_write();
-    }
     mark_dead_candidates(requests);
 } catch (PostgresError const& error) {
     // Citus also reports a lost connection to another server as an internal error.
@@ -291,13 +251,10 @@ void WorkerLane::recover(Requests requests, StoredKeys const& keys, PostgresErro
 
 void WorkerLane::wait_for_standbys()
 {
-    auto const own = std::ranges::find(map_->shards, group_, &ShardMap::Shard::group);
-    if (own == map_->shards.end()) {
-        throw PostgresError("its shards have moved away", PostgresError::Kind::refused);
-    }
+    std::uint64_t const shard_id = first_own_shard().id;
     session_.server().queue("BEGIN");
-    queue_empty_write(Tables::of_bucket(own->bucket));
-    queue_placement_check({own->id});
+    queue_empty_write(own_tables());
+    queue_placement_check({shard_id});
     session_.server().queue("COMMIT");
     session_.server().commit();
 }

@@ -22,10 +22,11 @@ public:
 
 private:
     bool wants_session() override;
-    void on_opened() override;
+    void on_opened() override { check_server(); }
     void on_reopened() override { has_tried_ = true; }
     PostgresError explain(PostgresError const& error) override;
-    void check_server() override;
+    void check_periodically() override;
+    Tables own_tables() override;
     Tables tables_of(Request const& request) override;
     bool provide_table(std::string const& type, bool is_needed) override;
     Requests admit(Requests requests) override;
@@ -35,9 +36,8 @@ private:
                  Locks locks) override;
     void wait_for_standbys() override;
 
-    void follow_map();
-    void note_newest_write();
-    void require_recorded_writes();
+    void check_server();
+    ShardMap::Shard const& first_own_shard() const;
     std::set<std::uint64_t> find_dead_owners(Requests requests, StoredKeys const& keys);
     void mark_dead_candidates(Requests requests);
     void queue_wait_for_standby(Requests requests);
@@ -46,10 +46,8 @@ private:
     ShardRouter& router_;
     std::uint64_t const group_;
     std::shared_ptr<ShardMap const> map_; // as of the present batch
-    std::uint64_t move_count_ = 0;
     bool has_standby_ = false;
     bool has_tried_ = false;
-    bool has_found_tables_whole_ = false;
     std::optional<PostgresError> first_error_;
 };
 

@@ -46,6 +46,8 @@ public:
     std::optional<CoordinatorProof> coordinator_proof{std::in_place};
     std::atomic<Log*> log{nullptr};
     std::atomic<bool> rows_wait_for_standby{false}; ///< `Session::waits_for_standby` for rows.
+    /// The last timeline that a failover may have begun without some commits. See DatabaseWatch.
+    std::atomic<std::uint64_t> lossy_timeline{0};
 
 private:
     Lock lock_;

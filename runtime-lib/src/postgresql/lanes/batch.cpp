@@ -122,16 +122,13 @@ void Batch::queue_each_type()
 
 void Batch::queue_gathered()
 {
-    Group new_rows, claims, loads, reads, snapshots, changes, first_commits, edits, scheduling;
+    Group new_rows, claims, loads, reads, snapshots, changes, edits, scheduling;
     std::map<FormerOwners const*, Group> blind_claims;
     for (auto const& [key, request] : std::exchange(gathered_, {})) {
         StoreWrite const& write = request->write;
         if (request->loaded) {
             request->load_result = {StoreStatus::done, {}};
             reads.push_back(request);
-        }
-        if (may_be_first_commit(*request)) {
-            first_commits.push_back(request);
         }
         if (write.purge_at.is_set()) {
             scheduling.push_back(request);
@@ -165,7 +162,6 @@ void Batch::queue_gathered()
     queue_reads(reads);
     queue_commits(snapshots);
     queue_commits(changes);
-    queue_new_keys(first_commits);
     queue_purge_times(scheduling);
     queue_edits(std::move(edits));
 }
@@ -314,14 +310,6 @@ void Batch::queue_commits(Group const& commits)
           });
 }
 
-void Batch::queue_new_keys(Group const& commits)
-{
-    if (!commits.empty()) {
-        KeyArrays const rows(keys_, commits);
-        queue("add_keys", {rows.types, rows.keys});
-    }
-}
-
 void Batch::queue_alone(Request& request)
 {
     StoreWrite const& write = request.write;
@@ -373,7 +361,6 @@ void Batch::queue_proof(Request& request)
     queue_new_rows({&proof.steps[0]});
     queue_alone(proof.steps[1]);
     queue_alone(proof.steps[2]);
-    queue_new_keys({&proof.steps[2]});
     queue("end_proof", {key.type, key.key}, [&proof](Rows const& deleted) {
         CommitResult result{StoreStatus::done};
         if (deleted.count() != 1 || deleted.number(0) != 1) {

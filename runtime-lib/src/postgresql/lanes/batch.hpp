@@ -26,13 +26,6 @@ public:
     void expect_locks();
     // Ignores the result of one statement that the caller has just queued.
     void skip_result() { result_handlers_.emplace_back(); }
-    // Has `take` called with the result of that statement, once the batch has been committed.
-    void take_result(std::function<void(Pipeline::Rows const&)> take)
-    {
-        result_handlers_.push_back(std::move(take));
-    }
-    Pipeline& server() const { return server_; }
-    TypeTables const& types() const { return types_; }
     // Names the dead processes, which statements with buckets cannot find out themselves.
     void set_dead_owners(std::set<std::uint64_t> owners) { dead_owners_ = std::move(owners); }
     // Makes each read of a row raise `highest` to the logical time of the rows deleted before it.
@@ -64,7 +57,6 @@ private:
     void queue_loads(Group const& loads);
     void queue_reads(Group const& reads);
     void queue_commits(Group const& commits);
-    void queue_new_keys(Group const& commits);
     void queue_alone(Request& request);
     void queue_proof(Request& request);
     void refuse_if_elsewhere(Request& request) const;

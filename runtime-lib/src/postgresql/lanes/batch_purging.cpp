@@ -10,7 +10,7 @@ namespace janus::detail {
 namespace {
 
 // The kinds are the values of RowEdit::Kind. Returns the positions of the edits that have
-// succeeded. A row that is only claimed may have replaced a lost one, whose key must stay.
+// succeeded.
 constexpr char const* edit_rows_sql = R"(
     WITH found AS MATERIALIZED (
         SELECT e.* FROM unnest($1::text[], $2::bytea[], $3::int8[], $4::int8[], $5::int8[],
@@ -32,9 +32,7 @@ constexpr char const* edit_rows_sql = R"(
     removed AS (DELETE FROM janus_grains g USING found f
                 WHERE kind = 2 AND g.type = ANY (ARRAY[f.type]) AND g.key = f.key),
     dropped AS (DELETE FROM janus_changes c USING found f
-                WHERE kind > 0 AND c.type = ANY (ARRAY[f.type]) AND c.key = f.key),
-    forgotten AS (DELETE FROM janus_keys k USING found f
-                  WHERE kind = 2 AND etag <> 0 AND k.type = ANY (ARRAY[f.type]) AND k.key = f.key)
+                WHERE kind > 0 AND c.type = ANY (ARRAY[f.type]) AND c.key = f.key)
     SELECT place FROM found)";
 
 // With buckets, each kind of edit has a statement of its own, and waits for a locked row. The
@@ -52,13 +50,10 @@ std::string bucket_edit_sql(RowEdit::Kind kind)
                 AND g.owner = e.owner AND g.epoch = e.epoch AND g.etag = e.etag
                 AND coalesce(g.write_id, 0) = e.write_id AND e.spares = 0
                 /*+AND length(e.key) * 0 = 0*/
-            RETURNING g.type, g.key, e.kind, e.etag, e.place),
+            RETURNING g.type, g.key, e.kind, e.place),
         dropped AS (DELETE FROM janus_changes c USING edited e
                     WHERE e.kind > 0 AND c.type = ANY (ARRAY[e.type]) AND c.key = e.key
-                        /*+AND c.bucket = ?*/),
-        forgotten AS (DELETE FROM janus_keys k USING edited e
-                      WHERE e.kind = 2 AND e.etag <> 0 AND k.type = ANY (ARRAY[e.type])
-                          AND k.key = e.key /*+AND k.bucket = ?*/)
+                        /*+AND c.bucket = ?*/)
         SELECT place FROM edited)";
     switch (kind) {
     case RowEdit::Kind::postpone:
@@ -218,8 +213,7 @@ void Batch::queue_edits_with(std::string_view sql, Group const& edits)
 }
 
 // Grains of several types share a whole key. The UPDATE makes the first write of such a grain wait,
-// so that the DELETE either sees its claim, or the write stores the key again. The search for
-// the types skips those of the marks.
+// so that the DELETE either sees its claim, or the write stores the key again.
 void Batch::queue_whole_key_removal(std::string_view stored_key)
 {
     queue_text(tables_,
@@ -229,7 +223,7 @@ void Batch::queue_whole_key_removal(std::string_view stored_key)
         WITH RECURSIVE types(name) AS (
             SELECT min(type) FROM janus_grains /*+WHERE bucket = ?*/
             UNION ALL SELECT (SELECT min(type) FROM janus_grains
-                              WHERE type > name || chr(1) /*+AND bucket = ?*/)
+                              WHERE type > name /*+AND bucket = ?*/)
                       FROM types WHERE name IS NOT NULL)
         DELETE FROM janus_changes WHERE type = '' AND key = $1 /*+AND bucket = ?*/ AND NOT EXISTS (
             SELECT FROM janus_grains

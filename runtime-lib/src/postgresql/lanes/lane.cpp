@@ -6,7 +6,6 @@
 
 #include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
-#include "store/replaced_store.hpp"
 
 namespace janus::detail {
 
@@ -175,14 +174,14 @@ try {
     if (Duration const now = time_since_boot(); now >= next_check_) {
         next_check_ = now + session_check_interval;
         session_.server().read_while_idle();
-        check_server();
-    }
-    if (context_.watch_log != nullptr && server_->watch.is_check_due()) {
-        check_watch(DatabaseWatch::Extent::newest_bucket);
-        has_reached_server_ = true;
+        check_periodically();
+    } else if (!is_watched_) {
+        // A restore may hold a lock on the counter, and the requests that wait for the same restore
+        // must not run before the next check.
+        check_watch();
     }
 } catch (PostgresError const& error) {
-    if (error.kind() != PostgresError::Kind::locked) {
+    if (error.ends_session()) {
         close_session(error);
     }
 }
@@ -202,10 +201,8 @@ void Lane::reopen_session()
     try {
         session_.open();
         begin_session();
-        if (context_.watch_log != nullptr) {
-            check_watch(DatabaseWatch::Extent::all);
-        }
-        settle_doubts();
+        settle_doubts(); // a former session may still have the counter locked
+        check_watch();
     } catch (PostgresError const& error) {
         close_session(error);
         if (Duration const now = time_since_boot(); now - start >= slow_attempt) {
@@ -221,7 +218,7 @@ void Lane::begin_session()
     types_ = {};
     session_number_ = new_owner(session_.server());
     session_.server().queue("SELECT pg_advisory_lock($1)", {session_number_});
-    marks_.begin(session_.server());
+    session_.server().run();
     next_check_ = time_since_boot() + session_check_interval;
     on_opened();
 }
@@ -286,29 +283,18 @@ void Lane::close_session(PostgresError const& error)
     on_closed();
 }
 
-void Lane::check_watch(DatabaseWatch::Extent extent)
+void Lane::check_watch()
 {
-    bool const writes_back = context_.wanted_timeline != 0 && !server_->group->has_buckets;
-    server_->watch.check(session_, *context_.watch_log, writes_back, extent);
-}
-
-void Lane::check_after_failed_guard(Requests requests)
-{
-    marks_.forget();
-    check_server();
     Log* const log = context_.watch_log;
-    if (log != nullptr) {
-        check_watch(DatabaseWatch::Extent::all);
+    if (log == nullptr) {
+        return;
     }
-    std::set<Tables> used;
-    for_each_group(requests, [&](Tables tables, Requests) { used.insert(std::move(tables)); });
-    used.erase(Tables::all_buckets()); // of a ping
-    if (std::optional<PostgresError> const stale = find_stale_table(session_.server(), used)) {
-        if (log != nullptr) {
-            exit_for_replaced_store(*log, context_.store.name(), stale->cause());
-        }
-        throw *stale;
-    }
+    is_watched_ = false;
+    may_have_written_ = true;
+    // The cluster does not follow the timelines of the servers of Citus.
+    bool const can_rejoin = context_.wanted_timeline != 0 && !server_->group->has_buckets;
+    server_->watch.check(session_, own_tables(), *log, can_rejoin);
+    is_watched_ = has_reached_server_ = true;
 }
 
 // A commit whose session has ended while it waited for the standbys is visible, although a failover
@@ -329,7 +315,7 @@ void Lane::settle_doubts()
 
 void Lane::wait_for_standbys()
 {
-    queue_empty_write(tables_of({BatchingStore::Call::ping, {}}));
+    queue_empty_write(own_tables());
     session_.server().commit();
 }
 
@@ -429,18 +415,6 @@ Batch Lane::begin_batch(Requests requests, StoredKeys const& keys, Locks locks, 
         queue_restore_guard(session_.server());
         batch.skip_result();
     }
-    if (checks_ == Checks::none) {
-        return batch;
-    }
-    TableUses uses;
-    for_each_group(requests,
-                   [&](Tables tables, Requests group) { uses.add(tables, group, types_); });
-    if (context_.watch_log != nullptr && checks_ == Checks::guards_and_marks) {
-        server_->watch.queue_guards(batch, uses, marks_);
-    }
-    for (MarkedTable const& table : uses.written) {
-        marks_.queue(batch, table, server_->watch.writer_for(session_));
-    }
     return batch;
 }
 
@@ -471,14 +445,6 @@ void Lane::recover(Requests requests, StoredKeys const& keys, PostgresError cons
         if (others.size() < requests.size()) {
             return execute(others, locks);
         }
-    }
-    if (checks_ == Checks::guards_and_marks && DatabaseWatch::may_be_from_guard(error)) {
-        check_after_failed_guard(requests);
-        // A damaged page must fail only the requests that need it, even if a mark is on it.
-        checks_ = error.is_damaged_page() ? Checks::none : Checks::marks;
-        execute(requests, locks);
-        checks_ = Checks::guards_and_marks;
-        return;
     }
     if (requests.size() > 1) {
         return execute_halves(requests, locks);

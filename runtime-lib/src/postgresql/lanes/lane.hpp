@@ -48,8 +48,8 @@ struct LaneContext {
 /// Holds what the lanes to one server share. Any thread may use it.
 class RowServer {
 public:
-    RowServer(std::shared_ptr<SessionGroup> sessions, LaneContext const& context, Tables tables)
-        : group(std::move(sessions)), watch(context.store.name(), std::move(tables), context.owner)
+    RowServer(std::shared_ptr<SessionGroup> sessions, LaneContext const& context)
+        : group(std::move(sessions)), watch(context.store.name(), *group, context.owner)
     {}
 
     /// A session is in doubt from its loss until it has certainly ended, and the standbys have all
@@ -105,7 +105,9 @@ protected:
     /// Adds what the lane knows to an error that has closed its session.
     virtual PostgresError explain(PostgresError const& error) { return error; }
     /// Verifies the open session about once a second. Throws PostgresError.
-    virtual void check_server() {}
+    virtual void check_periodically() {}
+    /// Returns tables whose rows are on this lane's server.
+    virtual Tables own_tables() { return tables_of({BatchingStore::Call::ping, {}}); }
     /// Returns the tables with the request's row.
     virtual Tables tables_of(Request const& request) = 0;
     /// Returns whether the type has a partition, which it first creates if `is_needed`. Throws
@@ -127,14 +129,16 @@ protected:
     /// Makes the open session ready for requests. Throws PostgresError.
     void begin_session();
     void close_session(PostgresError const& error);
+    /// Has the watch check the open session, if it is switched on. Throws PostgresError.
+    void check_watch();
     /// Returns why the session was closed.
     StoreFailure session_failure() const { return {session_failure_}; }
     /// Gives each request its result, or leaves it with `locked_`.
     void execute(Requests requests, Locks locks);
     /// Calls `visit` for each sequence of requests whose rows are in the same tables.
     void for_each_group(Requests requests, std::function<void(Tables, Requests)> const& visit);
-    /// Returns a batch that begins with `first`, if given, the lock timeout, the watch's guards
-    /// and the marks of the tables that the requests write.
+    /// Returns a batch that begins with `first`, if given, the lock timeout and the guard
+    /// against an unfinished restore.
     Batch begin_batch(Requests requests, StoredKeys const& keys, Locks locks,
                       char const* first = nullptr);
     void queue_empty_write(Tables tables);
@@ -148,15 +152,10 @@ protected:
     TypeTables types_; ///< The partitions that the present session has seen.
 
 private:
-    // After a check, a batch runs without the statements that may have failed it.
-    enum class Checks : std::uint8_t { guards_and_marks, marks, none };
-
     void run(Requests requests);
     void read_snapshot(Requests requests);
     void maintain_session();
     void reopen_session();
-    void check_watch(DatabaseWatch::Extent extent);
-    void check_after_failed_guard(Requests requests);
     void settle_doubts();
     Requests provide_tables(Requests requests);
     void execute_halves(Requests requests, Locks locks);
@@ -170,10 +169,9 @@ private:
     std::uint64_t session_number_ = 0;
     std::atomic<bool> wants_retry_{false};
     Duration next_check_;
-    Duration next_attempt_;         // to open a session
-    bool may_have_written_ = false; // in the present session
-    SessionMarks marks_;
-    Checks checks_ = Checks::guards_and_marks;
+    Duration next_attempt_;           // to open a session
+    bool may_have_written_ = false;   // in the present session
+    bool is_watched_ = false;         // the last check of the watch has succeeded
     bool has_reached_server_ = false; // with a check of the watch, before the present batch
     BatchQueue queue_;
     AlarmThread alarm_{[] { return time_since_boot().nanoseconds(); }, [this] { ping(); }};

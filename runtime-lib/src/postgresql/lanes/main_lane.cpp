@@ -28,6 +28,10 @@ bool open_tables(Session& session, SessionGroup const& group, std::string_view n
     if (changes == SchemaChanges::allowed && !has_store(server)) {
         create_tables(server, mark);
     }
+    if (changes == SchemaChanges::allowed && is_emptied_store(server)) {
+        queue_format_row(server, mark);
+        server.run();
+    }
     require_tables(server, name);
     if (!group.is_for_restore) {
         require_whole_store(server, name);
@@ -59,10 +63,7 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         }
         context.owner = new_owner(first.server());
         Tables const tables = group->has_buckets ? Tables::catalog() : Tables::plain();
-        if (std::optional<PostgresError> const stale = find_stale_table(first.server(), {tables})) {
-            throw *stale;
-        }
-        auto server = std::make_shared<RowServer>(group, context, tables);
+        auto server = std::make_shared<RowServer>(group, context);
         lane.reset(new MainLane(context, std::move(server), tables));
         lane->session_.take_over(first);
         lane->encoding_ = lane->session_.server().announced("server_encoding");
@@ -85,6 +86,7 @@ MainLane::~MainLane()
     try {
         if (session_.is_usable()) {
             session_.server().queue("SELECT pg_advisory_unlock_all()");
+            server_->watch.queue_removal(session_.server());
             session_.server().run();
         }
     } catch (PostgresError const&) { // the lock has ended with the session
@@ -128,6 +130,12 @@ void MainLane::on_opened()
 void MainLane::on_reopened()
 {
     server_->group->set_rows_failure(session_.is_open() ? "" : session_failure().text);
+}
+
+void MainLane::check_periodically()
+{
+    check_server();
+    check_watch();
 }
 
 void MainLane::check_server()

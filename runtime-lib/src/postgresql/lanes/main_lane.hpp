@@ -35,9 +35,10 @@ private:
 
     void on_opened() override;
     void on_reopened() override;
-    void check_server() override;
+    void check_periodically() override;
     Tables tables_of(Request const&) override { return tables_; }
     void run_transaction(Requests requests, StoredKeys const& keys, Locks locks) override;
+    void check_server();
 
     Tables const tables_;
     std::string encoding_;

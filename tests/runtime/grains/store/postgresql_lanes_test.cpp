@@ -154,8 +154,7 @@ struct TwoServers {
         pretend_to_be_citus(coordinator);
         // Unlike Citus, the stand-in does not pass a new table on to the worker.
         load(*coordinator.open(), {"t", ""});
-        coordinator.tell("sql", "TRUNCATE janus_grains, janus_keys, janus_writes");
-        coordinator.tell("sql", "UPDATE janus_buckets SET count = NULL");
+        coordinator.tell("sql", "TRUNCATE janus_grains");
         worker.emplace(&coordinator);
         worker->tell("sql", "UPDATE pg_dist_local_group SET groupid = 1");
         coordinator.tell("sql", "UPDATE pg_dist_node SET nodename = '" + worker->host() +

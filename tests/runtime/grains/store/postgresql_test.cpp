@@ -232,7 +232,7 @@ TEST_CASE("batches look their keys up, also in tables that were nearly empty", "
     }
 }
 
-TEST_CASE("the guard of a batch reads one row, although the table has no statistics", "[store]")
+TEST_CASE("a write touches only its own row, although the table has no statistics", "[store]")
 {
     constexpr std::uint64_t grains = 200;
     PostgresqlServer const server;
@@ -246,9 +246,12 @@ TEST_CASE("the guard of a batch reads one row, although the table has no statist
     }
     store.reset();
     postgresql_clients::Person admin(server.url());
-    std::string const tables = " FROM pg_stat_user_tables WHERE relname ~ '^janus_grains'";
-    // Each load and each commit also updates the mark, except that the first one inserts it.
-    admin.await("sum(n_tup_upd) = " + std::to_string(3 * grains - 1) + tables);
+    std::string const tables =
+        " FROM pg_stat_user_tables WHERE relname !~ '^janus_(processes|format|types)'";
+    admin.await("sum(n_tup_upd) >= " + std::to_string(grains) + tables);
+    // The load inserts the row, and the commit updates it.
+    CHECK(admin.sql("SELECT sum(n_tup_ins + n_tup_upd + n_tup_del)::bigint" + tables) ==
+          2 * grains);
     CHECK(admin.sql("SELECT sum(seq_tup_read + idx_tup_fetch)::bigint" + tables) < 10 * grains);
 }
 

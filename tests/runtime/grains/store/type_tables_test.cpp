@@ -167,8 +167,6 @@ void missing_table_is_not_taken_for_an_empty_one(PostgresqlServer const& server,
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("grains of dropped is missing"));
 
     admin.sql("DELETE FROM janus_types WHERE type = 'dropped'");
-    admin.sql("DELETE FROM janus_keys WHERE type = 'dropped'");
-    admin.sql("DELETE FROM janus_writes WHERE type = 'dropped'");
     janus::StoreWrite write_back = write_of(key, 0, 1, "b");
     write_back.restores = true;
     CHECK(commit(*store, write_back).status == StoreStatus::done);
