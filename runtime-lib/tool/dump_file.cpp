@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "codec/change_log.hpp"
-#include "development_dump.hpp"
 #include "schema/state_json.hpp"
 #include "store/checksum.hpp"
 #include "store/runtime_rows.hpp"
@@ -20,7 +19,7 @@ namespace janus::tool {
 
 namespace {
 
-// Later formats have changed only the tables, and not the rows that a dump holds.
+// A dump has the number of its store's format, which also rises if only the tables change.
 constexpr std::int64_t oldest_dump_format = 4;
 
 // Returns false if a checksum is wrong.
@@ -111,12 +110,7 @@ DumpFile::DumpFile(std::string path) : path_(std::move(path)), file_(open_rewind
         read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
     identity_ = identity;
     is_rescued_ = is_rescued;
-    if (format == development_dump_format) {
-        std::map<StoreKey, StoreRow> rows;
-        read_rows([&](StoreKey const& key, StoreRow row) { rows[key] = std::move(row); });
-        converted_ = convert_development_dump(rows);
-        size_ = converted_->size();
-    } else if (format < oldest_dump_format || format > detail::store_format) {
+    if (format < oldest_dump_format || format > detail::store_format) {
         throw Problem(fmt::format("'{}' has format {}, but this janusc knows {}; use the janusc "
                                   "that has written it",
                                   path_, format, detail::store_format));
@@ -138,11 +132,7 @@ void DumpFile::for_each_page(std::size_t rows,
             visit(std::exchange(page, {}));
         }
     };
-    if (converted_) {
-        for (auto const& [key, row] : *converted_) {
-            add(key, row);
-        }
-    } else if (read_rows(add).identity != identity_) {
+    if (read_rows(add).identity != identity_) {
         throw Problem(fmt::format("'{}' was changed while it was being restored", path_));
     }
     visit(page);

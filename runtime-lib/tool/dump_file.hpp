@@ -3,9 +3,7 @@
 // of rows. Bytes are hexadecimal.
 
 #include <cstdio>
-#include <map>
 #include <memory>
-#include <optional>
 
 #include "open_store.hpp"
 
@@ -60,7 +58,6 @@ private:
     std::size_t size_ = 0;
     std::uint64_t identity_ = 0;
     bool is_rescued_ = false;
-    std::optional<std::map<StoreKey, StoreRow>> converted_; // replaces the rows in the file
 };
 
 } // namespace janus::tool

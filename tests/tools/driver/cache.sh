@@ -46,7 +46,7 @@ find cache/entry -name module.o -o -name program | xargs sed -i 's/second/SECOND
 find cache/entry -name note | xargs truncate -s 5
 compiles 2 a one/second.jan
 
-# Clearing the cache also removes the entries of older versions.
+# Clearing the cache also removes the entries that it does not recognise.
 echo old >cache/entry/program-0123456789abcdef0123456789abcdef
 run cache
 grep -qE '^  modules +[1-9]' output || fail "janusc cache shows no modules: $(cat output)"

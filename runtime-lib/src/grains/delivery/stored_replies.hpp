@@ -34,7 +34,7 @@ struct StoredReply {
     Bytes request;              ///< Tells a repetition from another request; see `record_request`.
     std::uint64_t sequence = 0; ///< The number of a client's call, or 0.
     Timestamp expires_at;
-    Option<TurnOutcome> outcome; ///< Is null only in older rows, for a large reply.
+    Option<TurnOutcome> outcome; ///< If it is null, a repetition gets `ReplyNotStored`.
     /// The digest of an exposed call as its client has written it, or empty. Unlike `request`, it
     /// covers the arguments that an older front end has dropped.
     Bytes client_digest = {};
