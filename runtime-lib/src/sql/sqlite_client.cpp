@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <unordered_map>
 
@@ -18,7 +17,6 @@
 #include "sql/session.hpp"
 #include "sql/sqlite_constraints.hpp"
 #include "sql/sqlite_session.hpp"
-#include "sql/sqlite_times.hpp"
 #include "sql/sqlite_values.hpp"
 #include "sql/statement_rules.hpp"
 #include "sql/value_text.hpp"
@@ -103,7 +101,6 @@ public:
         install_handlers();
         // Otherwise a misspelt name in double quotes is taken for a string.
         sqlite3_db_config(handle(), SQLITE_DBCONFIG_DQS_DML, 0, nullptr);
-        add_time_comparison(handle());
         session_.install(handle());
         is_store_ = file_->update != nullptr ||
                     connection_->number("PRAGMA application_id") == sqlite_application_id;
@@ -149,7 +146,6 @@ public:
 
 private:
     using Prepared = std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)>;
-    using PreparedByTimes = std::map<std::string, Prepared>; // by `time_parameters_of`
 
     sqlite3* handle() const { return connection_->handle(); }
     Duration now() const { return file_->is_simulated ? counted_time_ : time_since_boot(); }
@@ -261,31 +257,20 @@ private:
         return owned;
     }
 
-    sqlite3_stmt* prepare(SqlStatement const& statement)
+    sqlite3_stmt* prepare(String const& code)
     {
-        std::string const times = time_parameters_of(statement);
-        PreparedByTimes& variants = prepared_[statement.code];
-        if (auto const known = variants.find(times); known != variants.end()) {
-            // After a change of the schema, the time may be written to a column of numbers.
-            if (times.empty() ||
-                sqlite3_stmt_status(known->second.get(), SQLITE_STMTSTATUS_REPREPARE, 0) == 0) {
-                return known->second.get();
-            }
-            variants.erase(known);
+        if (auto const known = prepared_.find(code); known != prepared_.end()) {
+            return known->second.get();
         }
         // A transaction that begins as a reader would fail at its first write instead of waiting.
-        Prepared made =
-            compile(statement.code == "BEGIN" ? "BEGIN IMMEDIATE" : statement.code.to_std());
-        if (!times.empty()) {
-            made = compile(with_time_comparisons(handle(), statement));
-        }
-        return variants.emplace(times, std::move(made)).first->second.get();
+        Prepared made = compile(code == "BEGIN" ? "BEGIN IMMEDIATE" : code.to_std());
+        return prepared_.emplace(code, std::move(made)).first->second.get();
     }
 
     // The result resets the statement when it is destroyed.
-    Prepared use(SqlStatement const& statement)
+    Prepared use(String const& code)
     {
-        return {prepare(statement), [](sqlite3_stmt* ended) {
+        return {prepare(code), [](sqlite3_stmt* ended) {
                     sqlite3_reset(ended);
                     return sqlite3_clear_bindings(ended);
                 }};
@@ -298,7 +283,7 @@ private:
             let_log_restart();
         }
         session_.begin_statement(handle());
-        Prepared const running = use(statement_);
+        Prepared const running = use(statement_.code);
         if (user_options.read_only && !file_->options.read_only &&
             sqlite3_stmt_readonly(running.get()) == 0 &&
             sqlite3_stmt_isexplain(running.get()) == 0) {
@@ -313,11 +298,11 @@ private:
                                        sqlite3_stmt_readonly(running.get()) == 0 &&
                                        is_sql_data_statement(statement_.code.view());
         if (needs_transaction) {
-            read_rows(use({"BEGIN", {}}).get());
+            read_rows(use("BEGIN").get());
         }
         SqlRows rows = read_rows(running.get());
         if (needs_transaction) {
-            read_rows(use({"COMMIT", {}}).get());
+            read_rows(use("COMMIT").get());
         }
         return rows;
     } catch (SqlError const& error) {
@@ -392,7 +377,7 @@ private:
     std::uintmax_t log_bytes_ = 0; // the size at which `let_log_restart` has last acted
     SqliteSession session_;
     std::optional<SqliteConnection> connection_;
-    std::unordered_map<String, PreparedByTimes>
+    std::unordered_map<String, Prepared>
         prepared_; // by text, of which a program has a fixed number
 };
 

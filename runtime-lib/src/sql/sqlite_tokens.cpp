@@ -20,12 +20,6 @@ std::size_t sqlite_token_length(std::string_view code)
         }
         return end == code.npos ? code.size() : end + 1;
     }
-    for (std::string_view const sign :
-         {"->>", "->", "<=", ">=", "<>", "<<", ">>", "==", "!=", "||"}) {
-        if (code.starts_with(sign)) {
-            return sign.size();
-        }
-    }
     auto const is_in_word = [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                c == '_' || c == '$' || (c & 0x80) != 0;

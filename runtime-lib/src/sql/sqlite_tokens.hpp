@@ -6,7 +6,7 @@
 
 namespace janus::detail {
 
-/// A word, a parameter, a quoted name or literal, an operator, or any other single character.
+/// A word, a parameter, a quoted name or literal, or any other single character.
 struct SqliteToken {
     /// Returns whether the token is this keyword or character, in any case.
     bool is(std::string_view word) const;

@@ -29,7 +29,7 @@ public:
             hour = number(2);
             minute = number_after(":");
             second = take(":") ? number(2) : 0;
-            microseconds = take(".") ? fraction(read.finer_digits) : 0;
+            microseconds = take(".") ? fraction(read.has_finer_digits) : 0;
             take(" ");
             read.has_offset = !rest_.empty();
             microseconds -= read.has_offset ? offset().micros() : 0;
@@ -74,7 +74,7 @@ private:
         return number(2);
     }
 
-    std::int64_t fraction(std::string_view& finer_digits)
+    std::int64_t fraction(bool& has_finer_digits)
     {
         constexpr std::size_t microsecond_digits = 6;
         std::size_t width = std::clamp<std::size_t>(digit_count(), 1, microsecond_digits);
@@ -84,7 +84,7 @@ private:
         }
         std::string_view const finer = rest_.substr(0, digit_count());
         rest_.remove_prefix(finer.size());
-        finer_digits = finer.substr(0, finer.find_last_not_of('0') + 1);
+        has_finer_digits = finer.find_first_not_of('0') != finer.npos;
         return value;
     }
 
@@ -128,9 +128,9 @@ void collect_sql_texts(NumberedTexts& texts, SqlValue const& value, std::int64_t
 std::string sql_time_text(Timestamp time)
 {
     std::int64_t const year = date_format(time, "%Y").to_int().unwrap_or(0);
-    std::string fraction = fmt::format("{:06}", time.microsecond());
-    fraction.resize(fraction.ends_with("000") ? 3 : 6);
-    return fmt::format("{:04}{}.{}", year > 0 ? year : 1 - year,
+    std::string fraction = fmt::format(".{:06}", time.microsecond());
+    fraction.resize(time.microsecond() == 0 ? 0 : fraction.ends_with("000") ? 4 : 7);
+    return fmt::format("{:04}{}{}", year > 0 ? year : 1 - year,
                        date_format(time, "-%m-%d %H:%M:%S").view(), fraction);
 }
 

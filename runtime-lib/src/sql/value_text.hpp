@@ -9,14 +9,15 @@
 namespace janus::detail {
 
 /// Formats a time in UTC like `2026-12-25 10:30:00.250`, as the views of an SQLite store do.
-/// It has six decimals only if it needs them, so that it can equal a result of SQLite's `strftime`.
-/// A year before 1 is counted backwards, as in `0001-12-31 10:30:00.000` for the year 0.
+/// SQLite compares times as text, so the text has the fewest of 0, 3 or 6 decimals that are exact.
+/// It can then equal a result of `CURRENT_TIMESTAMP`, or one of `strftime` with `%f`.
+/// A year before 1 is counted backwards, as in `0001-12-31 10:30:00` for the year 0.
 std::string sql_time_text(Timestamp time);
 
 /// A time as a database has written it.
 struct SqlTime {
     Timestamp time;                ///< A text without an offset counts as UTC.
-    std::string_view finer_digits; ///< The decimals after the sixth, without trailing zeros.
+    bool has_finer_digits = false; ///< Whether a decimal after the sixth is not zero.
     bool has_offset = false;
 };
 

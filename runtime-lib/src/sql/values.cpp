@@ -49,7 +49,7 @@ std::optional<std::string_view> problem_of_time(std::optional<SqlTime> const& re
     if (!read) {
         return "it is not a time such as 2026-12-25 10:30:00";
     }
-    if (!read->finer_digits.empty()) {
+    if (read->has_finer_digits) {
         return "a `Timestamp` has only microseconds, so read the column as a `String`";
     }
     if (!read->has_offset && !is_in_utc) {

@@ -60,7 +60,8 @@ std::string time_text(std::string const& microseconds)
                                             since_year_1, seconds_of_400_years, start_of_2001);
     return fmt::format("CAST(printf('%04d', substr({1}, 1, 4) - 2000 + {0} / 1000000 / {2} * 400)"
                        " || substr({1}, 5) || substr(printf('.%06d', {0} % 1000000), 1,"
-                       " CASE {0} % 1000 WHEN 0 THEN 4 ELSE 7 END) AS TEXT)",
+                       " CASE 0 WHEN {0} % 1000000 THEN 0 WHEN {0} % 1000 THEN 4 ELSE 7 END)"
+                       " AS TEXT)",
                        since_year_1, shifted, seconds_of_400_years);
 }
 

@@ -75,10 +75,14 @@ class Values:
         unit = self.random.choice([10**6, 1000, 1 if self.is_postgresql else 1000])
         start, length = self.random.choice([(1772323200, 86400), (-5 * 10**10, 3 * 10**11)])
         micros = start * 10**6 + self.random.randrange(0, length * 10**6, unit)
-        zone = timezone(timedelta(minutes=self.random.choice([0, 0, 330, -480])))
-        text = (EPOCH + timedelta(microseconds=micros)).astimezone(zone).isoformat()
-        text = text.replace("T", self.random.choice("T "))
-        text = text.replace("+00:00", self.random.choice(["Z", "+00:00" * self.is_postgresql]))
+        moment = EPOCH + timedelta(microseconds=micros)
+        if self.is_postgresql:
+            zone = timezone(timedelta(minutes=self.random.choice([0, 0, 330, -480])))
+            text = moment.astimezone(zone).isoformat(self.random.choice("T "))
+            text = text.replace("+00:00", self.random.choice(["Z", "+00:00"]))
+        else:
+            decimals = "milliseconds" if moment.microsecond else "seconds"
+            text = moment.replace(tzinfo=None).isoformat(" ", decimals)
         return f"{'-' * (micros < 0)}{abs(micros) // 1000}.{abs(micros) % 1000:03}", quoted(text)
 
     def document(self):

@@ -263,7 +263,7 @@ TEMPLATE_TEST_CASE("queries and reports read only the rows that they need", "[st
              {"WHERE owner = 'k2900'", "WHERE owner >= 'k2' ORDER BY owner LIMIT 10",
               "WHERE city = 'c2900'", "WHERE balance = 2900", "WHERE serial = '2900'",
               "WHERE ratio = 362.5", "WHERE ratio > 374", "ORDER BY ratio DESC LIMIT 10",
-              "ORDER BY open DESC LIMIT 10", "WHERE since = '1970-01-01 00:48:20.000'",
+              "ORDER BY open DESC LIMIT 10", "WHERE since = '1970-01-01 00:48:20'",
               "WHERE since BETWEEN '1970-01-01 00:48:20' AND '1970-01-01 00:48:25'",
               "ORDER BY since DESC LIMIT 10"}) {
             meter.check_report(fmt::format("SELECT visits FROM accounts {}", rest));
@@ -368,12 +368,12 @@ TEMPLATE_TEST_CASE("a report gets exact floats and times", "[store][query]", Sql
         reals.push_back(std::bit_cast<double>(exponent % 2 << 63 | exponent << 52 | fraction));
     }
     std::vector<std::pair<std::int64_t, std::string>> const times{
-        {INT64_MIN, "0001-01-01 00:00:00.000"},
+        {INT64_MIN, "0001-01-01 00:00:00"},
         {min_shown_time + 1, "0001-01-01 00:00:00.000001"},
-        {-52'695'014'400'000'000, "0300-03-01 00:00:00.000"},
+        {-52'695'014'400'000'000, "0300-03-01 00:00:00"},
         {-1, "1969-12-31 23:59:59.999999"},
         {951'782'400'250'000, "2000-02-29 00:00:00.250"},
-        {978'307'200'000'000, "2001-01-01 00:00:00.000"},
+        {978'307'200'000'000, "2001-01-01 00:00:00"},
         {max_shown_time - 1, "9999-12-31 23:59:59.999998"},
         {INT64_MAX, "9999-12-31 23:59:59.999999"}};
     std::vector<std::pair<std::string, janus::StoreColumns>> rows;
