@@ -1,11 +1,14 @@
 #include "open_store.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <future>
 #include <iostream>
 
 #include <fmt/format.h>
+
+#include <janus/options.hpp>
 
 #include "activation/types/schemas.hpp"
 #include "codec/change_log.hpp"
@@ -13,6 +16,7 @@
 #include "commit/stored_state.hpp"
 #include "commit/two_phase_replica.hpp"
 #include "handover_requests.hpp"
+#include "program/duration_option.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
@@ -76,6 +80,13 @@ bool is_any_elsewhere(std::vector<LoadResult> const& results)
     return std::ranges::count(results, StoreStatus::elsewhere, &LoadResult::status) != 0;
 }
 
+// The store does not record the period that its programs use.
+Duration purge_period()
+{
+    char const* const text = std::getenv("JANUS_PURGE_AFTER");
+    return detail::read_duration(text != nullptr ? text : "").value_or(Options().purge_after);
+}
+
 } // namespace
 
 bool fold_and_verify(StoreKey const& key, StoreRow& row)
@@ -114,7 +125,7 @@ OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
     static detail::RealClock machine_clock;
     clock_ = std::make_unique<detail::NodeClock>(machine_clock, log);
     store_->watch_clock(*clock_);
-    if (std::string const problem = clock_->start_problem();
+    if (std::string const problem = clock_->start_problem(purge_period());
         !problem.empty() && access != Access::read) {
         throw Problem(problem);
     }

@@ -120,17 +120,40 @@ TEST_CASE("the simulator notices a node that believes a wrong clock", "[cluster]
     }
 }
 
-TEST_CASE("a node starts only if its clock is close to the server's", "[cluster][clock]")
+TEST_CASE("a node starts unless its clock endangers the purge", "[cluster][clock]")
 {
-    Duration const limit = janus::detail::max_clock_difference;
-    for (Duration const error : {limit, limit + milliseconds(1), days(36'500)}) {
+    Duration const period = janus::hours(1);
+    Duration const limit = janus::minutes(15);
+    for (Duration const error : {seconds(15), limit, limit + milliseconds(1), days(36'500)}) {
         for (Duration const signed_error : {error, Duration() - error}) {
             Clocks clocks;
             clocks.server_error = signed_error;
             clocks.node.begin_with(clocks.reading());
-            CHECK(clocks.node.start_problem().empty() == (error == limit));
+            CHECK(clocks.node.start_problem(period).empty() == (error <= limit));
             CHECK(!clocks.node.warning().empty());
         }
+    }
+}
+
+TEST_CASE("a server whose clock has always been off still confirms pauses and jumps",
+          "[cluster][clock]")
+{
+    for (Duration const offset : {seconds(15), seconds(-15), seconds(600), seconds(-600)}) {
+        CAPTURE(offset.seconds());
+        Clocks clocks;
+        auto const lead = [&] { return clocks.node.confirmed_time() - clocks.truth.wall_time(); };
+        clocks.server_error = offset;
+        clocks.node.begin_with(clocks.reading());
+        clocks.node.tick();
+        Duration const pause = seconds(20);
+        clocks.monotonic_error = pause;
+        CHECK(clocks.error_with(pause, pause + offset) == pause);
+        CHECK(lead() == pause);
+        CHECK(clocks.error_with(days(400), pause + offset) == pause);
+        // The machine freezes with its monotonic clock, and its wall clock is corrected afterwards.
+        CHECK(clocks.error_with(pause, days(1) + offset) == pause);
+        CHECK(clocks.error_with(days(1), days(1) + offset) == days(1));
+        CHECK(lead() == days(1));
     }
 }
 

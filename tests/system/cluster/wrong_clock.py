@@ -72,6 +72,16 @@ def jumps_with_sqlite():
     alone.crash()
 
 
+def schedule_after_small_jump_back():
+    """An occurrence is not repeated if the clock is a few minutes behind the one that passed it."""
+    configure(store="hourly.db")
+    next_hour = (int(time.time()) // 3600 + 1) * 3600
+    for offset in 600, -600:
+        shift = next_hour + offset - int(time.time())
+        run(PROGRAM, input="remind\n", env=shifted_clock(f"{shift:+}"))
+        expect_equal(max(due_times_of_job()), next_hour + 3600)
+
+
 def post_after_jump_back(store, count_in_store, restored_store):
     """The sink still has a mark from before the relay's row was deleted, and so has a dump."""
     configure(store=store, purge_after="1s")
@@ -107,6 +117,10 @@ def wrong_clock_at_start():
             done = attempt(*command, input="lost\n", env=clock)
             expect(done.returncode != 0 and text in done.stderr, done.stderr)
         expect_output("items", "janusc", "state", "get", "wrong_clock.Cart", env=clock)
+    for shift, period in ("+15", None), ("-15", None), ("+1h", "5h"), ("-1h", "5h"):
+        env = {**shifted_clock(shift), "JANUS_PURGE_AFTER": period}
+        for command in [PROGRAM], ["janusc", "cluster", "reset"]:
+            expect_output("the database server's clock. Correct", *command, input="", env=env)
     done = attempt(PROGRAM, "--purge-after", "1s", env=shifted_clock("+5"))
     expect(done.returncode != 0 and "a quarter of --purge-after" in done.stderr, done.stderr)
 
@@ -166,6 +180,7 @@ def schedule_after_unconfirmed_gap():
 
 
 jumps_with_sqlite()
+schedule_after_small_jump_back()
 post_after_jump_back("posts.db", lambda query: on_grains("posts.db", query), "restored.db")
 variables = [f"{name}={value}" for name, value in settable_clock("server.clock").items()]
 server = Server().create().start(variables)

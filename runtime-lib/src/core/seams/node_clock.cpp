@@ -12,7 +12,7 @@ namespace janus::detail {
 
 namespace {
 
-// Synchronised clocks differ by far less, and an operator is warned before a start would fail.
+// Synchronised clocks differ by far less.
 constexpr Duration min_reported_difference = seconds(2);
 // A slower reading could hide a difference that has been reported.
 constexpr Duration max_reading_time = seconds(1);
@@ -42,14 +42,14 @@ Duration lead_over(ClockReading const& reading, std::int64_t boot_time)
 std::string rounded_text_of(Duration difference)
 {
     constexpr std::array units{std::pair{days(1), "days"}, std::pair{hours(1), "hours"},
-                               std::pair{minutes(1), "minutes"}};
+                               std::pair{minutes(1), "minutes"}, std::pair{seconds(1), "seconds"}};
     std::int64_t const size = size_of_difference(difference).millis();
     for (auto const& [unit, name] : units) {
         if (size >= 2 * unit.millis()) {
             return fmt::format("{} {}", (size + unit.millis() / 2) / unit.millis(), name);
         }
     }
-    return fmt::format("{} seconds", (size + 500) / 1'000);
+    return fmt::format("{} milliseconds", size);
 }
 
 std::string comparison_text_of(Duration difference)
@@ -99,7 +99,7 @@ std::int64_t NodeClock::wall_nanoseconds() noexcept
         return steady;
     }
     std::int64_t const wall = machine_.wall_nanoseconds();
-    if (size_of_difference(clock_difference(wall, steady)) > max_clock_difference) {
+    if (size_of_difference(clock_difference(wall, steady)) > clock_jump_threshold) {
         log_jump();
     }
     return wall;
@@ -112,7 +112,7 @@ Timestamp NodeClock::confirmed_time() noexcept
         return wall_time();
     }
     std::int64_t const since_boot = boot_nanoseconds();
-    if (clock_difference(since_boot, last_tick_) > max_clock_difference) {
+    if (clock_difference(since_boot, last_tick_) > clock_jump_threshold) {
         tick();
     }
     std::int64_t const gaps = gaps_;
@@ -125,21 +125,33 @@ void NodeClock::tick() noexcept
     LockGuard const guard(lock_);
     std::int64_t const present = boot_nanoseconds();
     if (last_tick_ != never_ticked &&
-        clock_difference(present, last_tick_) > max_clock_difference) {
+        clock_difference(present, last_tick_) > clock_jump_threshold) {
         gaps_ += present - last_tick_ - clock_tick_interval.nanoseconds();
     }
     last_tick_ = present;
 }
 
+// Returns whether the server's clock confirms a time that has this lead over it. The two clocks may
+// have differed from the start. The caller holds the lock.
+bool NodeClock::is_plausible(Duration lead) const
+{
+    return size_of_difference(lead) - size_of_difference(usual_lead_) <= clock_jump_threshold;
+}
+
 // The caller holds the lock.
 void NodeClock::settle_gaps(ClockReading const& reading)
 {
-    std::int64_t const without_gaps = boot_time_ - gaps_;
-    Duration const error_with = size_of_difference(lead_over(reading, boot_time_));
-    Duration const error_without = size_of_difference(lead_over(reading, without_gaps));
-    if (std::min(error_with, error_without) <= max_clock_difference) {
-        boot_time_ = error_without < error_with ? without_gaps : boot_time_.load();
+    auto const error_of = [&](std::int64_t boot_time) {
+        return size_of_difference(lead_over(reading, boot_time) - usual_lead_);
+    };
+    std::int64_t const with_gaps = boot_time_;
+    std::int64_t const without_gaps = with_gaps - gaps_;
+    std::int64_t const best =
+        error_of(without_gaps) < error_of(with_gaps) ? without_gaps : with_gaps;
+    if (Duration const lead = lead_over(reading, best); is_plausible(lead)) {
+        boot_time_ = best;
         gaps_ = 0;
+        usual_lead_ = lead;
     }
 }
 
@@ -161,7 +173,7 @@ void NodeClock::begin_alone(Duration earlier_jump)
 {
     boot_time_ = wall_nanoseconds_at_boot(machine_);
     mode_ = Mode::logs_jumps;
-    if (size_of_difference(earlier_jump) > max_clock_difference) {
+    if (size_of_difference(earlier_jump) > clock_jump_threshold) {
         log_.write(LogLevel::warning, jump_text_of(earlier_jump, " since the store was last used"));
     }
 }
@@ -172,15 +184,8 @@ void NodeClock::begin_with(ClockReading first)
     boot_time_ = wall_nanoseconds_at_boot(machine_);
     mode_ = Mode::steady;
     difference_ = lead_over(first, boot_time_);
-    start_problem_.clear();
-    if (size_of_difference(difference_) <= max_clock_difference) {
-        return report(difference_, false);
-    }
-    warning_ = comparison_text_of(difference_);
-    start_problem_ = fmt::format("cannot use the store, because {}\n"
-                                 "Correct the clock that is wrong. A wrong time would erase state "
-                                 "and fire reminders early.",
-                                 warning_);
+    usual_lead_ = difference_;
+    report(difference_, false);
 }
 
 void NodeClock::compare(ClockReading reading)
@@ -192,21 +197,21 @@ void NodeClock::compare(ClockReading reading)
     // The second condition rejects a reading from before a gap.
     if (Duration const time = reading.replied_at - reading.asked_at;
         time < Duration() || time > max_reading_time ||
-        last_tick_ > (reading.asked_at + max_clock_difference).nanoseconds()) {
+        last_tick_ > (reading.asked_at + clock_jump_threshold).nanoseconds()) {
         return;
     }
     settle_gaps(reading);
     std::int64_t const present = wall_nanoseconds_at_boot(machine_);
     Duration const jump = clock_difference(present, boot_time_);
     difference_ = lead_over(reading, present);
-    Duration const error = size_of_difference(difference_);
-    bool const is_confirmed = size_of_difference(jump) >= min_clock_jump &&
-                              error <= max_clock_difference &&
-                              error < size_of_difference(lead_over(reading, boot_time_));
+    bool const is_confirmed =
+        size_of_difference(jump) >= min_clock_jump && is_plausible(difference_) &&
+        size_of_difference(difference_) < size_of_difference(lead_over(reading, boot_time_));
     bool const is_large = size_of_difference(jump) > min_reported_difference;
     if (is_confirmed) {
         boot_time_ = present;
         gaps_ = 0;
+        usual_lead_ = difference_;
         if (is_large) {
             log_.write(LogLevel::warning,
                        jump_text_of(jump, ", and the database server's clock confirms that"));
@@ -224,23 +229,30 @@ void NodeClock::report(Duration difference, bool has_machine_jumped)
         log_.write(LogLevel::info, "the clocks of the machine and the database server agree again");
     } else if (size > min_reported_difference &&
                (warning_.empty() ||
-                size_of_difference(difference - reported_difference_) > max_clock_difference)) {
+                size_of_difference(difference - reported_difference_) > clock_jump_threshold)) {
         reported_difference_ = difference;
         warning_ = fmt::format(
             "{}. {}. A running process keeps its time, but none can start with a difference of "
-            "more than {} s",
+            "more than a quarter of --purge-after",
             comparison_text_of(difference),
             has_machine_jumped ? "Correct the machine's clock, which has jumped"
-                               : "Correct the clock that is wrong",
-            max_clock_difference.seconds());
+                               : "Correct the clock that is wrong");
         log_.write(LogLevel::warning, warning_);
     }
 }
 
-std::string NodeClock::start_problem()
+// The purge assumes that no two nodes differ by more than half of its period.
+std::string NodeClock::start_problem(Duration purge_period)
 {
     LockGuard const guard(lock_);
-    return start_problem_;
+    if (size_of_difference(difference_) <= divide(purge_period, 4)) {
+        return {};
+    }
+    return fmt::format(
+        "cannot use the store, because {}, which is more than a quarter of --purge-after ({})\n"
+        "Correct the clock that is wrong. If you cannot, give all nodes and commands a longer "
+        "period with JANUS_PURGE_AFTER; state may then expire early by that difference.",
+        comparison_text_of(difference_), rounded_text_of(purge_period));
 }
 
 std::string NodeClock::warning()

@@ -14,8 +14,8 @@
 
 namespace janus::detail {
 
-/// Two clocks that differ by more than this cannot both be right.
-inline constexpr Duration max_clock_difference = seconds(10);
+/// A clock whose difference from another changes by more than this at once has jumped.
+inline constexpr Duration clock_jump_threshold = seconds(10);
 
 /// How often a node with a server must call `NodeClock::tick`.
 inline constexpr Duration clock_tick_interval = seconds(3);
@@ -53,9 +53,9 @@ public:
     /// Makes a later comparison, and logs when a difference appears or ends.
     void compare(ClockReading reading);
 
-    /// Returns a reason and a hint if the first comparison has left the time unknown, or an empty
-    /// string. A process that does not know the time must not write to the store.
-    std::string start_problem();
+    /// Returns a reason and a hint if the clocks differ by so much that the purge could lose or
+    /// repeat a post, or else an empty string. The process must then not write to the store.
+    std::string start_problem(Duration purge_period);
     /// Describes the present difference between the clocks. It is empty if they agree.
     std::string warning();
     /// Returns how far the machine's clock was ahead of the server's at the last comparison.
@@ -67,6 +67,7 @@ private:
     static constexpr std::int64_t never_ticked = INT64_MIN;
 
     void log_jump() noexcept;
+    bool is_plausible(Duration lead) const;
     void settle_gaps(ClockReading const& reading);
     void report(Duration difference, bool has_machine_jumped);
 
@@ -78,8 +79,8 @@ private:
     std::atomic<std::int64_t> gaps_{0}; // the nanoseconds that the server has yet to confirm
     Lock lock_;
     Duration difference_;
+    Duration usual_lead_; // of the node's time over the server's, apart from jumps and gaps
     Duration reported_difference_;
-    std::string start_problem_;
     std::string warning_;
 };
 

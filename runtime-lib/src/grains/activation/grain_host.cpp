@@ -65,18 +65,9 @@ void compare_clocks(Store& store, Runtime& runtime)
     if (!runtime.should_inject(bugs::trusts_machine_clock)) {
         store.watch_clock(runtime.clock());
     }
-    if (std::string const problem = runtime.clock().start_problem(); !problem.empty()) {
+    Duration const period = runtime.get<PurgePeriod>().length();
+    if (std::string const problem = runtime.clock().start_problem(period); !problem.empty()) {
         throw StoreError(problem);
-    }
-    // The purge assumes that two nodes differ by less than half of its period.
-    Duration const difference = runtime.clock().difference();
-    if (PurgePeriod const* const period = runtime.find<PurgePeriod>();
-        period != nullptr &&
-        std::max(difference, Duration() - difference) >= divide(period->length(), 4)) {
-        throw StoreError(
-            "cannot use the store, because the clocks of this machine and the database "
-            "server differ by a quarter of --purge-after or more\n"
-            "Correct the clock that is wrong, or choose a longer period.");
     }
 }
 

@@ -103,8 +103,8 @@ std::unique_ptr<MemberTable> ModelSession::open_members()
     return std::make_unique<Table>(*this);
 }
 
-// A node that starts while the clocks differ refuses to, and is started again until they agree.
-// Only the attempt that succeeds is simulated.
+// A node refuses to start while the clocks are far apart, and is started again until they are not.
+// Only a start with equal clocks is simulated.
 void ModelSession::watch_clock(NodeClock& clock)
 {
     clock_ = &clock;
