@@ -607,6 +607,8 @@ TEST_CASE("no statement reads more rows than it needs, on PostgreSQL", "[store][
     observed_engines::Postgresql engine;
     Protocol protocol{engine};
     run_all_histories(protocol, "plain tables", Plans::kept);
+    engine.empty_tables();
+    janus::open_store(engine.address(), "test");
     engine.use_buckets();
     run_all_histories(protocol, "tables with buckets", Plans::made_for_each_execution);
     check(protocol);
