@@ -19,7 +19,7 @@ command_janusc() {
     local janusc="$root/build/dev/bin/janusc" targets=(janus_installed)
     set_up
     case "${1:-}" in
-    "" | -* | new | build | check | compile | emit | fmt | fix | fetch | explain | dump | doc | api)
+    "" | -* | new | build | check | compile | emit | fmt | fetch | explain | dump | doc | api)
         targets=(janusc)
         ;;
     lsp) targets=(janusc janus-lsp) ;;

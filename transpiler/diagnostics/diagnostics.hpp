@@ -18,12 +18,6 @@ struct Policy {
     /// Codes shown as errors whatever their severity, for example by `--strict-receive`.
     std::set<Code> as_errors;
     bool warnings_are_errors = false;
-
-    /// Returns whether the user has asked for a warning that is off by default.
-    [[nodiscard]] bool enables(Code code) const
-    {
-        return enabled.contains(code) && !disabled.contains(code);
-    }
 };
 
 /// The sink that all phases report into. It applies the user's policy, drops duplicates and limits

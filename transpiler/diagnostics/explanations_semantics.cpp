@@ -437,10 +437,6 @@ constexpr auto semantic_table = std::to_array<Explanation>({
      "    var items: Session.Replicated[i64]\n"
      "    receive do | Add => items += 1 end\n"
      "end\n"},
-    {Code::W0060,
-     "Janus accepts this form for older code, but has a canonical one. `janusc fix` rewrites it\n"
-     "where the meaning stays the same. `canonical = true` in janus.toml enables this warning.",
-     ""},
     {Code::W0061, "`a..b` includes `b`. Write `0..<xs.len` for the indexes of a list.",
      "func show(xs: [i64]) do\n"
      "    for i in 0..xs.len do println(xs[i]) end\n"

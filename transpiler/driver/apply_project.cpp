@@ -15,9 +15,6 @@ void apply_project_in(Project const& project, std::filesystem::path const& folde
     if (line.command == Command::build && project.components && !line.options.chosen) {
         line.options.chosen = ComponentChoice{*project.components, "`components` in janus.toml"};
     }
-    if (project.is_canonical) {
-        line.options.policy.enabled.insert(diagnostics::Code::W0060);
-    }
     if (!load.files.empty()) {
         return;
     }

@@ -310,15 +310,6 @@ void add_fmt(CLI::App& app, CommandLine& line)
                       "Change nothing; print the files that would change and exit with 1");
 }
 
-void add_fix(CLI::App& app, CommandLine& line, OptionWords& words)
-{
-    CLI::App* const command = app.add_subcommand("fix", "Rewrite old forms as canonical ones");
-    command->callback([&line] { line.command = Command::fix; });
-    add_file_options(*command, line);
-    command->add_flag("--check", line.check_only, "Only print the files that would change");
-    add_language_options(*command, line, words);
-}
-
 void add_dump(CLI::App& app, CommandLine& line, OptionWords& words)
 {
     CLI::App* const command = app.add_subcommand("dump", "Print the result of a compiler phase");
@@ -453,7 +444,6 @@ std::variant<CommandLine, EarlyExit> parse_arguments(std::vector<std::string> ar
     add_compile(app, line, words);
     add_emit(app, line, words);
     add_fmt(app, line);
-    add_fix(app, line, words);
     add_dump(app, line, words);
     add_cache(app, line);
     add_tools(app, line, words.diagnostics);

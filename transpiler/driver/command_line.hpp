@@ -20,7 +20,6 @@ enum class Command {
     test,
     build,
     fmt,
-    fix,
     doc,
     dap,
     explain,
@@ -41,7 +40,7 @@ struct CommandLine {
     Options options;
     bool json = false;                    // --diagnostics=json
     bool side_by_side = false;            // emit
-    bool check_only = false;              // fmt and fix: --check
+    bool check_only = false;              // fmt: --check
     bool reveals = false;                 // state --reveal
     std::string project_kind = "service"; // new: a folder of templates/project
     std::string out_folder;               // compile --out-dir

@@ -14,8 +14,6 @@ int verify_command(CommandLine const& line);
 int emit_command(CommandLine const& line);
 /// Formats the files in place. With --check, only lists the files that would change.
 int fmt_command(CommandLine const& line);
-/// Rewrites old forms in place, and lists the files that change. Leaves invalid programs alone.
-int fix_command(CommandLine const& line);
 /// Writes the pages of a program's `///` comments. Replaces only files that it wrote itself.
 int doc_command(CommandLine const& line);
 /// Replaces the process with gdb's debug adapter. Returns only if that fails.

@@ -65,10 +65,8 @@ std::unique_ptr<Result> compile(source::FileSystem const& files, Options const& 
     if (!result->loaded.unreadable.empty() || !result->loaded.acyclic) {
         return result;
     }
-    bool const finds_old_forms = options.policy.enables(diagnostics::Code::W0060);
     result->program =
-        semantics::analyze(result->loaded.modules, options.analyze, result->diagnostics,
-                           finds_old_forms ? &result->loaded.sources : nullptr);
+        semantics::analyze(result->loaded.modules, options.analyze, result->diagnostics);
     if (options.chosen && !result->diagnostics.has_errors()) {
         report_absent_components(find_component_uses(*result->program, options), *options.chosen,
                                  result->diagnostics);

@@ -46,8 +46,6 @@ static int run(CommandLine& line)
         return emit_command(line);
     case Command::fmt:
         return fmt_command(line);
-    case Command::fix:
-        return fix_command(line);
     case Command::doc:
         return doc_command(line);
     case Command::dap:

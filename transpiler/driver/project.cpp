@@ -212,8 +212,6 @@ Project project_in(toml::node const& table, std::string_view title,
             project.clients = clients_in(node);
         } else if (key == "components" && !project.is_package) {
             project.components = components_in(node);
-        } else if (key == "canonical") {
-            project.is_canonical = flag_in(node, key.str());
         } else if (native != native_keys().end()) {
             project.native.*native->list = native_list_in(node, *native);
         } else {
@@ -221,10 +219,9 @@ Project project_in(toml::node const& table, std::string_view title,
             for (NativeKey const& known : native_keys()) {
                 others += fmt::format(", '{}'", known.name);
             }
-            refuse(node,
-                   fmt::format("[{}] takes only 'name', 'entry'{} and 'canonical'; options of "
-                               "the program belong above it",
-                               title, others));
+            refuse(node, fmt::format("[{}] takes only 'name', 'entry'{}; options of "
+                                     "the program belong above it",
+                                     title, others));
         }
     }
     if (project.is_package) {

@@ -36,7 +36,6 @@ struct Project {
     std::vector<std::string> imports;     ///< Searched after the folders given with `-I`.
     std::vector<std::string> clients;     ///< The files that `run` and `build` generate.
     std::optional<Components> components; ///< What `janusc build` links.
-    bool is_canonical = false;            ///< Old forms cause a warning.
     bool is_package = false;              ///< The table is `[package]`.
     NativeCode native;
     std::vector<Dependency> dependencies;

@@ -113,9 +113,6 @@ driver::Options ProgramFiles::options() const
     made.analyze.tests = true;
     made.analyze.tests_of_imports = true;
     made.analyze.is_unknown_time_zone = &driver::is_unknown_time_zone;
-    if (is_canonical) {
-        made.policy.enabled.insert(diagnostics::Code::W0060);
-    }
     return made;
 }
 
@@ -160,7 +157,7 @@ void ProgramSearch::read_project_in(std::string const& folder)
     auto const absolute = [&](std::string const& path) {
         return (fs::path{folder} / path).lexically_normal().string();
     };
-    project_ = {folder, {absolute(project->entry)}, project->imports, project->is_canonical};
+    project_ = {folder, {absolute(project->entry)}, project->imports};
     std::ranges::transform(project_->imports, project_->imports.begin(), absolute);
     // Opening a file must not contact the servers that its project names.
     driver::PackageSearch const search{

@@ -12,7 +12,6 @@ struct ProgramFiles {
     std::string folder;               ///< The folder of janus.toml, or else of the first file.
     std::vector<std::string> files;   ///< The first file starts the program.
     std::vector<std::string> imports; ///< The folders that janus.toml adds to the search path.
-    bool is_canonical = false;        ///< janus.toml asks for warnings about old forms.
     driver::Packages packages = {};
 
     friend auto operator<=>(ProgramFiles const&, ProgramFiles const&) = default;

@@ -17,7 +17,6 @@
 #include "semantics/analyse/import_assumptions.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/stack_use.hpp"
-#include "semantics/canonical/old_uses.hpp"
 #include "semantics/incremental/analysis.hpp"
 #include "semantics/workflow/workflows.hpp"
 
@@ -52,20 +51,10 @@ std::vector<ModuleInput> inputs_seen_by(Module const& root, Program const& progr
 
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
-                                 diagnostics::Diagnostics& diagnostics,
-                                 source::SourceSet const* sources)
+                                 diagnostics::Diagnostics& diagnostics)
 {
-    AnalyzeOptions chosen = options;
-    chosen.index = options.index || sources;
-    Analysis analysis{modules, chosen};
+    Analysis analysis{modules, options};
     analysis.read_diagnostics([&](Diagnostic const& problem) { diagnostics.add(problem); });
-    for (std::uint32_t id = 0; sources && id < modules.size(); ++id) {
-        FileIndex const index = analysis.index(id, (*sources)[id], [](Span span) { return span; });
-        for (Diagnostic& warning :
-             old_form_warnings((*sources)[id], index, analysis.environment())) {
-            diagnostics.add(std::move(warning));
-        }
-    }
     Environment& environment = analysis.environment();
     std::unique_ptr<Program> program = std::move(analysis).take_program();
     // These passes walk the whole program to prepare its lowering, so an editor does not run them.

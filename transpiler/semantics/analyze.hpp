@@ -36,10 +36,8 @@ struct ModuleInput {
 
 /// Checks the modules and reports problems to `diagnostics`. The program is complete only if there
 /// was no error. The modules may come in any order. The loader must have rejected import cycles.
-/// With `sources`, which holds the text of each module, old forms are reported too.
 std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
-                                 diagnostics::Diagnostics& diagnostics,
-                                 source::SourceSet const* sources = nullptr);
+                                 diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

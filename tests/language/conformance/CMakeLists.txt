@@ -49,9 +49,3 @@ foreach(main IN LISTS mains)
     janus_add_program_test("conformance/${name}" conformance "${root}/${main}" ${others})
   endif()
 endforeach()
-
-add_test(NAME "${JANUS_TEST_PREFIX}conformance/after_fix"
-  COMMAND python3 "${root}/after_fix.py" "$<TARGET_FILE:janusc>"
-          "$<TARGET_FILE_DIR:janusc>/../${CMAKE_INSTALL_LIBDIR}/janus/toolchain.txt")
-set_tests_properties("${JANUS_TEST_PREFIX}conformance/after_fix" PROPERTIES
-  LABELS conformance TIMEOUT 1800 ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

@@ -34,8 +34,6 @@ add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling with mistakes"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 10 --planted)
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
-add_test(NAME "${JANUS_TEST_PREFIX}docs/canonical"
-  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/canonical.py" "$<TARGET_FILE:janusc>")
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES
   LABELS docs

@@ -9,7 +9,7 @@
 #                    or the diagnostics for a wrong one, whose file is called example.jan
 #   ```output stdout the expected standard output alone
 #   ```zig           the file text.zig, which the later blocks can graft
-# Any warning fails the check, including the one for old forms.
+# Any warning fails the check.
 # If the page has nothing to run, JANUSC may be a program that supports only `check`.
 set -uo pipefail
 
@@ -83,7 +83,7 @@ for folder in "$work"/*/; do
     kind=$(cat "$folder/kind")
     cd "$folder" || exit 2
     [ ! -f ../text.zig ] || cp ../text.zig .
-    "$janusc" check -WW0060 -I "$work/modules" example.jan >said 2>&1
+    "$janusc" check -I "$work/modules" example.jan >said 2>&1
     code=$?
     [[ $kind != *.jan ]] || cp example.jan "$work/modules/${kind##*/}"
     sed -i '/^[^ ]* needs a node with --offers /d' said # this is information, and not a warning

@@ -152,12 +152,10 @@ def is_whole_or_refused(seen, before, after):
 
 def file_cases():
     untidy = "func   main()  do\n  println(1)\nend\n"
-    old = "func main() do\n    println([1].len())\nend\n"
     sources = prepare_folder(first=untidy, second=untidy)
     for name, words, prepare in [
         ("new", ["out/shop"], prepare_folder()),
         ("fmt", ["out/first.jan", "out/second.jan"], sources),
-        ("fix", ["out/first.jan"], prepare_folder(first=old)),
         ("compile", ["out/first.jan", "--out-dir", "out/cpp"], sources),
         ("doc", ["out/first.jan", "-o", "out/doc"], sources),
     ]:

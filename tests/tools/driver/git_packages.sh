@@ -5,7 +5,7 @@ set -uo pipefail
 . "$here/manifests.sh"
 
 uses() { # COMMIT [URL [MORE]]
-    project 'canonical = true' '[dependencies]' \
+    project '[dependencies]' \
         "geo = { git = \"${2:-file://$work/geo}\", commit = \"$1\"${3:-} }"
 }
 refused() {
@@ -38,7 +38,7 @@ write eager '[core]' "hooksPath = $work/hooks" "fsmonitor = $work/hooks/trap" 'a
 uses "$first" https://command.invalid/geo
 GIT_CONFIG_GLOBAL=$work/eager refused "transport 'ext' not allowed"
 uses "$first" https://token.invalid/geo
-GIT_CONFIG_GLOBAL=$work/eager refused janus.toml:5: 'git failed'
+GIT_CONFIG_GLOBAL=$work/eager refused janus.toml:4: 'git failed'
 uses "$first"
 GIT_CONFIG_GLOBAL=$work/eager GIT_INDEX_FILE=$work/trapped GIT_DIR=$work/trapped run fetch
 expect_code 0 'fetching geo'

@@ -22,7 +22,7 @@ grain store.jan
 write main.jan 'import '{geo,maps,store,'geo.store as other'} 'maps.show(geo.far())'
 both=('geo = { path = "../libs/geo" }' 'maps = { path = "../libs/maps/" }')
 uses "${both[@]}"
-for command in check 'check main.jan' emit 'dump program' doc 'fix --check' fetch; do
+for command in check 'check main.jan' emit 'dump program' doc fetch; do
     run $command
     expect_code 0
 done

@@ -507,10 +507,8 @@ editorTest("formatting equals janusc fmt, and leaves broken code alone", bank, a
     assert.deepEqual(await editor.request("formatting", main), []);
 });
 
-const canonical = { "janus.toml": '[project]\nentry = "fix.jan"\ncanonical = true\n', "fix.jan": "" };
-editorTest("old names and surprising code have quick fixes", canonical, async (editor) => {
+editorTest("surprising code has quick fixes", { "fix.jan": "" }, async (editor) => {
     for (const [wrong, right] of [
-        ["[1].length", "[1].len"],
         ['0.."a".len', '0..<"a".len'],
         ["[1].first ?? 0 + 1", "([1].first ?? 0) + 1"],
         ["'a'", "('a' as char)"],

@@ -1,7 +1,6 @@
 #include "driver/workspace/workspace.hpp"
 
 #include "driver/workspace/file_versions.hpp"
-#include "semantics/canonical/old_uses.hpp"
 #include "semantics/incremental/analysis.hpp"
 
 namespace janus::driver {
@@ -44,7 +43,6 @@ struct ProgramFile {
     FileVersions* versions = nullptr;
     std::unique_ptr<ParsedFile const> current = {}; // parsed under its own index, on demand
     std::optional<semantics::FileIndex> index = {};
-    std::optional<std::vector<diagnostics::Diagnostic>> old_forms = {};
 };
 
 } // namespace
@@ -148,7 +146,6 @@ bool Workspace::State::check_edits(UpdateCounts& counts)
     counts.checked_bodies = rechecked->body_count;
     for (std::size_t const module : rechecked->modules) {
         files[module].index.reset();
-        files[module].old_forms.reset();
     }
     for (semantics::EditedModule const edit : edits) {
         files[edit.module].versions->keep_only(analysis->versions_in_use(edit.module));
@@ -223,16 +220,6 @@ void Workspace::State::collect_diagnostics()
     std::ranges::for_each(import_problems_, add);
     if (analysis) {
         analysis->read_diagnostics(add);
-    }
-    if (analysis && options.policy.enables(diagnostics::Code::W0060)) {
-        for (std::uint32_t id = 0; id < files.size(); ++id) {
-            auto& warnings = files[id].old_forms;
-            if (!warnings) {
-                warnings =
-                    old_form_warnings(loaded->sources[id], index(id), analysis->environment());
-            }
-            std::ranges::for_each(*warnings, add);
-        }
     }
 }
 

@@ -3,7 +3,6 @@
 #include "ide/completion/members.hpp"
 #include "ide/completion/names.hpp"
 #include "ide/navigation/outline.hpp"
-#include "semantics/advice/old_names.hpp"
 #include "semantics/environment/library.hpp"
 
 #include <fmt/format.h>
@@ -283,28 +282,6 @@ Candidates module_names(std::string const& folder, std::vector<std::string> cons
     return found;
 }
 
-/// Returns whether the candidate is an old form. `qualifier` is the word before its dot, if any.
-bool is_old_form(Candidate const& candidate, std::string_view qualifier)
-{
-    using Old = syntax::OldForm::Kind;
-    if (auto const* const function = candidate.as<Function>()) {
-        return has_old_name(*function) ||
-               (!function->module &&
-                find_old_name(Old::function, fmt::format("{}.{}", qualifier, candidate.name)));
-    }
-    if (auto const* const type = candidate.as<Struct>()) {
-        return type->builtin && find_old_name(Old::type, type->name);
-    }
-    auto const* const builtin = std::get_if<Builtin const*>(&candidate.meaning);
-    if (!builtin) {
-        return false;
-    }
-    Builtin::After const after = (*builtin)->after;
-    return after == Builtin::After::actor_name ||
-           (after == Builtin::After::grain_name && candidate.name == "get") ||
-           (after == Builtin::After::nothing && find_old_name(Old::function, candidate.name));
-}
-
 } // namespace
 
 Completions complete(
@@ -328,8 +305,6 @@ Completions complete(
         completer.is_in_import()
             ? module_names(completer.import_folder(), neighbours(completer.import_folder()))
             : completer.candidates(query);
-    std::string_view const qualifier = tokens.is_dot(word - 1) ? tokens.text(word - 2) : "";
-    std::erase_if(found, [&](Candidate const& one) { return is_old_form(one, qualifier); });
     std::ranges::stable_partition(
         found, [&](Candidate const& candidate) { return candidate.name.starts_with(query); });
     std::set<std::string_view> seen;

@@ -1,6 +1,5 @@
 #include "semantics/advice/candidates.hpp"
 
-#include "semantics/advice/old_names.hpp"
 #include "semantics/environment/library.hpp"
 
 #include <fmt/format.h>
@@ -82,10 +81,6 @@ Names callable_names(ModuleScope const& scope)
 {
     Names names = names_where(scope, is_callable);
     names.insert(names.end(), callable_words.begin(), callable_words.end());
-    std::erase_if(names, [&](std::string_view name) {
-        return syntax::find_old_name(syntax::OldForm::Kind::function, name) &&
-               (!scope.find(name) || has_old_name(scope.find(name)));
-    });
     return names;
 }
 
@@ -97,9 +92,8 @@ bool is_callable_name(ModuleScope const& scope, std::string_view name)
 Names value_names(ModuleScope const& scope, std::string_view wanted)
 {
     bool const like_type = begins_like_type(wanted);
-    Names names = names_where(scope, [&](Symbol const& symbol) {
-        return (like_type || !symbol.is_type()) && !has_old_name(symbol);
-    });
+    Names names =
+        names_where(scope, [&](Symbol const& symbol) { return like_type || !symbol.is_type(); });
     names.insert(names.end(), {"true", "false", "null", "cluster"});
     if (like_type) {
         names.push_back("Error");
@@ -119,7 +113,7 @@ Names member_names(Environment& environment, TypeRef type)
         }
     }
     for (Function const* method : methods_of(environment, type, {})) {
-        if (!method->is_static && !has_old_name(*method)) {
+        if (!method->is_static) {
             names.push_back(method->name);
         }
     }

@@ -2,7 +2,6 @@
 
 #include "semantics/advice/candidates.hpp"
 #include "semantics/advice/fixes.hpp"
-#include "semantics/advice/old_names.hpp"
 #include "semantics/declare/array_size.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/library.hpp"
@@ -469,13 +468,7 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     for (TypeParameter const& parameter : context_.generics) {
         candidates.push_back(parameter.name);
     }
-    std::string_view const near = nearest_name(name, candidates);
-    Symbol const declared = context_.scope->find(near);
-    auto const* const old = syntax::find_old_name(syntax::OldForm::Kind::type, near);
-    if (old && (!declared || has_old_name(declared))) {
-        problem.suggest(fmt::format("did you mean `{}`?", old->canonical),
-                        old->old == near ? std::string(old->canonical) : "");
-    } else if (!suggest_nearest(problem, name, candidates)) {
+    if (!suggest_nearest(problem, name, candidates)) {
         problem.note("no type with this name is in scope").suggest(std::move(help));
     }
     environment_.report(std::move(problem));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <utility>
 
 namespace janus::syntax {
 
@@ -16,31 +17,30 @@ namespace {
 struct OldToken {
     K owner;
     T token;
-    Construct construct;
     std::string_view replacement;
 };
 
 constexpr OldToken old_tokens[] = {
-    {K::using_statement, T::walrus, Construct::let_walrus, "="},
-    {K::select_operation, T::walrus, Construct::let_walrus, "="},
-    {K::function, T::keyword_fn, Construct::fn_declaration, "func"},
-    {K::closure, T::keyword_fn, Construct::fn_declaration, "func"},
-    {K::type_function, T::keyword_func, Construct::func_type, "fn"},
-    {K::match_arm, T::arrow, Construct::thin_arrow, "=>"},
-    {K::receive_arm, T::arrow, Construct::thin_arrow, "=>"},
-    {K::after, T::arrow, Construct::thin_arrow, "=>"},
-    {K::guard, T::keyword_if, Construct::if_guard, "when"},
-    {K::pattern_else, T::keyword_else, Construct::else_pattern, "_"},
-    {K::prefix_operator, T::exclamation, Construct::exclamation, "not "},
-    {K::pattern_literal, T::dot_dot_equal, Construct::inclusive_range, ".."},
-    {K::member, T::colon_colon, Construct::double_colon, "."},
-    {K::path, T::colon_colon, Construct::double_colon, "."},
-    {K::type_named, T::colon_colon, Construct::double_colon, "."},
-    {K::pattern_path, T::colon_colon, Construct::double_colon, "."},
-    {K::visibility, T::word_export, Construct::export_word, "pub"},
-    {K::misplaced_modifier, T::word_export, Construct::export_word, "pub"},
-    {K::test, T::word_spec, Construct::spec_word, "test"},
-    {K::module, T::word_package, Construct::package_word, "module"},
+    {K::using_statement, T::walrus, "="},
+    {K::select_operation, T::walrus, "="},
+    {K::function, T::keyword_fn, "func"},
+    {K::closure, T::keyword_fn, "func"},
+    {K::type_function, T::keyword_func, "fn"},
+    {K::match_arm, T::arrow, "=>"},
+    {K::receive_arm, T::arrow, "=>"},
+    {K::after, T::arrow, "=>"},
+    {K::guard, T::keyword_if, "when"},
+    {K::pattern_else, T::keyword_else, "_"},
+    {K::prefix_operator, T::exclamation, "not "},
+    {K::pattern_literal, T::dot_dot_equal, ".."},
+    {K::member, T::colon_colon, "."},
+    {K::path, T::colon_colon, "."},
+    {K::type_named, T::colon_colon, "."},
+    {K::pattern_path, T::colon_colon, "."},
+    {K::visibility, T::word_export, "pub"},
+    {K::misplaced_modifier, T::word_export, "pub"},
+    {K::test, T::word_spec, "test"},
+    {K::module, T::word_package, "module"},
 };
 
 class OldSyntaxSearch {
@@ -52,7 +52,7 @@ public:
         for (Node const& record : tree_.nodes()) {
             NodeView const node(&record);
             for (OldToken const& old : old_tokens) {
-                if (old.owner == record.kind && found(old.construct, tree_.own(node, old.token))) {
+                if (old.owner == record.kind && owns(node, old.token)) {
                     replace(tree_.own(node, old.token), old.replacement);
                     finish_use();
                 }
@@ -73,13 +73,13 @@ private:
             return binding(node);
         case K::block:
             if (!tree_.parent(node).is(K::if_expression, K::else_if, K::else_branch)) {
-                braces_to_do(node, Construct::brace_block);
+                braces_to_do(node);
             }
             return;
         case K::actor:
         case K::supervisor:
         case K::select_expression:
-            return braces_to_do(node, Construct::brace_block);
+            return braces_to_do(node);
         case K::receive:
         case K::match_expression:
             return arms(node);
@@ -93,15 +93,12 @@ private:
             return branches(node, node.last());
         case K::shared_end:
             return shared_end(tree_.parent(node));
-        case K::closure:
-            return closure(node);
         case K::for_statement:
             return for_parameter(node);
         case K::catch_handler:
-        case K::or_handler:
             return handler(node);
         case K::expression:
-            return operators(node);
+            return inclusive_ranges(node);
         case K::field_init:
             return field(node);
         case K::type:
@@ -109,33 +106,23 @@ private:
         case K::type_named:
         case K::generics:
             return type_brackets(node);
-        case K::command:
-            return command(node);
         default:
             return;
         }
     }
 
-    /// Returns whether the token exists. The first such token names the current use.
-    bool found(Construct construct, std::uint32_t token)
-    {
-        if (token != no_token && !current_.form) {
-            current_.form = &old_form(construct);
-            current_.span = tree_.span(token);
-        }
-        return token != no_token;
-    }
+    bool owns(NodeView node, T token) const { return tree_.own(node, token) != no_token; }
 
     void finish_use()
     {
-        if (current_.form) {
+        if (!current_.empty()) {
             uses_.push_back(std::exchange(current_, {}));
         }
     }
 
     void edit(std::uint32_t begin, std::uint32_t end, std::string_view text)
     {
-        current_.edits.push_back({{tree_.file().id(), begin, end}, std::string(text)});
+        current_.push_back({{tree_.file().id(), begin, end}, std::string(text)});
     }
     std::uint32_t begin_of(std::uint32_t token) const { return tree_.span(token).begin; }
     std::uint32_t end_of(std::uint32_t token) const { return tree_.span(token).end; }
@@ -172,9 +159,9 @@ private:
                                    is_word(tree_.kind(token + 1)) ? gap_before(token + 1) : ""));
     }
 
-    void braces_to_do(NodeView node, Construct construct)
+    void braces_to_do(NodeView node)
     {
-        if (std::uint32_t const brace = tree_.own(node, T::brace_open); found(construct, brace)) {
+        if (std::uint32_t const brace = tree_.own(node, T::brace_open); brace != no_token) {
             write_do(brace);
             write_end(node.last() - 1);
         }
@@ -182,7 +169,7 @@ private:
 
     void type_body(NodeView node)
     {
-        if (found(Construct::do_type, tree_.own(node, T::keyword_do))) {
+        if (owns(node, T::keyword_do)) {
             replace(tree_.own(node, T::keyword_do), "{");
             replace(tree_.own(node, T::keyword_end), "}");
         }
@@ -193,10 +180,9 @@ private:
         bool const is_var = tree_.kind(node.first()) == T::keyword_var;
         std::uint32_t const sign = tree_.own(node, is_var ? T::equal : T::walrus);
         if (node.is(K::walrus_statement)) {
-            found(Construct::bare_walrus, sign);
             prepend(node.first(), "let ");
         }
-        if (found(is_var ? Construct::var_equal : Construct::let_walrus, sign)) {
+        if (sign != no_token) {
             replace(sign, fmt::format("{}{}{}", gap_before(sign), is_var ? ":=" : "=",
                                       gap_before(sign + 1)));
         }
@@ -204,24 +190,22 @@ private:
 
     void arms(NodeView node)
     {
-        braces_to_do(node, node.is(K::receive) ? Construct::brace_block : Construct::brace_match);
+        braces_to_do(node);
         for (NodeView const arm : node) {
             if (!arm.is(K::match_arm, K::receive_arm)) {
                 continue;
             }
-            if (found(Construct::case_arm, tree_.own(arm, T::word_case))) {
+            if (owns(arm, T::word_case)) {
                 replace(arm.first(), "|");
-                if (std::min(tree_.own(arm, T::fat_arrow), tree_.own(arm, T::arrow)) == no_token) {
+                if (!owns(arm, T::fat_arrow) && !owns(arm, T::arrow)) {
                     prepend(arm.children().back().first(), "=> ");
                 }
-            } else if (tree_.own(arm, T::bar) == no_token) {
-                found(Construct::bare_arm, arm.find(K::pattern).first());
+            } else if (!owns(arm, T::bar)) {
                 prepend(arm.find(K::pattern).first(), "| ");
             }
             // A comma remains only between two arms on one line.
             if (tree_.kind(arm.last()) == T::comma &&
                 (tree_.kind(arm.last() + 1) == T::newline || arm.last() + 2 == node.last())) {
-                found(Construct::bare_arm, arm.last());
                 replace(arm.last(), "");
             }
         }
@@ -238,7 +222,6 @@ private:
             } else if (part.is(K::else_if, K::else_branch)) {
                 branches(part, last);
             } else if (part.is(K::flat_branch, K::expression)) {
-                found(Construct::flat_if, part.first());
                 prepend(part.first(), !is_else || needs_do(part.first()) ? "do " : "");
                 append(part.last() - 1, part.last() == last ? " end" : "");
             }
@@ -256,18 +239,16 @@ private:
         std::uint32_t const brace = tree_.own(node, T::brace_open);
         std::uint32_t const then = tree_.own(node, T::word_then);
         std::uint32_t const opener = std::min({brace, then, tree_.own(node, T::keyword_do)});
-        bool const is_old = found(Construct::brace_if, brace) || found(Construct::then_if, then);
         if (is_else && opener != no_token && !needs_do(opener + 1)) {
-            found(Construct::else_do, opener);
             replace_joined(opener, gap_before(opener + 1));
-        } else if (is_old) {
+        } else if (brace != no_token || then != no_token) {
             write_do(opener);
         }
         std::uint32_t const closer =
             tree_.own(node, brace == no_token ? T::keyword_end : T::brace_close);
         if (closer + 1 == last && brace != no_token) {
             write_end(closer);
-        } else if (closer + 1 != last && found(Construct::end_else, closer)) {
+        } else if (closer + 1 != last && closer != no_token) {
             if (tree_.kind(closer + 1) == T::newline) {
                 replace_joined(closer, "");
             } else {
@@ -287,7 +268,7 @@ private:
     {
         NodeView const receive = actor.find(K::receive);
         std::uint32_t const end = receive ? receive.last() - 1 : no_token;
-        if (!found(Construct::shared_end, end)) {
+        if (end == no_token) {
             return;
         }
         if (!tree_.list().first_on_line(end)) {
@@ -298,107 +279,50 @@ private:
                          indentation_of(actor.first())));
     }
 
-    void closure(NodeView node)
-    {
-        std::uint32_t const opener = node.first();
-        if (!opens_block(tree_.kind(opener))) {
-            return;
-        }
-        found(tree_.kind(opener) == T::brace_open ? Construct::block_closure
-                                                  : Construct::do_closure,
-              opener);
-        std::vector<NodeView> const parts = node.children();
-        std::uint32_t const parameters = begin_of(parts[0].first());
-        bool const trails = tree_.parent(node).is(K::trailing_block);
-        if (!trails) {
-            edit(begin_of(opener), parameters, "");
-        } else if (NodeView const call = tree_.owner(opener - 1); !call.is(K::call)) {
-            edit(end_of(opener - 1), parameters, "(");
-        } else if (call.has_children()) {
-            edit(tree_.span(call.children().back()).end, parameters, ", ");
-        } else {
-            edit(begin_of(opener - 1), parameters, "");
-        }
-        std::uint32_t const closer = node.last() - 1;
-        bool const is_expression = parts.size() == 2 && parts[1].is(K::simple_statement) &&
-                                   parts[1].first() == parts[0].last() &&
-                                   parts[1].last() == closer && !parts[1].find(K::guard) &&
-                                   !parts[1].front().find(K::command);
-        if (is_expression) {
-            replace_joined(closer, "");
-        } else {
-            append(parts[0].last() - 1, fmt::format(" do{}", gap_before(parts[0].last())));
-            write_end(closer);
-        }
-        append(closer, trails ? ")" : "");
-    }
-
     /// Removes the `|x|` at the start of the record's block, and returns what was between the bars.
-    std::string_view take_block_parameters(NodeView node, Construct construct)
+    std::string_view take_block_parameters(NodeView node)
     {
         NodeView const block = node.find(K::block);
         NodeView const bars = block ? block.find(K::closure_parameters) : NodeView{};
         if (!bars || !bars.has_children()) {
             return {};
         }
-        found(construct, bars.first());
         edit(end_of(block.first()), tree_.span(bars).end, gap_before(bars.last()));
         return tree_.file().text(tree_.span(bars.first() + 1, bars.last() - 1));
     }
 
     void for_parameter(NodeView node)
     {
-        if (auto const names = take_block_parameters(node, Construct::for_parameter);
-            !names.empty()) {
+        if (auto const names = take_block_parameters(node); !names.empty()) {
             append(tree_.own(node, T::keyword_for), fmt::format(" {} in", names));
         }
     }
 
     void handler(NodeView node)
     {
-        std::uint32_t const word =
-            tree_.own(node, node.is(K::or_handler) ? T::keyword_or : T::keyword_catch);
-        if (node.is(K::or_handler)) {
-            found(Construct::or_handler, word);
-            replace(word, "catch");
-        }
-        if (auto const name = take_block_parameters(node, Construct::catch_name); !name.empty()) {
+        std::uint32_t const word = tree_.own(node, T::keyword_catch);
+        if (auto const name = take_block_parameters(node); !name.empty()) {
             append(word, fmt::format(" |{}|", name));
         } else if (tree_.owner(word + 1) == node.find(K::name)) {
-            found(Construct::catch_name, word + 1);
             replace(word + 1, fmt::format("|{}|", tree_.text(word + 1)));
         }
     }
 
-    void operators(NodeView node)
+    void inclusive_ranges(NodeView node)
     {
-        for (auto part = node.begin(); part != node.end(); ++part) {
-            std::uint32_t const token = (*part).first();
+        for (NodeView const part : node) {
             // Before a length, `..=` states that the author means to include it; see W0061.
-            if ((*part).is(K::range_operator) && tree_.kind(token) == T::dot_dot_equal &&
+            if (part.is(K::range_operator) && tree_.kind(part.first()) == T::dot_dot_equal &&
                 length_at_end(node, tree_.list(), tree_.file()) == no_token) {
-                found(Construct::inclusive_range, token);
-                replace(token, "..");
-            } else if ((*part).is(K::prefix_operator) && tree_.kind(token) == T::keyword_try) {
-                std::uint32_t last = token;
-                for (auto next = part; next != node.end() &&
-                                       !(*next).is(K::binary_operator, K::range_operator, K::cast);
-                     ++next) {
-                    last = (*next).last() - 1;
-                }
-                found(Construct::try_prefix, token);
-                bool const would_fuse = tree_.kind(last) == T::question;
-                edit(begin_of(token), begin_of(token + 1), would_fuse ? "(" : "");
-                append(last, would_fuse ? ")?" : "?");
+                replace(part.first(), "..");
+                finish_use();
             }
-            finish_use();
         }
     }
 
     void field(NodeView node)
     {
-        if (std::uint32_t const sign = tree_.own(node, T::equal);
-            found(Construct::field_equal, sign)) {
+        if (std::uint32_t const sign = tree_.own(node, T::equal); sign != no_token) {
             edit(begin_of(node.first()), end_of(sign), fmt::format("{}:", tree_.text(sign - 1)));
         }
     }
@@ -409,7 +333,7 @@ private:
         for (NodeView const part : node) {
             if (!part.is(K::type_operator)) {
                 operand = part.first();
-            } else if (found(Construct::option_suffix, tree_.own(part, T::question))) {
+            } else if (owns(part, T::question)) {
                 prepend(operand, "?");
                 replace(part.first(), "");
             }
@@ -420,25 +344,14 @@ private:
     {
         std::uint32_t const angle = tree_.own(node, T::less);
         std::uint32_t const round = tree_.own(node, T::paren_open);
-        if (found(Construct::angle_brackets, angle) || found(Construct::round_brackets, round)) {
+        if (angle != no_token || round != no_token) {
             replace(std::min(angle, round), "[");
             replace(node.last() - 1, "]");
         }
     }
 
-    void command(NodeView node)
-    {
-        // A contract is parsed as a call without parentheses, and cannot have any.
-        std::string_view const name = tree_.text(node.front());
-        if (name != "requires" && name != "ensures" && name != "invariant") {
-            found(Construct::command, node.first());
-            edit(tree_.span(node.front()).end, begin_of(node.front().last()), "(");
-            append(node.last() - 1, ")");
-        }
-    }
-
     ConcreteTree const& tree_;
-    OldUse current_; // has no form until `found` has succeeded
+    OldUse current_;
     std::vector<OldUse> uses_;
 };
 

@@ -1,4 +1,4 @@
-//! Finds the old forms that the syntax alone reveals.
+//! Finds the old forms that have the same syntax tree as their canonical forms.
 #pragma once
 
 #include "syntax/canonical/rewrite.hpp"

@@ -39,8 +39,8 @@ void keep_accepted(std::string const& text, std::span<OldUse const> uses, Accept
     EditSet tried = kept;
     for (OldUse const& use : uses) {
         auto const touches = [&](auto const& edit) { return touches_edit(tried, edit.span); };
-        if (std::ranges::none_of(use.edits, touches)) {
-            for (diagnostics::Edit const& edit : use.edits) {
+        if (std::ranges::none_of(use, touches)) {
+            for (diagnostics::Edit const& edit : use) {
                 tried.emplace(std::pair(edit.span.begin, edit.span.end), edit.text);
             }
         }
@@ -69,7 +69,7 @@ std::string rewrite(std::string text, FindOldUses const& find, AcceptText const&
     }
 }
 
-std::optional<std::string> parse_summary(std::string const& text, Rewriting up_to)
+std::optional<std::string> parse_summary(std::string const& text)
 {
     source::SourceFile const file{0, "", "", text};
     diagnostics::Diagnostics unused;
@@ -77,26 +77,22 @@ std::optional<std::string> parse_summary(std::string const& text, Rewriting up_t
     if (!module.complete) {
         return std::nullopt;
     }
-    std::string summary = up_to == Rewriting::same_tree ? dump(module) : dump_meaning(module);
+    std::string summary = dump(module);
     for (ast::Comment const& comment : module.comments) {
         summary.append(file.text(comment.span)).append("\n");
     }
     return summary;
 }
 
-std::string rewrite_syntax(std::string const& text, Rewriting up_to)
+std::string rewrite_syntax(std::string const& text)
 {
-    auto const find = [&](std::string const& current) {
+    auto const find = [](std::string const& current) {
         source::SourceFile const file{0, "", "", current};
         std::optional<ConcreteTree> const tree = parse_concrete(file);
-        std::vector<OldUse> uses = tree ? find_old_syntax(*tree) : std::vector<OldUse>{};
-        std::erase_if(uses, [&](OldUse const& use) { return use.form->rewriting > up_to; });
-        return uses;
+        return tree ? find_old_syntax(*tree) : std::vector<OldUse>{};
     };
-    std::optional<std::string> const before = parse_summary(text, up_to);
-    auto const accept = [&](std::string const& next) {
-        return parse_summary(next, up_to) == before;
-    };
+    std::optional<std::string> const before = parse_summary(text);
+    auto const accept = [&](std::string const& next) { return parse_summary(next) == before; };
     return before ? rewrite(text, find, accept) : text;
 }
 

@@ -2,20 +2,14 @@
 #pragma once
 
 #include "diagnostics/diagnostic.hpp"
-#include "syntax/canonical/old_forms.hpp"
 
 #include <functional>
 #include <optional>
 
 namespace janus::syntax {
 
-/// One use of an old form.
-struct OldUse {
-    OldForm const* form = nullptr;
-    source::Span span;
-    /// The edits that together make this use canonical. Empty if they might change its meaning.
-    std::vector<diagnostics::Edit> edits;
-};
+/// The edits that together make one use of an old form canonical.
+using OldUse = std::vector<diagnostics::Edit>;
 
 using FindOldUses = std::function<std::vector<OldUse>(std::string const& text)>;
 using AcceptText = std::function<bool(std::string const& text)>;
@@ -26,10 +20,10 @@ using AcceptText = std::function<bool(std::string const& text)>;
                                   AcceptText const& accept);
 
 /// Returns the syntax tree and the comments of a text, for a comparison, or nothing if the text has
-/// syntax errors. The forms whose rewriting is `up_to` or simpler do not affect the result.
-[[nodiscard]] std::optional<std::string> parse_summary(std::string const& text, Rewriting up_to);
+/// syntax errors.
+[[nodiscard]] std::optional<std::string> parse_summary(std::string const& text);
 
-/// Rewrites the old syntax whose rewriting is `up_to` or simpler, and keeps the layout.
-[[nodiscard]] std::string rewrite_syntax(std::string const& text, Rewriting up_to);
+/// Rewrites the old syntax wherever the syntax tree stays the same, and keeps the layout.
+[[nodiscard]] std::string rewrite_syntax(std::string const& text);
 
 } // namespace janus::syntax

@@ -115,7 +115,7 @@ void Dumper::control(ast::Expr const& node)
 {
     switch (node.kind) {
     case ExprKind::try_:
-        wrapped(shows_spelling ? "try" : "?", node);
+        wrapped("try", node);
         return;
     case ExprKind::propagate:
         wrapped("?", node);

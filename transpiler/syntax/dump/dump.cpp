@@ -4,24 +4,13 @@
 
 namespace janus::syntax {
 
-static std::string dump_items(ast::Module const& module, bool shows_spelling)
+std::string dump(ast::Module const& module)
 {
     Dumper dumper;
-    dumper.shows_spelling = shows_spelling;
     for (auto const& item : module.items) {
         dumper.item(item);
     }
     return dumper.take();
-}
-
-std::string dump(ast::Module const& module)
-{
-    return dump_items(module, true);
-}
-
-std::string dump_meaning(ast::Module const& module)
-{
-    return dump_items(module, false);
 }
 
 std::string dump(ast::Expr const& expression)

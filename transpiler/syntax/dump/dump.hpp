@@ -11,9 +11,6 @@ namespace janus::syntax {
 /// trees with the same meaning produce the same text.
 [[nodiscard]] std::string dump(ast::Module const& module);
 
-/// Works like `dump`, but does not show how a call, a `?` or a `catch` was spelled.
-[[nodiscard]] std::string dump_meaning(ast::Module const& module);
-
 /// Returns one expression as it appears in the dump of a module.
 [[nodiscard]] std::string dump(ast::Expr const& expression);
 

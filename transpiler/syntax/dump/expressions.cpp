@@ -166,10 +166,10 @@ void Dumper::operation(ast::Expr const& node)
         return;
     case ExprKind::call: {
         auto const& call = ast::as<ast::Call>(node);
-        put(call.command && shows_spelling ? "(command " : "(call ");
+        put(call.command ? "(command " : "(call ");
         expression(call.callee);
         arguments(call.arguments);
-        put(call.trailing && shows_spelling ? " trailing)" : ")");
+        put(call.trailing ? " trailing)" : ")");
         return;
     }
     case ExprKind::unary: {
@@ -243,7 +243,7 @@ void Dumper::index(ast::Index const& node)
 
 void Dumper::catch_handler(ast::Catch const& node)
 {
-    put(node.form == ast::CatchForm::or_do && shows_spelling ? "(or-do " : "(catch ");
+    put(node.form == ast::CatchForm::or_do ? "(or-do " : "(catch ");
     expression(node.operand);
     named(" |", node.binding);
     put(node.binding ? "| " : " ");

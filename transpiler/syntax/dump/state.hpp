@@ -10,8 +10,6 @@ namespace janus::syntax {
 /// The implementation of `dump`. Only the files in this folder use it.
 class Dumper {
 public:
-    bool shows_spelling = true; // false for `dump_meaning`
-
     std::string take() { return std::move(out_); }
 
     void item(ast::Item const& item);

@@ -159,13 +159,12 @@ std::optional<std::string> format(source::SourceFile const& file, ast::Module co
     if (!module.complete) {
         return std::nullopt;
     }
-    constexpr Rewriting same_tree = Rewriting::same_tree;
     std::string const text{file.text()};
     // The layout comes first too, because odd indentation could make a rewrite fail with P0030.
     std::string const tidy = laid_out(text);
-    std::string const canonical = rewrite_syntax(tidy, same_tree);
+    std::string const canonical = rewrite_syntax(tidy);
     std::string const result = canonical == tidy ? tidy : laid_out(canonical);
-    if (result != text && parse_summary(result, same_tree) != parse_summary(text, same_tree)) {
+    if (result != text && parse_summary(result) != parse_summary(text)) {
         return std::nullopt;
     }
     return result;
