@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Measures `janusc lsp` and gopls while lines are typed into a project of 200 files and 50,000
-# lines. `./dev bench editor` calls this script.
-#   editor.sh BUILD [--edits N] [--only janusc|gopls]
+# Measures `janusc lsp` and gopls while lines are typed into a project, which has 10,000 lines
+# by default. `./dev bench editor` calls this script.
+#   editor.sh BUILD [--lines N] [--edits N] [--only janusc|gopls]
 # gopls and Go come from conda-forge. Without micromamba, a gopls in PATH is used if there is one.
 set -euo pipefail
 

@@ -1,11 +1,10 @@
 """Types lines into a large project, one character at a time, and times a language server.
 
-    measure.py JANUSC [--edits N] [--only janusc|gopls]
+    measure.py JANUSC [--lines N] [--edits N] [--only janusc|gopls]
 
 Nothing closes brackets or blocks for the typist, so most versions of the text are broken. A
 keystroke lasts until the server publishes the diagnostics of that version. After each `.`, the
-typist asks for completions. N keystrokes go into bodies, and then a fiftieth as many into
-declarations, which are reported separately because each of them may take a full check.
+typist asks for completions.
 """
 
 import argparse
@@ -21,9 +20,6 @@ import time
 from pathlib import Path
 
 import projects
-
-EDITS_PER_FULL_CHECK = 500
-EDITS_PER_DECLARATION_EDIT = 50
 
 
 class Server:
@@ -60,6 +56,11 @@ class Server:
         self.request_count += 1
         self.send(id=self.request_count, method=method, params=params)
         return self.wait_for(lambda message: message.get("id") == self.request_count).get("result")
+
+    def cpu_milliseconds(self):
+        """Returns the user and system time so far, which the kernel counts in steps of 10 ms."""
+        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
+        return (int(fields[11]) + int(fields[12])) * 1000 / os.sysconf("SC_CLK_TCK")
 
     def peak_megabytes(self):
         status = Path(f"/proc/{self.process.pid}/status").read_text()
@@ -110,26 +111,31 @@ class Document:
         return found["items"] if isinstance(found, dict) else found or []
 
 
-def timed(times, action, *arguments, **options):
+def timed(times, action, *arguments):
     begun = time.perf_counter()
-    result = action(*arguments, **options)
+    result = action(*arguments)
     times.append((time.perf_counter() - begun) * 1000)
     return result
 
 
 class Typist:
-    """Types snippets, and keeps their times. `documents` has the open files by their paths."""
+    """Types snippets, and keeps their times."""
 
-    def __init__(self, server, project, documents):
-        self.server, self.project, self.documents = server, project, documents
+    def __init__(self, server, project):
+        self.server, self.project, self.documents = server, project, {}
         self.random = random.Random(1)
-        self.keystrokes, self.completions = [], []
+        self.keystrokes, self.cpu_times, self.completions = [], [], []
         self.broken_versions = self.empty_completions = 0
 
     def open(self, path):
         if path not in self.documents:
             self.documents[path] = Document(self.server, path, self.project.language)
         return self.documents[path]
+
+    def press(self, document, row, text):
+        before = self.server.cpu_milliseconds()
+        timed(self.keystrokes, document.append, row, text)
+        self.cpu_times.append(self.server.cpu_milliseconds() - before)
 
     def type_snippet(self, snippet):
         part = self.random.choice(self.project.parts)
@@ -142,9 +148,9 @@ class Typist:
         for row, line in enumerate(snippet.lines, row):
             text = line.strip().replace("#", number)
             new_line = "\n" + margin + " " * line.index(text[0])
-            timed(self.keystrokes, document.append, row - 1, new_line)
+            self.press(document, row - 1, new_line)
             for character in text:
-                timed(self.keystrokes, document.append, row, character)
+                self.press(document, row, character)
                 self.broken_versions += bool(document.errors)
                 if character == ".":
                     self.empty_completions += not timed(self.completions, document.complete, row)
@@ -157,34 +163,21 @@ def summary(times):
     return f"median {median:.1f} ms, 99th percentile {high:.1f} ms, longest {ordered[-1]:.0f} ms"
 
 
-def measure(title, root, project, serve, check, edits):
+def measure(title, root, project, serve, edits):
     lines = sum(path.read_text().count("\n") for path in project.parts)
     print(f"{title}: {len(project.parts)} files, {lines} lines, load {os.getloadavg()[0]:.1f}")
-    first, full = [], []
     begun = time.perf_counter()
-    typist = Typist(Server(serve, root), project, {})
+    typist = Typist(Server(serve, root), project)
     assert not typist.open(project.parts[-1]).errors
-    first.append((time.perf_counter() - begun) * 1000)
-    # The full checks are spread over the run, so that they see the same machine as the keystrokes.
-    snippets = itertools.cycle(project.body_snippets)
+    print(f"  first diagnostics  {(time.perf_counter() - begun) * 1000:.0f} ms after the start")
+    snippets = itertools.cycle(project.snippets)
     while len(typist.keystrokes) < edits:
-        if len(full) * EDITS_PER_FULL_CHECK <= len(typist.keystrokes):
-            timed(full, subprocess.run, check, cwd=root, check=True, stdout=subprocess.DEVNULL)
         typist.type_snippet(next(snippets))
-    declarer = Typist(typist.server, project, typist.documents)
-    while len(declarer.keystrokes) * EDITS_PER_DECLARATION_EDIT < edits:
-        for snippet in project.declaration_snippets:
-            declarer.type_snippet(snippet)
-    print(f"  first diagnostics  {first[0]:.0f} ms after the start")
-    print(f"  full check         median {statistics.median(full):.0f} ms, best {min(full):.0f} ms")
-    print(f"  in a body          {summary(typist.keystrokes)}")
-    print(f"  in a declaration   {summary(declarer.keystrokes)}")
+    print(f"  edit               {summary(typist.keystrokes)}")
+    print(f"  CPU time of edit   {summary(typist.cpu_times)}")
     print(f"  completion         {summary(typist.completions)}")
     print(f"  peak memory        {typist.server.peak_megabytes():.0f} MB")
-    for place, times in ("bodies", typist.keystrokes), ("declarations", declarer.keystrokes):
-        share = sum(one <= statistics.median(full) / 10 for one in times) / len(times)
-        print(f"  within a tenth of a full check: {share:.2%} of {len(times)} edits in {place}")
-    print(f"  {typist.broken_versions} keystrokes in bodies left an error")
+    print(f"  {typist.broken_versions} of {len(typist.keystrokes)} keystrokes left an error")
     print(f"  {typist.empty_completions} of {len(typist.completions)} completions were empty")
     typist.server.process.terminate()
     typist.server.process.wait()
@@ -193,21 +186,21 @@ def measure(title, root, project, serve, check, edits):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("janusc", type=lambda path: str(Path(path).resolve()))
-    parser.add_argument("--edits", type=int, default=10_000)
+    parser.add_argument("--lines", type=int, default=10_000)
+    parser.add_argument("--edits", type=int, default=600)
     parser.add_argument("--only", choices=["janusc", "gopls"])
     given = parser.parse_args()
+    files = given.lines // projects.LINES_PER_FILE
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder).resolve()
         if given.only != "gopls":
             root = work / "janus"
-            serve, check = [given.janusc, "lsp"], [given.janusc, "check", "main.jan"]
-            measure("janusc", root, projects.janus_project(root), serve, check, given.edits)
+            project = projects.janus_project(root, files)
+            measure("janusc", root, project, [given.janusc, "lsp"], given.edits)
         if given.only != "janusc" and shutil.which("gopls"):
             root = work / "go"
             os.environ.update(GOPLSCACHE=str(work / "gopls"), GOCACHE=str(work / "go-cache"))
-            # Each full check gets an empty cache, because it would otherwise check nothing.
-            check = ["sh", "-c", f"GOPLSCACHE=$(mktemp -d -p {work}) gopls check p*/*.go"]
-            measure("gopls", root, projects.go_project(root), ["gopls"], check, given.edits)
+            measure("gopls", root, projects.go_project(root, files), ["gopls"], given.edits)
 
 
 main()

@@ -1,13 +1,13 @@
 """Generates the same project in Janus and in Go, and lists the lines that are typed into it.
 
-A project has 200 files of 250 lines. Each file holds two copies of a template, and its code calls
+A project has files of 250 lines. Each file holds two copies of a template, and its code calls
 that of an earlier file. All files use a base module. Ten Go files make a package.
 """
 
 from dataclasses import dataclass
 from pathlib import Path
 
-FILES = 200
+LINES_PER_FILE = 250
 FILES_PER_PACKAGE = 10
 HERE = Path(__file__).parent
 
@@ -26,8 +26,7 @@ class Project:
     language: str
     parts: list
     base: Path
-    body_snippets: list
-    declaration_snippets: list
+    snippets: list
 
 
 def parts_of(template, number, qualifier=""):
@@ -47,13 +46,13 @@ def write(path, text):
     return path
 
 
-def janus_project(root):
+def janus_project(root, files):
     write(root / "janus.toml", '[project]\nname = "shop"\nentry = "main.jan"\n')
     parts = []
-    for number in range(FILES):
+    for number in range(files):
         head = "import base\n" + (f"import part{number // 2}\n" if number else "")
         parts.append(write(root / f"part{number}.jan", head + parts_of("part.jan.in", number)))
-    leaves = range(FILES // 2, FILES)
+    leaves = range(files // 2, files)
     write(
         root / "main.jan",
         "".join(f"import part{number}\n" for number in leaves)
@@ -62,13 +61,13 @@ def janus_project(root):
         + "end\n",
     )
     base = write(root / "base.jan", (HERE / "base.jan.in").read_text())
-    return Project("janus", parts, base, JANUS_SNIPPETS, JANUS_DECLARATIONS)
+    return Project("janus", parts, base, JANUS_SNIPPETS + JANUS_DECLARATIONS)
 
 
-def go_project(root):
+def go_project(root, files):
     write(root / "go.mod", "module shop\n\ngo 1.24\n")
     parts = []
-    for number in range(FILES):
+    for number in range(files):
         package, other = (f"p{one // FILES_PER_PACKAGE}" for one in (number, number // 2))
         is_foreign = other != package
         head = f'package {package}\n\nimport "fmt"\nimport "shop/base"\n'
@@ -76,11 +75,11 @@ def go_project(root):
         text = parts_of("part.go.in", number, f"{other}." if is_foreign else "")
         parts.append(write(root / package / f"part{number}.go", head + text))
     base = write(root / "base" / "base.go", (HERE / "base.go.in").read_text())
-    return Project("go", parts, base, GO_SNIPPETS, GO_DECLARATIONS)
+    return Project("go", parts, base, GO_SNIPPETS + GO_DECLARATIONS)
 
 
 # The snippets go into a method, plain functions, a handler, a function that waits, a function that
-# 400 others call, and a generic function that 400 others instantiate.
+# every file calls, and a generic function that every file instantiates.
 JANUS_SNIPPETS = [
     Snippet("return sum - percent", ["sum += self.lines.len() as i64 * self.id"]),
     Snippet("if total > limit", ["let rest# = clamp_to(limit - order.total(), 0, limit)"]),

@@ -61,9 +61,6 @@ struct Diagnostic {
     std::string edits_title;
     /// Whether `edits` are two insertions around an operand; see `enclose`.
     bool encloses_operand = false;
-    /// Whether the search for a similar name was skipped, because so many errors precede this one
-    /// that it will not be shown.
-    bool lacks_suggestion = false;
 
     Diagnostic() = default;
     Diagnostic(Code code_, source::Span span_, std::string message_)

@@ -74,13 +74,6 @@ void Diagnostics::append(Diagnostics const& other, std::uint32_t file)
     for (Diagnostic diagnostic : other.entries_) {
         errors_left -= diagnostic.severity == Severity::error ? 1 : 0;
         warnings_left -= diagnostic.severity == Severity::warning ? 1 : 0;
-        diagnostic.span.file = file;
-        for (Place& place : diagnostic.places) {
-            place.span.file = file;
-        }
-        for (Edit& edit : diagnostic.edits) {
-            edit.span.file = file;
-        }
         add(std::move(diagnostic));
     }
     // The other sink has only counted the diagnostics beyond its limit.

@@ -40,8 +40,7 @@ public:
     void mute_warnings(std::uint32_t file) { muted_files_.insert(file); }
 
     void add(Diagnostic diagnostic);
-    /// Adds the content of a sink that has the same policy and is about a single file. All its
-    /// spans are moved to the file `file`.
+    /// Adds the content of a sink that has the same policy and is only about the file `file`.
     void append(Diagnostics const& other, std::uint32_t file);
     /// Adds a diagnostic that consists of only a message.
     Diagnostics& report(Code code, source::Span span, std::string message);

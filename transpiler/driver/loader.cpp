@@ -157,7 +157,6 @@ private:
         loaded_.read_files.back() = file;
         auto const id = static_cast<std::uint32_t>(loaded_.modules.size() - 1);
         diagnostics_.mute_warnings(id);
-        loaded_.fetched_files.push_back(id);
     }
 
     /// Returns the index of the module for a Zig file, or reports a problem and returns -1.
@@ -193,7 +192,6 @@ private:
             check_namespace(path, source.id());
         } else if (package->is_fetched) {
             diagnostics_.mute_warnings(source.id());
-            loaded_.fetched_files.push_back(source.id());
         }
 
         semantics::ModuleInput module;

@@ -42,11 +42,10 @@ struct Loaded {
     std::deque<ast::Module> syntax;
     std::vector<semantics::ModuleInput> modules; // same order as `sources`
     std::vector<std::string> read_files;
-    std::deque<Graft> grafts;                 // also those that have failed
-    std::vector<std::string> absent_files;    // searched for; creating one would change the program
-    std::vector<std::string> unreadable;      // error messages about files on the command line
-    std::vector<std::uint32_t> fetched_files; // the user cannot act on their warnings
-    bool acyclic = true;                      // false if the imports form a cycle
+    std::deque<Graft> grafts;              // also those that have failed
+    std::vector<std::string> absent_files; // searched for; creating one would change the program
+    std::vector<std::string> unreadable;   // error messages about files on the command line
+    bool acyclic = true;                   // false if the imports form a cycle
 };
 
 /// Parses a file, and returns a tree that outlives the result of `load`.

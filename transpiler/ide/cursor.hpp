@@ -2,7 +2,7 @@
 //! does no input or output, and knows nothing about the protocol that carries its result.
 #pragma once
 
-#include "driver/workspace/workspace.hpp"
+#include "driver/workspace.hpp"
 #include "ide/kind.hpp"
 
 namespace janus::ide {

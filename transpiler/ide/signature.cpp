@@ -177,8 +177,7 @@ private:
         }
         Span const value = syntax->parameters[position].value->span;
         std::optional<Location> const name = declaration_of(program_, &function);
-        return name ? fmt::format(" = {}", name->file->text(program_.locate(value).value_or(value)))
-                    : "";
+        return name ? fmt::format(" = {}", name->file->text(value)) : "";
     }
 
     template <class Fields>

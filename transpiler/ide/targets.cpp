@@ -1,7 +1,7 @@
 #include "ide/targets.hpp"
 
 #include "ide/library_manual.hpp"
-#include "semantics/incremental/index_builder.hpp"
+#include "semantics/passes/index_builder.hpp"
 
 namespace janus::ide {
 

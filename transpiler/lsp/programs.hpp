@@ -2,7 +2,7 @@
 //! so that a burst of keystrokes costs one check.
 #pragma once
 
-#include "driver/workspace/workspace.hpp"
+#include "driver/workspace.hpp"
 #include "lsp/program_search.hpp"
 
 #include <set>

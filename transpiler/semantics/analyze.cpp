@@ -17,7 +17,7 @@
 #include "semantics/analyse/import_assumptions.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/analyse/stack_use.hpp"
-#include "semantics/incremental/analysis.hpp"
+#include "semantics/passes/analysis.hpp"
 #include "semantics/workflow/workflows.hpp"
 
 namespace janus::semantics {
@@ -53,8 +53,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
                                  AnalyzeOptions const& options,
                                  diagnostics::Diagnostics& diagnostics)
 {
-    Analysis analysis{modules, options};
-    analysis.read_diagnostics([&](Diagnostic const& problem) { diagnostics.add(problem); });
+    Analysis analysis{modules, options, diagnostics};
     Environment& environment = analysis.environment();
     std::unique_ptr<Program> program = std::move(analysis).take_program();
     // These passes walk the whole program to prepare its lowering, so an editor does not run them.

@@ -86,9 +86,4 @@ SourceFile const& SourceSet::add(std::string path, std::string module_path, std:
                                std::move(module_path), std::move(text));
 }
 
-void SourceSet::replace(std::uint32_t id, std::string text)
-{
-    files_[id] = SourceFile(id, files_[id].path(), files_[id].module_path(), std::move(text));
-}
-
 } // namespace janus::source

@@ -55,8 +55,6 @@ private:
 class SourceSet {
 public:
     SourceFile const& add(std::string path, std::string module_path, std::string text);
-    /// Gives a file a new text, which invalidates all views of the old one.
-    void replace(std::uint32_t id, std::string text);
 
     [[nodiscard]] std::size_t size() const noexcept { return files_.size(); }
     [[nodiscard]] SourceFile const& operator[](std::uint32_t id) const { return files_[id]; }

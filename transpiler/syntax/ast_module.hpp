@@ -50,31 +50,15 @@ struct Comment {
     bool own_line = true;
 };
 
-/// A `Receive` appears here only if it has no arms, and an `After` only if it follows arms.
-using BodyOwner = std::variant<Function const*, Test const*, Hook const*, Migrate const*,
-                               ReceiveArm const*, Receive const*, After const*>;
-
-/// Code that can change while all declarations stay as they are: the block of a function, test,
-/// hook or schema migration, or an arm of an actor's `receive`. Bodies are never nested.
+/// The block of a function, test, hook or schema migration, or an arm of an actor's `receive`. A
+/// syntax error in a body does not affect other bodies. Bodies are never nested.
 struct Body {
-    BodyOwner owner;
     Span span;
-    Span extent;                  // `span` together with the signature
-    std::uint64_t hash = 0;       // equal for bodies with the same text and the same tree
-    bool is_damaged = false;      // the parser has skipped or inserted tokens
-    std::vector<Span> unfinished; // see `Module::unfinished`
+    Span extent; // `span` together with the signature
+    bool is_test = false;
+    bool is_damaged = false;                         // the parser has skipped or inserted tokens
+    std::vector<Span> unfinished;                    // see `Module::unfinished`
     std::unordered_set<std::string_view> lost_names; // see `Module::lost_names`
-};
-
-/// A file as a sequence of pieces, each of which is a body or a token outside all bodies. Two
-/// versions of a file have the same hash if they differ only in bodies, comments and spacing.
-struct Outline {
-    struct Piece {
-        std::uint32_t begin = 0;
-        std::uint32_t end = 0;
-    };
-    std::vector<Piece> pieces;
-    std::uint64_t hash = 0;
 };
 
 struct Module {
@@ -84,7 +68,6 @@ struct Module {
     std::vector<Comment> comments; // in source order; attached by position when code is emitted
     bool complete = false;         // true if there was no syntax error
     std::vector<Body> bodies;      // in source order
-    Outline outline;
     /// The lines outside bodies that the parser has completed; see repair/unfinished_lines.hpp.
     std::vector<Span> unfinished;
     /// The names that unparsable code outside bodies may declare.

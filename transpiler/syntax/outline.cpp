@@ -3,8 +3,6 @@
 #include "syntax/grammar/layout.hpp"
 
 #include <algorithm>
-#include <boost/container_hash/hash.hpp>
-#include <cassert>
 
 namespace janus::syntax {
 
@@ -26,10 +24,9 @@ public:
     }
 
 private:
-    void add(ast::BodyOwner owner, Span span, Span extent)
+    void add(Span span, Span extent)
     {
         ast::Body& body = bodies_.emplace_back();
-        body.owner = owner;
         body.span = span;
         body.extent = extent;
     }
@@ -37,7 +34,7 @@ private:
     void function(ast::Function const* one)
     {
         if (one && one->body) {
-            add(one, one->body->span, one->span);
+            add(one->body->span, one->span);
         }
     }
 
@@ -51,13 +48,13 @@ private:
     void receive(ast::Receive const& one)
     {
         if (one.body) {
-            return add(&one, one.span, one.span);
+            return add(one.span, one.span);
         }
         for (ast::ReceiveArm const& arm : one.arms) {
-            add(&arm, arm.span, arm.span);
+            add(arm.span, arm.span);
         }
         if (one.after) {
-            add(one.after, one.after->span, one.after->span);
+            add(one.after->span, one.after->span);
         }
     }
 
@@ -66,9 +63,9 @@ private:
         for (ast::ActorMember const& member : one.members) {
             function(member.function);
             if (member.hook) {
-                add(member.hook, member.hook->body->span, member.span);
+                add(member.hook->body->span, member.span);
             } else if (member.migrate) {
-                add(member.migrate, member.migrate->body->span, member.span);
+                add(member.migrate->body->span, member.span);
             } else if (member.receive) {
                 receive(*member.receive);
             }
@@ -94,7 +91,9 @@ private:
             }
             return;
         case ast::DeclKind::test:
-            return add(&ast::as<ast::Test>(one), ast::as<ast::Test>(one).body->span, one.span);
+            add(ast::as<ast::Test>(one).body->span, one.span);
+            bodies_.back().is_test = true;
+            return;
         case ast::DeclKind::namespace_:
             return items(ast::as<ast::Namespace>(one).items);
         default:
@@ -105,91 +104,36 @@ private:
     std::vector<ast::Body>& bodies_;
 };
 
-/// Walks the tokens once. It hashes each body, and separately everything outside the bodies.
-class Outliner {
-public:
-    Outliner(ast::Module& module, source::SourceFile const& file, ParsedTokens const& tokens)
-        : module_(module), text_(file.text()), list_(tokens.list), is_skipped_(list_.size())
-    {
-        for (SkippedTokens const& skipped : tokens.skipped) {
-            std::fill(is_skipped_.begin() + skipped.first,
-                      is_skipped_.begin() + std::max(skipped.first, skipped.last), true);
-        }
-    }
-
-    void run()
-    {
-        for (ast::Body& body : module_.bodies) {
-            while (has_token() &&
-                   (is_line_break(at_) || list_.tokens[at_].begin < body.span.begin)) {
-                outer_token();
-            }
-            inner_tokens(body);
-        }
-        while (has_token()) {
-            outer_token();
-        }
-        module_.outline.hash = hash_;
-    }
-
-private:
-    [[nodiscard]] bool has_token() const { return at_ + 1 < list_.size(); }
-    [[nodiscard]] bool is_line_break(std::uint32_t token) const
-    {
-        return list_.kinds[token] == TokenKind::newline;
-    }
-    [[nodiscard]] std::size_t hash_of_text(std::uint32_t begin, std::uint32_t end) const
-    {
-        return std::hash<std::string_view>{}(text_.substr(begin, end - begin));
-    }
-    [[nodiscard]] unsigned code_of_token() const
-    {
-        return static_cast<unsigned>(list_.kinds[at_]) * 2 + (is_skipped_[at_] ? 1 : 0);
-    }
-
-    void outer_token()
-    {
-        Token const& token = list_.tokens[at_];
-        if (!is_line_break(at_)) {
-            module_.outline.pieces.push_back({token.begin, token.end});
-            boost::hash_combine(hash_, code_of_token());
-            boost::hash_combine(hash_, hash_of_text(token.begin, token.end));
-            boost::hash_combine(hash_, list_.spaced(at_));
-            boost::hash_combine(hash_, list_.first_on_line(at_));
-        }
-        ++at_;
-    }
-
-    void inner_tokens(ast::Body& body)
-    {
-        module_.outline.pieces.push_back({body.span.begin, body.span.end});
-        boost::hash_combine(hash_, body.owner.index());
-        std::size_t hash = hash_of_text(body.span.begin, body.span.end);
-        for (; has_token() && (is_line_break(at_) || list_.tokens[at_].end <= body.span.end);
-             ++at_) {
-            if (!is_line_break(at_)) {
-                boost::hash_combine(hash, code_of_token());
-                body.is_damaged = body.is_damaged || is_skipped_[at_] ||
-                                  list_.tokens[at_].begin == list_.tokens[at_].end;
-            }
-        }
-        body.hash = hash;
-    }
-
-    ast::Module& module_;
-    std::string_view text_;
-    TokenList const& list_;
-    std::vector<bool> is_skipped_;
-    std::uint32_t at_ = 0;
-    std::size_t hash_ = 0;
-};
-
 /// Returns the last body that begins at or before `offset`, or null.
 template <class Bodies> auto* last_body_from(Bodies& bodies, std::uint32_t offset)
 {
     auto const after = std::ranges::upper_bound(
         bodies, offset, {}, [](ast::Body const& body) { return body.span.begin; });
     return after == bodies.begin() ? nullptr : &after[-1];
+}
+
+/// Marks the bodies in which the parser has skipped a token, or inserted one of zero width.
+void mark_damaged_bodies(ast::Module& module, ParsedTokens const& tokens)
+{
+    TokenList const& list = tokens.list;
+    auto const mark = [&](std::uint32_t at) {
+        Token const& token = list.tokens[at];
+        ast::Body* const body = last_body_from(module.bodies, token.begin);
+        if (body && token.end <= body->span.end && list.kinds[at] != TokenKind::newline &&
+            list.kinds[at] != TokenKind::end_of_file) {
+            body->is_damaged = true;
+        }
+    };
+    for (SkippedTokens const& skipped : tokens.skipped) {
+        for (std::uint32_t at = skipped.first; at < skipped.last; ++at) {
+            mark(at);
+        }
+    }
+    for (std::uint32_t at = 0; at < list.size(); ++at) {
+        if (list.tokens[at].begin == list.tokens[at].end) {
+            mark(at);
+        }
+    }
 }
 
 void assign_unfinished_lines(ast::Module& module, std::vector<Span> const& lines)
@@ -225,57 +169,20 @@ void assign_lost_names(ast::Module& module, std::string_view text, ParsedTokens 
     }
 }
 
-/// Returns a hash that does not depend on the order of the names.
-std::size_t hash_of_names(std::unordered_set<std::string_view> const& names)
-{
-    std::size_t sum = 0;
-    for (std::string_view const name : names) {
-        sum += std::hash<std::string_view>{}(name);
-    }
-    return sum;
-}
-
 } // namespace
 
 void outline_module(ast::Module& module, source::SourceFile const& file, ParsedTokens const& tokens)
 {
     BodyFinder(module.bodies).items(module.items);
-    Outliner(module, file, tokens).run();
+    mark_damaged_bodies(module, tokens);
     assign_unfinished_lines(module, tokens.unfinished);
     assign_lost_names(module, file.text(), tokens);
-    module.outline.hash += hash_of_names(module.lost_names) + module.unfinished.size();
-    for (ast::Body& body : module.bodies) {
-        body.hash += hash_of_names(body.lost_names) + body.unfinished.size();
-    }
 }
 
 ast::Body const* body_around(ast::Module const& module, Span span)
 {
     ast::Body const* const body = last_body_from(module.bodies, span.begin);
     return body && body->span.contains(span) ? body : nullptr;
-}
-
-Span translate(Span span, ast::Outline const& from, ast::Outline const& to)
-{
-    using Piece = ast::Outline::Piece;
-    assert(from.pieces.size() == to.pieces.size());
-    auto const moved = [&](std::uint32_t offset, std::ptrdiff_t position) {
-        Piece const before = from.pieces[static_cast<std::size_t>(position)];
-        Piece const now = to.pieces[static_cast<std::size_t>(position)];
-        return offset >= before.end
-                   ? now.end
-                   : std::min(now.begin + (std::max(offset, before.begin) - before.begin), now.end);
-    };
-    auto const first = from.pieces.begin();
-    auto const after = std::ranges::upper_bound(from.pieces, span.begin, {}, &Piece::begin);
-    auto const last = std::ranges::lower_bound(from.pieces, span.end, {}, &Piece::end);
-    // An empty span at offset 0 stands for the whole file.
-    std::uint32_t const begin =
-        after == first || span.end == 0 ? 0 : moved(span.begin, after - first - 1);
-    if (span.empty() || last == from.pieces.end()) {
-        return {span.file, begin, begin};
-    }
-    return {span.file, begin, std::max(begin, moved(span.end, last - first))};
 }
 
 } // namespace janus::syntax

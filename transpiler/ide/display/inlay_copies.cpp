@@ -25,13 +25,12 @@ std::map<std::uint32_t, std::string_view> inlay_copies(driver::Workspace& progra
     ownership::Consumption consumption(checked);
     std::map<std::uint32_t, std::string_view> hints;
     for (Expr* const body : roots.found) {
-        if (auto const whole = program.locate(body->span); !whole || whole->file != range.file) {
+        if (body->span.file != range.file) {
             continue;
         }
         for (auto const& copy : ownership::find_loop_copies(checked, consumption, *body)) {
-            auto const span = program.locate(copy.span);
-            if (span && span->file == range.file && touches(range, span->begin)) {
-                hints.emplace(span->begin, copy.reason);
+            if (copy.span.file == range.file && touches(range, copy.span.begin)) {
+                hints.emplace(copy.span.begin, copy.reason);
             }
         }
     }

@@ -135,11 +135,10 @@ bool begins_declaration(Tokens const& tokens, std::uint32_t first)
 std::vector<Reference> variables_of(driver::Workspace& program, StoredDeclaration const& declared,
                                     Span statement)
 {
-    Span const pattern = program.locate(declared.pattern).value_or(Span{});
+    Span const pattern = declared.pattern;
     Span head = statement;
-    if (std::optional<Span> const subject = program.locate(declared.subject);
-        subject && !declared.subject.empty() && statement.contains(*subject)) {
-        head.end = subject->begin;
+    if (!declared.subject.empty() && statement.contains(declared.subject)) {
+        head.end = declared.subject.begin;
     } else {
         head = pattern;
     }
@@ -180,18 +179,18 @@ std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
     Tokens const tokens{program.sources()[name.file]};
     for (Function const* const function : locals.functions) {
         for (Local const* const parameter : function->parameters) {
-            if (parameter != function->context && program.locate(parameter->span) == name) {
+            if (parameter != function->context && parameter->span == name) {
                 return keep_parameter_name(tokens, name, *parameter);
             }
         }
     }
     for (StoredDeclaration const& declared : locals.declarations) {
-        std::optional<Span> const statement = program.locate(declared.statement);
-        if (!statement || !statement->contains(name)) {
+        Span const statement = declared.statement;
+        if (!statement.contains(name)) {
             continue;
         }
-        std::uint32_t const first = tokens.first_from(statement->begin);
-        std::vector<Reference> const variables = variables_of(program, declared, *statement);
+        std::uint32_t const first = tokens.first_from(statement.begin);
+        std::vector<Reference> const variables = variables_of(program, declared, statement);
         auto const renamed = std::ranges::find(variables, name, &Reference::span);
         if (renamed == variables.end() || !begins_declaration(tokens, first)) {
             continue;
@@ -217,7 +216,7 @@ std::vector<Edit> keep_variable_name(driver::Workspace& program, Span name)
 /// The fields and cases whose names are part of a stored state or of a message.
 class StoredMembers {
 public:
-    explicit StoredMembers(driver::Workspace& program) : program_(program)
+    explicit StoredMembers(driver::Workspace& program)
     {
         Program const& checked = program.environment()->program;
         for (Variants const& type : checked.variants) {
@@ -248,12 +247,7 @@ public:
     bool contains(Span name) const { return names_.contains({name.file, name.begin}); }
 
 private:
-    void add_name(Span declared)
-    {
-        if (std::optional<Span> const name = program_.locate(declared)) {
-            names_.emplace(name->file, name->begin);
-        }
-    }
+    void add_name(Span declared) { names_.emplace(declared.file, declared.begin); }
 
     void add_field(Field const& field)
     {
@@ -302,7 +296,6 @@ private:
         }
     }
 
-    driver::Workspace& program_;
     std::set<TypeRef> types_;
     std::set<std::pair<std::uint32_t, std::uint32_t>> names_; // the file and offset of each name
 };

@@ -26,7 +26,7 @@ Comments::Comments(ast::Module const* module, source::SourceFile const* file)
         return;
     }
     for (ast::Body const& body : module->bodies) {
-        if (std::holds_alternative<ast::Test const*>(body.owner)) {
+        if (body.is_test) {
             tests_.push_back(body.extent);
             tests_.back().begin = gap_before(start_with_annotations(body.extent.begin));
         }

@@ -61,15 +61,14 @@ Names methods_without_declaration(Environment const& environment, TypeRef type)
 
 } // namespace
 
-bool deserves_suggestion(Environment& environment, Diagnostic& problem)
+bool deserves_suggestion(Environment& environment, Diagnostic const& problem)
 {
     std::set<std::uint32_t>& first = environment.first_undefined_names[problem.span.file];
     first.insert(problem.span.begin);
     if (first.size() > max_searches_per_file) {
         first.erase(std::prev(first.end()));
     }
-    problem.lacks_suggestion = !first.contains(problem.span.begin);
-    return !problem.lacks_suggestion;
+    return first.contains(problem.span.begin);
 }
 
 bool begins_like_type(std::string_view name)

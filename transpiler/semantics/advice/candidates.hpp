@@ -24,8 +24,8 @@ template <class Test> Names names_where(ModuleScope const& scope, Test const& te
 
 /// Returns whether to search for a name like the undefined one that `problem` reports. A search
 /// looks at every name in scope, so it is made only for the first undefined names of a file, which
-/// are the only ones shown. For the others, this function sets `problem.lacks_suggestion`.
-bool deserves_suggestion(Environment& environment, Diagnostic& problem);
+/// are the only ones shown.
+bool deserves_suggestion(Environment& environment, Diagnostic const& problem);
 
 /// Returns whether the name begins with a capital letter, as the names of types and cases do.
 bool begins_like_type(std::string_view name);

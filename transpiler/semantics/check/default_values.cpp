@@ -98,9 +98,6 @@ Expr* default_argument(Environment& environment, Function& function, std::size_t
         unknown->type = environment.error_type();
         return unknown;
     }
-    // The default is checked only once, so a second check of the current body would lose its
-    // errors.
-    environment.body->needs_full_check = environment.body->needs_full_check || function.module;
     syntax.begun_defaults.push_back(at);
     BodyChecker checker{environment, TypeContext{syntax.scope, function.generics, function.owner}};
     made = checker.check_as(written, function.parameters[at]->type);

@@ -7,24 +7,9 @@ namespace janus::semantics {
 void check_callee(Environment& environment, Function& function)
 {
     auto const found = environment.function_syntax.find(&function);
-    if (found == environment.function_syntax.end() || !found->second.syntax ||
-        !found->second.syntax->body || found->second.checked) {
-        return;
+    if (found != environment.function_syntax.end() && found->second.syntax) {
+        check_function(environment, function);
     }
-    // The outcome depends on the order of the checks if the callee is still incomplete, and if it
-    // is checked among the declarations, some of which are still incomplete.
-    CheckedBody& caller = *environment.body;
-    CheckedBody& callee = *body_of(environment, function);
-    if (found->second.checking && &callee != &caller) {
-        for (CheckedBody* const body : {&caller, &callee}) {
-            body->needs_full_check = body->users_need_full_check = true;
-            if (body->function && !body->declared->result) {
-                environment.needs_full_check = true;
-            }
-        }
-    }
-    callee.needs_full_check = callee.needs_full_check || caller.needs_full_check;
-    check_function(environment, function);
 }
 
 void check_function(Environment& environment, Function& function)
@@ -33,17 +18,7 @@ void check_function(Environment& environment, Function& function)
     if (syntax.checked || syntax.checking || !syntax.syntax->body) {
         return;
     }
-    CheckedBody& body = *body_of(environment, function);
-    CheckingBody const checking{environment, body};
-    // After an edit, the code comes from a later version of the file than the signature.
-    ast::Function current = *syntax.syntax;
-    if (body.syntax) {
-        ast::Function const& edited = *std::get<ast::Function const*>(body.syntax->owner);
-        current.body = edited.body;
-        current.contracts = edited.contracts;
-        current.context_where = edited.context_where;
-    }
-    ast::Function const* const declared = std::exchange(syntax.syntax, &current);
+    CheckingBody const checking{environment, *body_of(environment, function)};
     syntax.checking = true;
     TypeContext context{syntax.scope, function.generics, function.owner};
     context.generics.insert(context.generics.end(), syntax.outer_generics.begin(),
@@ -55,18 +30,17 @@ void check_function(Environment& environment, Function& function)
     if (function.supervisor) {
         checker.enter(*function.supervisor);
     }
-    checker.function_body(function, *current.body);
+    checker.function_body(function, *syntax.syntax->body);
     checker.finish();
-    syntax.syntax = declared;
     syntax.checked = true;
     syntax.checking = false;
 }
 
-void check_test(Environment& environment, CheckedBody& body)
+void check_test(Environment& environment, CheckedBody& body, ast::Block const& code)
 {
     CheckingBody const checking{environment, body};
     BodyChecker checker{environment, {body.scope, {}, nullptr}};
-    checker.function_body(*body.function, *std::get<ast::Test const*>(body.syntax->owner)->body);
+    checker.function_body(*body.function, code);
     checker.finish();
 }
 

@@ -1,6 +1,8 @@
 //! Checks the bodies of functions, each of them once.
 #pragma once
 
+#include "syntax/ast.hpp"
+
 namespace janus::semantics {
 
 struct CheckedBody;
@@ -12,6 +14,6 @@ struct Function;
 void check_callee(Environment& environment, Function& function);
 /// Checks the body of a function, unless it has been checked or is being checked.
 void check_function(Environment& environment, Function& function);
-void check_test(Environment& environment, CheckedBody& body);
+void check_test(Environment& environment, CheckedBody& body, ast::Block const& code);
 
 } // namespace janus::semantics

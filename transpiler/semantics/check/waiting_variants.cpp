@@ -29,9 +29,6 @@ Function* WaitingVariants::make(Function& original, WaitingParameters const& wai
     auto const syntax = environment_.function_syntax.find(&original);
     bool const of_trait = original.owner && original.owner->kind == TypeKind::parameter;
     bool const written = syntax != environment_.function_syntax.end() && original.body;
-    if (CheckedBody* const body = written ? body_of(environment_, original) : nullptr) {
-        body->needs_full_check = body->users_need_full_check = true;
-    }
     if (!written || of_trait || !user || original.is_broken) {
         return nullptr;
     }

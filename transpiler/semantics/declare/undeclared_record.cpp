@@ -36,13 +36,11 @@ Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Litera
 {
     ast::Name const name = literal.path[0];
     Module* const module = scope.module;
-    environment.body->found.depends_on_file = true;
     if (environment.options.strict || !module || name.text == "Self" ||
         !module->syntax->record_names.contains(name.text) ||
         may_mean_another(environment, scope, name.text)) {
         return nullptr;
     }
-    environment.needs_full_check = true; // Only the bodies that are checked later see the struct.
     Struct& made = environment.program.structs.emplace_back();
     made.name = name.text;
     made.span = name.span;

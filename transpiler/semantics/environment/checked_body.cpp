@@ -7,41 +7,16 @@ namespace janus::semantics {
 
 namespace {
 
-ModuleScope* file_scope(CheckedBody const& body)
-{
-    ModuleScope* scope = body.scope;
-    while (scope && scope->parent) {
-        scope = scope->parent;
-    }
-    return scope;
-}
-
 void show_lost_names(CheckedBody const& body, bool is_shown)
 {
-    if (ModuleScope* const scope = file_scope(body); scope && body.syntax) {
-        scope->lost_in_body = is_shown ? &body.syntax->lost_names : nullptr;
+    if (!body.syntax) {
+        return;
     }
-}
-
-std::size_t count_declarations(Environment const& environment)
-{
-    return environment.scopes.size() + environment.program.structs.size();
-}
-
-DeclaredState declared_state(CheckedBody const& body)
-{
-    DeclaredState state;
-    if (Function const* const function = body.function) {
-        state.result = function->result;
-        state.mutates_self = function->mutates_self;
-        state.suspends = function->suspends;
-        for (Local const* const parameter : function->parameters) {
-            state.parameters.push_back(*parameter);
-        }
-    } else {
-        state.message_local = body.handler->actor->message_local;
+    ModuleScope* scope = body.scope;
+    while (scope->parent) {
+        scope = scope->parent;
     }
-    return state;
+    scope->lost_in_body = is_shown ? &body.syntax->lost_names : nullptr;
 }
 
 CheckedBody& new_body(Environment& environment)
@@ -79,7 +54,6 @@ CheckedBody* body_of(Environment& environment, Function& function)
         if (function.variant_of || !body->syntax || body->syntax->span != written->body->span) {
             body->syntax = nullptr;
             body->extent = function.variant_of ? Span{} : function.declaration;
-            body->needs_full_check = true;
         }
     } else {
         body = &new_body(environment);
@@ -97,12 +71,8 @@ void note_use(Environment& environment, Function& function)
 }
 
 CheckingBody::CheckingBody(Environment& environment, CheckedBody& body)
-    : environment_(environment), body_(body), outer_(*std::exchange(environment.body, &body)),
-      declaration_count_(count_declarations(environment))
+    : environment_(environment), body_(body), outer_(*std::exchange(environment.body, &body))
 {
-    if (!body.declared) {
-        body.declared = declared_state(body);
-    }
     show_lost_names(outer_, false);
     show_lost_names(body_, true);
     exchange_state();
@@ -115,19 +85,12 @@ CheckingBody::~CheckingBody()
     show_lost_names(outer_, true);
     environment_.body = &outer_;
     body_.found.problems = diagnostics_.take();
-    body_.found.mutates_self = body_.function && body_.function->mutates_self;
-    if (count_declarations(environment_) != declaration_count_) {
-        body_.needs_full_check = true;
-    }
 }
 
 void CheckingBody::exchange_state()
 {
     std::swap(environment_.diagnostics, diagnostics_);
     std::swap(environment_.missed_bounds, missed_bounds_);
-    if (ModuleScope const* const scope = file_scope(body_)) {
-        std::swap(scope->used_imports, body_.found.used_imports);
-    }
 }
 
 } // namespace janus::semantics

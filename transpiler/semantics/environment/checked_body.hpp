@@ -1,5 +1,5 @@
-//! A body is the unit of code that is checked again after an edit. Everything that checking it
-//! finds is kept with it, so that a second check can replace the findings of the first.
+//! What the checker finds in each function and handler. An error in one body must not hide the
+//! problems of another, so the findings are kept apart.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
@@ -8,7 +8,6 @@
 
 #include <optional>
 #include <set>
-#include <unordered_set>
 #include <vector>
 
 namespace janus::semantics {
@@ -32,34 +31,17 @@ struct DroppedValue {
 };
 
 struct BodyFindings {
-    /// The diagnostics of the checker, and those of the passes that infer waits and captures.
-    std::vector<diagnostics::Diagnostic> problems;
-    std::vector<diagnostics::Diagnostic> later_problems;
+    std::vector<diagnostics::Diagnostic> problems; ///< The diagnostics of the checker.
     std::vector<DroppedValue> dropped;
     std::vector<Expr*> unused_values; ///< Dropped values that are useless unless they have effects.
     std::vector<CheckedBody*> uses;   ///< The bodies of the functions that it calls or names.
-    std::unordered_set<void const*> used_imports; ///< See `ModuleScope::used_imports`.
-    std::vector<TypeRef> posted;                  ///< The types of the messages that it posts.
     FileIndex index;
     bool posts = false;
-    bool has_steps = false;    ///< It names a step itself, and not only through a callee.
-    bool is_broken = false;    ///< It has an error, or uses something that has one.
-    bool mutates_self = false; ///< The value of `Function::mutates_self` right after the check.
-    /// It has a literal of an unknown struct, whose meaning depends on the rest of its file.
-    bool depends_on_file = false;
+    bool has_steps = false; ///< It names a step itself, and not only through a callee.
+    bool is_broken = false; ///< It has an error, or uses something that has one.
 };
 
-/// What checking a body changes in its declaration.
-struct DeclaredState {
-    TypeRef result = nullptr;
-    bool mutates_self = false;
-    bool suspends = false;
-    std::vector<Local> parameters;
-    Local* message_local = nullptr;
-};
-
-/// The body of a function or of a handler. A method of a trait has one even without code, which
-/// uses the bodies of the method's implementations.
+/// The body of a function or of a handler.
 struct CheckedBody {
     std::size_t number = 0; ///< Its index in `Environment::bodies`.
     Function* function = nullptr;
@@ -67,12 +49,7 @@ struct CheckedBody {
     ModuleScope* scope = nullptr;      ///< The scope in which it is written, or null.
     ast::Body const* syntax = nullptr; ///< Null for a script and for a copy that the compiler made.
     Span extent;                       ///< The text with the signature.
-    std::optional<DeclaredState> declared; ///< Is set by the first check.
     BodyFindings found;
-    /// The body affects other code in a way that is not tracked, for example by declaring a type.
-    /// Only a check of the whole program can check it again.
-    bool needs_full_check = false;
-    bool users_need_full_check = false;
 
     [[nodiscard]] Actor* actor() const
     {
@@ -110,7 +87,6 @@ private:
     CheckedBody& outer_;
     diagnostics::Diagnostics diagnostics_ = diagnostics::Diagnostics::recorder();
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds_;
-    std::size_t const declaration_count_;
 };
 
 } // namespace janus::semantics

@@ -208,8 +208,7 @@ struct Environment {
     std::deque<CheckedBody> bodies{1};
     CheckedBody* body = &bodies.front(); // the one that is being checked
     std::unordered_map<Function const*, CheckedBody*> function_bodies;
-    bool needs_full_check = false;                    // no body can be checked again by itself
-    std::unordered_set<std::string_view> state_names; // of all actors
+    std::unordered_set<std::string_view> state_names;       // of all actors
     std::unordered_map<TypeRef, Span> type_parameter_names; // filled only for an index
     /// The missing bounds of type parameters that the current body has already reported.
     std::set<std::pair<TypeRef, TypeRef>> missed_bounds;

@@ -273,32 +273,6 @@ void ChangingCalls::rewrite_calls()
     }
 }
 
-bool ChangingCalls::update(Selection const& selection)
-{
-    std::size_t const requirement_count = requirements_.size();
-    auto const is_candidate = [this](SelfCall call) { return candidates_.contains(call.method); };
-    for (Function* const function : selection.functions) {
-        if (is_trait_method(*function)) {
-            continue;
-        }
-        self_calls_.erase(function);
-        find_self_calls(*function);
-        if (candidates_.contains(function) || requirements_.contains(function) ||
-            std::ranges::any_of(self_calls_[function], is_candidate)) {
-            return false;
-        }
-        Rewriter{*this, *function}.visit_function(*function);
-    }
-    for (Handler const handler : selection.handlers) {
-        if (requirements_.contains(handler.actor)) {
-            return false;
-        }
-        Rewriter rewriter{*this, *handler.actor};
-        for_each_root(handler, rewriter);
-    }
-    return requirements_.size() == requirement_count;
-}
-
 void ChangingCalls::find_self_calls(Function& method)
 {
     if (method.kind != FunctionKind::method || !method.body || method.mutates_self ||

@@ -22,10 +22,6 @@ public:
     /// their `self`. All bodies must have been checked.
     explicit ChangingCalls(Environment& environment);
 
-    /// Does the same for code that has been checked again. Returns false if that may have changed
-    /// which methods change `self` through a bound; the object is useless then.
-    [[nodiscard]] bool update(Selection const& selection);
-
     /// Returns whether `method` changes a receiver of this type or, if the type has type
     /// parameters, whether it may do so. `trait` is the `Call::trait` of the call.
     bool changes(Function const& method, TypeRef receiver, TypeRef trait) const;

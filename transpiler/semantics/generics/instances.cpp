@@ -4,7 +4,6 @@
 #include "semantics/generics/requirement_rules.hpp"
 #include "semantics/program/substitute.hpp"
 
-#include <boost/container_hash/hash.hpp>
 #include <deque>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -121,7 +120,6 @@ bool InstanceCheck::instantiate(Pending const& use)
         return true;
     }
     Definition const& definition = found->second;
-    result.generics.insert(generic);
 
     std::size_t repeats = 0;
     for (Instance const* user = use.inside; user; user = user->user) {
@@ -221,32 +219,6 @@ bool needs_instance_check(Requirement const& requirement)
            !std::holds_alternative<need::FitsLiteral>(requirement.need);
 }
 
-std::size_t hash_of_need(Need const& need)
-{
-    using boost::hash_value;
-    if (auto const* const fits = std::get_if<need::FitsLiteral>(&need)) {
-        return hash_value(std::tuple(fits->literal->low, fits->literal->high, fits->literal->huge));
-    }
-    if (auto const* const stored = std::get_if<need::Storable>(&need)) {
-        return hash_value(std::tuple(stored->may_be_transient, stored->is_key, stored->is_session,
-                                     stored->is_in_name));
-    }
-    if (auto const* const printed = std::get_if<need::Printable>(&need)) {
-        return std::hash<std::string_view>{}(printed->format);
-    }
-    if (auto const* const instance = std::get_if<need::Instance>(&need)) {
-        return hash_value(instance->generic);
-    }
-    if (auto const* const called = std::get_if<need::TraitMethod>(&need)) {
-        return hash_value(called->method);
-    }
-    if (auto const* const remote = std::get_if<need::RemoteArgument>(&need)) {
-        return hash_value(remote->parameter);
-    }
-    auto const* const unchanged = std::get_if<need::UnchangedReceiver>(&need);
-    return unchanged ? hash_value(unchanged->method) : 0;
-}
-
 } // namespace
 
 void check_definition(Environment& environment, Definition& definition)
@@ -261,20 +233,6 @@ void check_definition(Environment& environment, Definition& definition)
         }
     }
     definition.requirements = std::move(remaining);
-}
-
-std::size_t hash_requirements(Definition const& definition, bool only_generic)
-{
-    std::vector<std::size_t> hashes;
-    for (Requirement const& requirement : definition.requirements) {
-        if (!only_generic || has_type_parameters(requirement)) {
-            std::size_t& hash = hashes.emplace_back(requirement.need.index());
-            boost::hash_combine(hash, hash_of_need(requirement.need));
-            boost::hash_range(hash, requirement.types.begin(), requirement.types.end());
-        }
-    }
-    std::ranges::sort(hashes);
-    return boost::hash_range(hashes.begin(), std::ranges::unique(hashes).begin());
 }
 
 Instances check_instances(Environment& environment, ChangingCalls const& changing,

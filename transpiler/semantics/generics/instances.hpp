@@ -11,16 +11,10 @@ namespace janus::semantics {
 /// them from the definition, together with those that need no further check.
 void check_definition(Environment& environment, Definition& definition);
 
-/// Returns a hash of everything in the requirements that decides whether they are met. Their order
-/// and repetitions do not count. With `only_generic`, it leaves out those that are the same for all
-/// instances.
-std::size_t hash_requirements(Definition const& definition, bool only_generic);
-
 using Definitions = std::unordered_map<Entity const*, Definition>;
 
 /// The instances that the code of one module needs.
 struct Instances {
-    std::unordered_set<Entity const*> generics;
     std::vector<std::pair<TypeRef, TypeRef>> type_arguments; ///< See `Program::type_arguments`.
     std::vector<GenericInstance> all;
 };

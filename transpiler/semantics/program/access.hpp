@@ -75,8 +75,7 @@ struct Accesses {
     bool resets_actor = false; ///< Replaces the state of its grain with `erase`.
     /// May create, compare, hash or print a value whose type only the caller knows.
     bool calls_generic_impls = false;
-    /// Includes the effects of callees. An edit does not update the effects of callers, so a pass
-    /// that reports diagnostics must use `find_reached` instead.
+    /// Includes the effects of callees.
     EffectSet effects = {};
 
     /// Adds the flags and effects of `other`, but not its places.

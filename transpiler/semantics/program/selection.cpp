@@ -20,25 +20,10 @@ template <class Fields> void visit_defaults(Fields& fields, Visitor& visitor)
 
 } // namespace
 
-std::vector<Handler> handlers_of(Actor& actor)
-{
-    std::vector<Handler> all;
-    auto const add = [&](Handler::Kind kind, std::size_t count) {
-        for (std::size_t at = 0; at < count; ++at) {
-            all.push_back({&actor, kind, at});
-        }
-    };
-    add(Handler::Kind::hook, actor.hooks.size());
-    add(Handler::Kind::migration, actor.migrations.size());
-    add(Handler::Kind::arm, actor.arms.size());
-    add(actor.message_body ? Handler::Kind::message_body : Handler::Kind::after, 1);
-    return all;
-}
-
 std::vector<Function*> Selection::selected_functions() const
 {
-    if (!is_everything) {
-        return functions;
+    if (handlers) {
+        return {};
     }
     std::vector<Function*> all;
     for (Function& function : program.functions) {
@@ -71,13 +56,10 @@ void for_each_root(Handler handler, Visitor& visitor)
 
 void for_each_root(Selection const& selection, Visitor& visitor)
 {
-    if (selection.is_everything) {
+    if (!selection.handlers) {
         return for_each_root(selection.program, visitor);
     }
-    for (Function* const function : selection.functions) {
-        visitor.visit_function(*function);
-    }
-    for (Handler const handler : selection.handlers) {
+    for (Handler const handler : *selection.handlers) {
         for_each_root(handler, visitor);
     }
 }

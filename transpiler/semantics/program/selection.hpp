@@ -1,9 +1,9 @@
-//! Names parts of a checked program, so that a pass can be repeated for only the code that an edit
-//! has affected. Plain values.
+//! Names parts of a checked program, so that a pass can visit only those. Plain values.
 #pragma once
 
 #include "semantics/program/walk.hpp"
 
+#include <optional>
 #include <variant>
 #include <vector>
 
@@ -18,11 +18,8 @@ struct Handler {
     std::size_t position = 0; ///< Index into the actor's hooks, migrations or arms.
 };
 
-/// Returns all handlers of the actor.
-std::vector<Handler> handlers_of(Actor& actor);
-
 /// The code for which a pass computes its results. The pass relies on its earlier results for all
-/// other code, so no other code may be part of a cycle of calls with the selected code.
+/// other code.
 struct Selection {
     /// Selects the whole program.
     Selection(Program& program_) : program(program_) {}
@@ -31,9 +28,7 @@ struct Selection {
     [[nodiscard]] std::vector<Function*> selected_functions() const;
 
     Program& program;
-    bool is_everything = true;
-    std::vector<Function*> functions;
-    std::vector<Handler> handlers;
+    std::optional<std::vector<Handler>> handlers; ///< If it is set, only these are selected.
 };
 
 /// A declaration that contains code or types. A function of an actor is an owner by itself, and a

@@ -30,7 +30,7 @@ void check_workflows(Environment& environment)
     workflow::StepUsers const users(environment);
     users.check_places();
     for (Handler const hook : users.intact_hooks()) {
-        // An editor checks after every keystroke, so the copied code must not stay in memory.
+        // The copied code has storage of its own, so that later passes do not see it.
         syntax::Arena arena;
         std::deque<Local> locals;
         std::deque<Function> functions;
@@ -52,14 +52,13 @@ void translate_workflows(Environment& environment)
     workflow::StepUsers const users(environment);
     workflow::Nodes nodes(environment, *program.arena, program.locals, program.functions);
     Selection translated(program);
-    translated.is_everything = false;
     translated.handlers = users.intact_hooks();
-    for (Handler const hook : translated.handlers) {
+    for (Handler const hook : *translated.handlers) {
         workflow::Machine machine = build_machine(nodes, users, hook);
         workflow::install_machine(machine, nodes, *hook.actor, hook.actor->hooks[hook.position]);
     }
     users.remove_functions();
-    if (!translated.handlers.empty()) {
+    if (!translated.handlers->empty()) {
         find_function_accesses(translated);
         find_captures(translated, environment.diagnostics);
         find_indirect_accesses(program);

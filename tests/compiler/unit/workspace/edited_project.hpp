@@ -3,7 +3,7 @@
 
 #include "diagnostics/render.hpp"
 #include "driver/compile.hpp"
-#include "driver/workspace/workspace.hpp"
+#include "driver/workspace.hpp"
 
 #include <catch2.hpp>
 #include <fstream>
@@ -35,15 +35,15 @@ public:
         return made;
     }
 
-    driver::UpdateCounts set(std::string const& file, std::string text)
+    /// Returns the number of files that had to be parsed, as `replace` does.
+    std::size_t set(std::string const& file, std::string text)
     {
         workspace.set_text(file, texts[file] = std::move(text));
         return workspace.update();
     }
 
     /// Replaces the first occurrence of `before`.
-    driver::UpdateCounts replace(std::string const& file, std::string_view before,
-                                 std::string_view after)
+    std::size_t replace(std::string const& file, std::string_view before, std::string_view after)
     {
         return set(
             file,

@@ -111,9 +111,8 @@ TEST_CASE("index: an unfinished call knows its callee, and a lone dot its type")
 TEST_CASE("index: a missing `end` costs neither its function nor the next one")
 {
     EditedProject project;
-    auto const counts = project.replace("main.jan", "    return pause(doubled)",
-                                        "    if n > 0 do\n    return pause(doubled)");
-    CHECK(counts.checked_bodies == 1);
+    project.replace("main.jan", "    return pause(doubled)",
+                    "    if n > 0 do\n    return pause(doubled)");
     CHECK(project.codes() == "P0008");
     CHECK(defined_at(project, "main.jan", project.offset_of("main.jan", "doubled)"))
               .starts_with("main.jan: doubled = twice"));

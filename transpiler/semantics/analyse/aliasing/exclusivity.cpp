@@ -30,8 +30,6 @@ public:
     using Visitor::visit;
     void visit(Expr*& slot) override;
 
-    bool uses_indirect_accesses = false;
-
 private:
     void check_arguments(Expr const& call);
     void check_loan(Expr const& call, Expr const& argument, Path const& path);
@@ -79,7 +77,6 @@ void ExclusivityCheck::check_loan(Expr const& call, Expr const& argument, Path c
         !visibly_accesses(others, path, Access::Kind::copy)) {
         return;
     }
-    uses_indirect_accesses = true;
     Lending const lending = lending_of(program_, call, argument);
     bool const is_apart = lending == Lending::copied
                               ? visible_disturbance(others, path) || viewed_by(argument)
@@ -139,7 +136,7 @@ void check_built_in_impl(Program const& program, Function const& method,
 
 } // namespace
 
-bool check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics)
 {
     ExclusivityCheck check{program, diagnostics};
     for_each_root(owner, check);
@@ -147,9 +144,7 @@ bool check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnos
     if (function && function->implements && is_built_in(*function->implements) && function->body &&
         function->name != "to_string") {
         check_built_in_impl(program, *function, diagnostics);
-        return check.uses_indirect_accesses || function->accesses.calls_values;
     }
-    return check.uses_indirect_accesses;
 }
 
 } // namespace janus::semantics

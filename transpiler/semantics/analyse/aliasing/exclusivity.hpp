@@ -9,8 +9,8 @@
 
 namespace janus::semantics {
 
-/// Reports S3010 to S3012 and W0020, and sets `Local::is_disturbed`. Returns true if the
-/// diagnostics depend on the results of `find_indirect_accesses`; `is_disturbed` always does.
-bool check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics);
+/// Reports S3010 to S3012 and W0020, and sets `Local::is_disturbed`. Needs
+/// `find_indirect_accesses` to have run.
+void check_exclusivity(Program const& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

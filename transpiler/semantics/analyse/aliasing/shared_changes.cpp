@@ -228,13 +228,14 @@ static Changes outside(Changes const& all)
     return kept;
 }
 
-void find_function_changes(Selection const& selection, FunctionChanges& known)
+FunctionChanges find_function_changes(Program& program)
 {
+    FunctionChanges known;
     std::vector<Function*> open;
-    for (Function* const function : selection.selected_functions()) {
-        if (function->body) {
-            known[function] = {};
-            open.push_back(function);
+    for (Function& function : program.functions) {
+        if (function.body && function.kind != FunctionKind::closure) {
+            known[&function] = {};
+            open.push_back(&function);
         }
     }
     std::map<Function const*, std::set<Function*>> callers;
@@ -256,6 +257,7 @@ void find_function_changes(Selection const& selection, FunctionChanges& known)
             open.insert(open.end(), callers[function].begin(), callers[function].end());
         }
     }
+    return known;
 }
 
 } // namespace janus::semantics

@@ -50,8 +50,7 @@ struct Changes {
 /// What each function changes, directly or through its callees: the state of its actor,
 /// module-level variables and borrowed parameters.
 using FunctionChanges = std::map<Function const*, Changes>;
-/// Replaces the entries of the selected functions in `known`.
-void find_function_changes(Selection const& selection, FunctionChanges& known);
+FunctionChanges find_function_changes(Program& program);
 
 /// Collects what a piece of code changes, its closures and tasks included.
 class ChangeCollector : public Visitor {

@@ -192,15 +192,13 @@ public:
         : program_(program), body_(body), is_in_grain_(is_in_grain), diagnostics_(diagnostics)
     {}
 
-    /// Returns whether any view had to be traced.
-    bool run()
+    void run()
     {
         found_.visit(body_);
         std::erase_if(found_.sites, [this](ViewSite const& site) { return stands_alone(site); });
         for (ViewSite const& site : found_.sites) {
             check(site);
         }
-        return !found_.sites.empty();
     }
 
 private:
@@ -284,7 +282,6 @@ void StoredViewCheck::check(ViewSite const& site)
     bool const ends_with_call = site.parent &&
                                 std::ranges::count(arguments_of(*site.parent), site.view) != 0 &&
                                 flow.holders.empty() && !flow.carriers.contains(site.parent);
-    site.list->is_viewed_as_copy = false;
     if (is_changeable(*site.list)) {
         if (escapes) {
             report_escape(site, flow);
@@ -385,18 +382,15 @@ private:
 
 } // namespace
 
-bool check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics)
+void check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics)
 {
     Function const* const function = owner_as<Function>(owner);
     Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
     BodiesWithViews bodies;
     for_each_root(owner, bodies);
-    bool has_traced = false;
     for (Expr* const body : bodies.found) {
-        has_traced =
-            StoredViewCheck{program, body, actor && actor->grain, diagnostics}.run() || has_traced;
+        StoredViewCheck{program, body, actor && actor->grain, diagnostics}.run();
     }
-    return has_traced;
 }
 
 } // namespace janus::semantics

@@ -11,8 +11,8 @@
 namespace janus::semantics {
 
 /// Reports the views that break this rule (S3011), unless lowering can make them safe. For those it
-/// sets `Expr::is_viewed_as_copy` or `Local::is_disturbed`. Returns whether the result depends on
-/// the code of other declarations. Needs `find_indirect_accesses` to have run.
-bool check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics);
+/// sets `Expr::is_viewed_as_copy` or `Local::is_disturbed`. Needs `find_indirect_accesses` to have
+/// run.
+void check_stored_views(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
 } // namespace janus::semantics

@@ -105,7 +105,7 @@ public:
         : program_(program), diagnostics_(diagnostics)
     {}
 
-    SharingFacts facts;
+    std::vector<Expr*> tasks;
 
     void visit(Expr*& slot) override
     {
@@ -114,7 +114,7 @@ public:
             check(as<Closure>(*as<SpawnTask>(*slot).closure));
         }
         if (slot->kind == ExprKind::spawn_task) {
-            facts.tasks.push_back(as<SpawnTask>(*slot).closure);
+            tasks.push_back(as<SpawnTask>(*slot).closure);
         }
         if (slot->kind == ExprKind::intrinsic) {
             sent(as<IntrinsicCall>(*slot));
@@ -270,7 +270,6 @@ private:
                     .suggest("copy the state into a `let`, and use the copy in the function"));
         }
         for (Local const* local : closure.captures) {
-            facts.uses_type_arguments = facts.uses_type_arguments || local->type->open;
             if (!local->shared_cell && shares_storage(program_, local->type)) {
                 diagnostics_.add(
                     Diagnostic{
@@ -393,12 +392,12 @@ bool uses_actor(Closure const& closure)
     return use.found;
 }
 
-SharingFacts warn_of_shared_variables(Program& program, Owner owner,
-                                      diagnostics::Diagnostics& diagnostics)
+std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner,
+                                            diagnostics::Diagnostics& diagnostics)
 {
     SharingCheck check{program, diagnostics};
     for_each_root(owner, check);
-    return std::move(check.facts);
+    return std::move(check.tasks);
 }
 
 void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,

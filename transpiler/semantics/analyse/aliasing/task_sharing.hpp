@@ -16,16 +16,11 @@ bool shares_storage(Program& program, TypeRef type);
 /// Returns whether a closure uses the state, the parameters or the functions of its actor.
 bool uses_actor(Closure const& closure);
 
-/// What `warn_of_shared_variables` leaves to its caller.
-struct SharingFacts {
-    std::vector<Expr*> tasks;         ///< The closures of the tasks that the code starts.
-    bool uses_type_arguments = false; ///< The diagnostics depend on `Program::type_arguments`.
-};
-
 /// Reports W0009 for shared variables, S3002 for closures that would share variables with another
 /// actor, and P0014 for a borrow into an option that is also borrowed. Captures must be known.
-SharingFacts warn_of_shared_variables(Program& program, Owner owner,
-                                      diagnostics::Diagnostics& diagnostics);
+/// Returns the closures of the tasks that the code starts.
+std::vector<Expr*> warn_of_shared_variables(Program& program, Owner owner,
+                                            diagnostics::Diagnostics& diagnostics);
 
 /// Reports W0009 for each module-level variable that an actor or one of `tasks` changes.
 void warn_of_shared_globals(Program& program, std::vector<Expr*> const& tasks,

@@ -1,6 +1,6 @@
 //! Searches the code that an expression runs for a node with some effect. Unlike a summary, the
 //! search yields a place for a diagnostic, and it considers only the function values and impls that
-//! the expression can get hold of. It needs no results that an edit could outdate.
+//! the expression can get hold of.
 #pragma once
 
 #include "semantics/program/program.hpp"

@@ -452,12 +452,12 @@ void Solver::report(HigherOrderCall const& site)
 
 } // namespace
 
-void infer_suspension(Selection const& selection, diagnostics::Diagnostics& diagnostics,
+void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants)
 {
     for (;;) {
-        WaitSites sites = collect_wait_sites(selection);
-        Solver solver{selection.program, sites, diagnostics};
+        WaitSites sites = collect_wait_sites(program);
+        Solver solver{program, sites, diagnostics};
         solver.solve();
         if (!variants || !solver.redirect(*variants)) {
             return solver.finish();

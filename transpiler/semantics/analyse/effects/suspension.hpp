@@ -16,14 +16,13 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
-#include "semantics/program/selection.hpp"
 
 namespace janus::semantics {
 
 class WaitingVariants;
 
 /// Runs the pass. If `variants` is null, no calls are redirected.
-void infer_suspension(Selection const& selection, diagnostics::Diagnostics& diagnostics,
+void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
                       WaitingVariants* variants = nullptr);
 
 } // namespace janus::semantics

@@ -58,15 +58,6 @@ void WaitSiteCollector::collect_actor(Actor& actor)
         collect_forbidden(field.initial, "the initial value of a state field",
                           "set the field in `on_start`");
     }
-    for (Handler const handler : handlers_of(actor)) {
-        collect_handler(handler);
-    }
-}
-
-void WaitSiteCollector::collect_handler(Handler handler)
-{
-    Actor& actor = *handler.actor;
-    module_ = actor.module;
     auto const collect_turn = [&](Expr*& body, bool& suspends) {
         WaitUnit unit;
         unit.suspends = &suspends;
@@ -74,13 +65,13 @@ void WaitSiteCollector::collect_handler(Handler handler)
         suspends = false;
         collect_code(body, std::move(unit));
     };
-    if (handler.kind == Handler::Kind::hook) {
-        collect_hook(actor.hooks[handler.position]);
-    } else if (handler.kind == Handler::Kind::migration) {
-        collect_forbidden(actor.migrations[handler.position].body, "a schema migration",
-                          "move it to `on_activate`");
-    } else if (handler.kind == Handler::Kind::arm) {
-        Arm& arm = actor.arms[handler.position];
+    for (Hook& hook : actor.hooks) {
+        collect_hook(hook);
+    }
+    for (auto& migration : actor.migrations) {
+        collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
+    }
+    for (Arm& arm : actor.arms) {
         collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
         if (serves_view(actor, arm)) {
             collect_forbidden(arm.body, "the arm of a live view",
@@ -88,12 +79,11 @@ void WaitSiteCollector::collect_handler(Handler handler)
         } else {
             collect_turn(arm.body, arm.suspends);
         }
-    } else {
-        collect_turn(actor.message_body, actor.message_suspends);
-        collect_forbidden(actor.after_timeout, "the timeout of an `after`",
-                          "keep the timeout in a state field");
-        collect_turn(actor.after_body, actor.after_suspends);
     }
+    collect_turn(actor.message_body, actor.message_suspends);
+    collect_forbidden(actor.after_timeout, "the timeout of an `after`",
+                      "keep the timeout in a state field");
+    collect_turn(actor.after_body, actor.after_suspends);
 }
 
 void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
@@ -163,24 +153,17 @@ void WaitSiteCollector::collect_initial_values(Program& program)
     }
 }
 
-void WaitSiteCollector::collect(Selection const& selection)
+void WaitSiteCollector::collect(Program& program)
 {
-    Program& program = selection.program;
     find_trait_methods(program);
-    if (selection.is_everything) {
-        collect_initial_values(program);
-    }
-    for (Function* const function : selection.selected_functions()) {
-        if (function->kind == FunctionKind::extern_ && function->blocking) {
-            function->suspends = true;
+    collect_initial_values(program);
+    for (Function& function : program.functions) {
+        if (function.kind == FunctionKind::extern_ && function.blocking) {
+            function.suspends = true;
         }
-        collect_function(*function);
-    }
-    if (!selection.is_everything) {
-        for (Handler const handler : selection.handlers) {
-            collect_handler(handler);
+        if (function.kind != FunctionKind::closure) {
+            collect_function(function);
         }
-        return;
     }
     for (Actor& actor : program.actors) {
         collect_actor(actor);
@@ -190,10 +173,10 @@ void WaitSiteCollector::collect(Selection const& selection)
     }
 }
 
-WaitSites collect_wait_sites(Selection const& selection)
+WaitSites collect_wait_sites(Program& program)
 {
     WaitSites sites;
-    WaitSiteCollector{sites}.collect(selection);
+    WaitSiteCollector{sites}.collect(program);
     return sites;
 }
 

@@ -55,7 +55,7 @@ struct WaitSites {
     std::vector<LocalRef*> nested_calls;
 };
 
-/// Walks the selected code. Also sets `in_loop` of sends. Reports nothing.
-WaitSites collect_wait_sites(Selection const& selection);
+/// Walks the program. Also sets `in_loop` of sends. Reports nothing.
+WaitSites collect_wait_sites(Program& program);
 
 } // namespace janus::semantics

@@ -15,7 +15,7 @@ class WaitSiteCollector : public Visitor {
 public:
     explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
 
-    void collect(Selection const& selection);
+    void collect(Program& program);
 
     void visit(Expr*& slot) override;
     void visit(Stmt*& slot) override;
@@ -43,7 +43,6 @@ private:
     void collect_function(Function& function);
     void collect_initial_values(Program& program);
     void collect_actor(Actor& actor);
-    void collect_handler(Handler handler);
     void collect_hook(Hook& hook);
     void collect_supervisor(Supervisor& supervisor);
     void find_trait_methods(Program& program);

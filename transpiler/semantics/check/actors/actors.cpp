@@ -11,34 +11,25 @@ namespace janus::semantics {
 
 namespace {
 
-/// Runs `append`, which adds one element to `list`, so that the element ends up at `position`. It
-/// sees only the elements before that position, as it does in the first check.
-template <class Element, class Append>
-void put_at(std::vector<Element>& list, std::size_t position, Append const& append)
-{
-    auto const after =
-        list.begin() + static_cast<std::ptrdiff_t>(std::min(position + 1, list.size()));
-    std::vector<Element> later(std::make_move_iterator(after), std::make_move_iterator(list.end()));
-    list.resize(position);
-    append();
-    std::ranges::move(later, std::back_inserter(list));
-}
-
+/// Checks each handler of an actor as a body of its own.
 class HandlerAdder : ActorPart {
 public:
     using ActorPart::ActorPart;
 
     void hook(ast::Hook const& syntax)
     {
-        // The type of the message in `on_returned` depends on the code of all other handlers.
-        add(Handler::Kind::hook, actor_.hooks.size(), syntax.body->span,
-            syntax.kind == ast::HookKind::on_returned);
+        CheckingBody const checking =
+            begin(Handler::Kind::hook, actor_.hooks.size(), syntax.body->span);
+        Hooks{environment_, actor_, scope_}.hook(syntax);
     }
 
     void migration(ast::Migrate const& syntax)
     {
-        if (Hooks{environment_, actor_, scope_}.check_migration(syntax)) {
-            add(Handler::Kind::migration, actor_.migrations.size(), syntax.body->span);
+        Hooks hooks{environment_, actor_, scope_};
+        if (hooks.check_migration(syntax)) {
+            CheckingBody const checking =
+                begin(Handler::Kind::migration, actor_.migrations.size(), syntax.body->span);
+            hooks.migration(syntax);
         }
     }
 
@@ -47,58 +38,31 @@ public:
         if (!actor_.message) {
             return;
         }
+        Handlers handlers{environment_, actor_, scope_};
         if (syntax.body) {
-            return add(Handler::Kind::message_body, 0, syntax.span);
+            CheckingBody const checking = begin(Handler::Kind::message_body, 0, syntax.span);
+            return handlers.message_body(syntax);
         }
-        // Without a protocol, the patterns of the arms have decided the type of the messages.
-        // The pattern of one arm also decides whether a view reaches the later arms.
-        bool const affects_others =
-            actor_.protocols.empty() || std::ranges::any_of(actor_.exposed, &ExposedCase::is_view);
         for (ast::ReceiveArm const& arm : syntax.arms) {
-            add(Handler::Kind::arm, actor_.arms.size(), arm.span, affects_others);
+            CheckingBody const checking = begin(Handler::Kind::arm, actor_.arms.size(), arm.span);
+            handlers.arm(arm);
         }
         if (syntax.after) {
-            add(Handler::Kind::after, 0, syntax.after->span);
+            CheckingBody const checking = begin(Handler::Kind::after, 0, syntax.after->span);
+            handlers.after(*syntax.after);
         }
     }
 
 private:
-    void add(Handler::Kind kind, std::size_t position, Span code, bool needs_full_check = false)
+    CheckingBody begin(Handler::Kind kind, std::size_t position, Span code)
     {
         CheckedBody& body = add_body(environment_, scope_, code);
         body.handler = Handler{&actor_, kind, position};
-        body.needs_full_check = needs_full_check;
-        check_handler(environment_, body);
+        return {environment_, body};
     }
 };
 
 } // namespace
-
-void check_handler(Environment& environment, CheckedBody& body)
-{
-    CheckingBody const checking{environment, body};
-    Actor& actor = *body.handler->actor;
-    std::size_t const position = body.handler->position;
-    ast::BodyOwner const syntax = body.syntax->owner;
-    Hooks hooks{environment, actor, *body.scope};
-    Handlers handlers{environment, actor, *body.scope};
-    switch (body.handler->kind) {
-    case Handler::Kind::hook:
-        return put_at(actor.hooks, position,
-                      [&] { hooks.hook(*std::get<ast::Hook const*>(syntax)); });
-    case Handler::Kind::migration:
-        return put_at(actor.migrations, position,
-                      [&] { hooks.migration(*std::get<ast::Migrate const*>(syntax)); });
-    case Handler::Kind::arm:
-        return put_at(actor.arms, position,
-                      [&] { handlers.arm(*std::get<ast::ReceiveArm const*>(syntax)); });
-    case Handler::Kind::message_body:
-        actor.message_local = body.declared->message_local;
-        return handlers.message_body(*std::get<ast::Receive const*>(syntax));
-    case Handler::Kind::after:
-        return handlers.after(*std::get<ast::After const*>(syntax));
-    }
-}
 
 void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
                  ModuleScope& scope)

@@ -9,9 +9,6 @@ namespace janus::semantics {
 void check_actor(Environment& environment, Actor& actor, ast::Actor const& syntax,
                  ModuleScope& scope);
 
-/// Checks one handler. If it has been checked before, the new code replaces the old in its actor.
-void check_handler(Environment& environment, CheckedBody& body);
-
 /// Warns of the messages that no arm handles, and of the arms that no message reaches.
 void check_coverage_of_arms(Environment& environment, Actor& actor, ast::Actor const& syntax,
                             ModuleScope& scope);

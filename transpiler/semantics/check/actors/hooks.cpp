@@ -88,7 +88,6 @@ void Hooks::hook(ast::Hook const& syntax)
         syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
     for (Hook const& earlier : actor_.hooks) {
         if (earlier.kind == kind) {
-            environment_.needs_full_check = true; // The diagnostic mentions another body.
             environment_.report(
                 Diagnostic{Code::S0008, syntax.name.span,
                            fmt::format("`{}` is declared twice", syntax.name.text)}

@@ -179,7 +179,6 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
     body_.scopes.push();
     made.pattern = parts_.patterns.pattern(syntax.pattern, type);
     collect_cases(*made.pattern, environment_.received_inside[body_.actor]);
-    environment_.body->needs_full_check = true; // `received_inside` does not tell bodies apart
     record_arm(environment_, *body_.actor, *made.pattern);
     Local* const outer = body_.acknowledgement;
     Local* own = nullptr;

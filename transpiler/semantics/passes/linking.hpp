@@ -11,9 +11,8 @@ namespace janus::semantics {
 /// `inputs`, in the same order.
 Declarations declare_program(Environment& environment, std::vector<ModuleInput> const& inputs);
 
-/// Reports W0002 for the imports of one module that are not in `used`; see
-/// `ModuleScope::used_imports`.
+/// Reports W0002 for the imports of one module that no lookup has used.
 void warn_of_unused_imports(Environment& environment, ModuleInput const& input,
-                            ModuleScope const& scope, std::unordered_set<void const*> const& used);
+                            ModuleScope const& scope);
 
 } // namespace janus::semantics

@@ -14,6 +14,6 @@ void select_contested_names(Environment& environment, std::vector<ModuleInput> c
 
 /// Reports the other contested names that the module has used without a qualifier.
 void report_contested_names(Environment& environment, std::vector<ModuleInput> const& inputs,
-                            std::size_t module, std::unordered_set<void const*> const& used);
+                            std::size_t module);
 
 } // namespace janus::semantics

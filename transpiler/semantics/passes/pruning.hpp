@@ -1,6 +1,6 @@
 //! Removes the statements with errors from checked bodies, so that the later passes can analyse the
 //! rest of each body and need not expect incomplete code. The same walk completes the findings of a
-//! body: whether it is broken, which bodies it uses, and what it posts.
+//! body: whether it is broken, and which bodies it uses.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -9,8 +9,5 @@ namespace janus::semantics {
 
 /// Prunes all bodies and all initial values. It removes nothing from a program without errors.
 void prune_program(Environment& environment);
-
-/// Prunes a body that has been checked again.
-void prune_body(Environment& environment, CheckedBody& body);
 
 } // namespace janus::semantics

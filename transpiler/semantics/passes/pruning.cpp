@@ -1,6 +1,4 @@
-#include "semantics/incremental/pruning.hpp"
-
-#include "semantics/program/posts.hpp"
+#include "semantics/passes/pruning.hpp"
 
 namespace janus::semantics {
 
@@ -123,7 +121,7 @@ private:
     bool has_error_ = false; // in the current statement
 };
 
-/// Finds how the code of a body depends on other bodies.
+/// Finds the bodies of the functions that the code of a body calls or names.
 class UseFinder final : public Visitor {
 public:
     UseFinder(Environment& environment, CheckedBody& body) : environment_(environment), body_(body)
@@ -137,17 +135,6 @@ public:
             use(*as<Call>(*slot).function);
         } else if (slot->kind == ExprKind::function_reference) {
             use(*as<FunctionRef>(*slot).function);
-            note_function_value(slot->type);
-        } else if (slot->kind == ExprKind::closure) {
-            note_function_value(slot->type);
-        } else if (slot->kind == ExprKind::call_value) {
-            note_function_value(as<CallValue>(*slot).callee->type);
-        } else if (slot->kind == ExprKind::intrinsic &&
-                   as<IntrinsicCall>(*slot).intrinsic == Intrinsic::post) {
-            TypeRef const message = as<IntrinsicCall>(*slot).arguments[1]->type;
-            if (message->kind != TypeKind::error && !is_durable_call(as<IntrinsicCall>(*slot))) {
-                body_.found.posted.push_back(message);
-            }
         }
         for_each_child(*slot, *this);
     }
@@ -157,17 +144,6 @@ private:
     {
         if (CheckedBody* const used = body_of(environment_, function)) {
             body_.found.uses.push_back(used);
-        }
-    }
-
-    /// What a call of such a value writes depends on all other values of its type in the program;
-    /// see `CallValue::written_through`.
-    void note_function_value(TypeRef type)
-    {
-        if (type && std::ranges::any_of(type->arguments, [](TypeRef part) {
-                return part->kind == TypeKind::slice || part->kind == TypeKind::dyn;
-            })) {
-            body_.needs_full_check = true;
         }
     }
 
@@ -184,17 +160,10 @@ void visit_body(CheckedBody const& body, Visitor& visitor)
     }
 }
 
-void find_uses(Environment& environment, CheckedBody& body)
+void remove_errors(Environment& environment, CheckedBody& body)
 {
-    UseFinder finder{environment, body};
-    visit_body(body, finder);
-    std::vector<CheckedBody*>& uses = body.found.uses;
-    std::ranges::sort(uses, {}, &CheckedBody::number);
-    uses.erase(std::ranges::unique(uses).begin(), uses.end());
-}
-
-void remove_errors(Environment& environment, CheckedBody& body, ErrorPlaces errors)
-{
+    ErrorPlaces errors;
+    add_error_places(body, errors);
     bool& is_broken = body.found.is_broken;
     is_broken = is_broken || !errors.empty() || (body.syntax && body.syntax->is_damaged);
     Pruner pruner{environment, std::move(errors)};
@@ -216,20 +185,20 @@ bool has_syntax_errors(Environment const& environment)
 
 void prune_program(Environment& environment)
 {
+    // Finding uses may add bodies, which have no code.
+    for (std::size_t at = 0; at < environment.bodies.size(); ++at) {
+        UseFinder finder{environment, environment.bodies[at]};
+        visit_body(environment.bodies[at], finder);
+    }
     ErrorPlaces all;
     for (CheckedBody const& body : environment.bodies) {
         add_error_places(body, all);
     }
     if (all.empty() && !has_syntax_errors(environment)) {
-        // Finding uses may add bodies, which have no code.
-        for (std::size_t at = 0; at < environment.bodies.size(); ++at) {
-            find_uses(environment, environment.bodies[at]);
-        }
         return;
     }
-    for (std::size_t at = 0; at < environment.bodies.size(); ++at) {
-        CheckedBody& body = environment.bodies[at];
-        prune_body(environment, body);
+    for (CheckedBody& body : environment.bodies) {
+        remove_errors(environment, body);
         for (Diagnostic const& problem : body.found.problems) {
             if (body.covers(problem.span)) {
                 all.erase({problem.span.file, problem.span.begin});
@@ -239,14 +208,6 @@ void prune_program(Environment& environment)
     // The remaining errors are in initial values, which any body may have caused to be checked.
     Pruner pruner{environment, std::move(all)};
     for_each_root(environment.program, pruner);
-}
-
-void prune_body(Environment& environment, CheckedBody& body)
-{
-    find_uses(environment, body);
-    ErrorPlaces errors;
-    add_error_places(body, errors);
-    remove_errors(environment, body, std::move(errors));
 }
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-#include "semantics/incremental/contested_names.hpp"
+#include "semantics/passes/contested_names.hpp"
 
 #include <fmt/format.h>
 
@@ -102,9 +102,10 @@ void select_contested_names(Environment& environment, std::vector<ModuleInput> c
 }
 
 void report_contested_names(Environment& environment, std::vector<ModuleInput> const& inputs,
-                            std::size_t module, std::unordered_set<void const*> const& used)
+                            std::size_t module)
 {
     auto const& selected = environment.scopes[module].selected;
+    auto const& used = environment.scopes[module].used_imports;
     for (auto const& [name, contenders] : find_contests(environment, inputs, module)) {
         auto const found = selected.find(name);
         if (found == selected.end() || !used.contains(&found->second) ||

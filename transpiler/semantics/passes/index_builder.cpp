@@ -1,4 +1,4 @@
-#include "semantics/incremental/index_builder.hpp"
+#include "semantics/passes/index_builder.hpp"
 
 #include "semantics/analyse/effects/waits.hpp"
 
@@ -35,22 +35,18 @@ template <class Record, class Key> void keep_last(std::vector<Record>& records, 
 
 class IndexBuilder {
 public:
-    IndexBuilder(ModuleScope const& scope, source::SourceFile const& file, Locate const& locate)
-        : module_(*scope.module), file_(file), locate_(locate)
+    IndexBuilder(ModuleScope const& scope, source::SourceFile const& file) : file_(file)
     {
         index_.regions.push_back({file.whole(), &scope});
     }
 
-    void add(FileIndex const& recorded, bool is_of_all_files)
+    void add(FileIndex const& recorded)
     {
         auto const copy = [&]<class Record>(std::vector<Record> FileIndex::* list,
                                             Span Record::* span) {
             for (Record const& record : recorded.*list) {
-                if (is_of_all_files && (record.*span).file != module_.file) {
-                    continue;
-                }
-                if (std::optional<Span> const here = locate(record.*span)) {
-                    (index_.*list).emplace_back(record).*span = *here;
+                if (is_here(record.*span)) {
+                    (index_.*list).push_back(record);
                 }
             }
         };
@@ -68,16 +64,12 @@ public:
     FileIndex finish() &&;
 
 private:
-    [[nodiscard]] std::optional<Span> locate(Span span) const
-    {
-        std::optional<Span> const found = locate_(span);
-        return found && found->file == file_.id() ? found : std::nullopt;
-    }
+    [[nodiscard]] bool is_here(Span span) const { return span.file == file_.id(); }
 
     template <class Named> void define(Named const& target, TypeRef owner = nullptr)
     {
-        if (std::optional<Span> const here = locate(target.span)) {
-            index_.references.push_back({*here, &target, true, owner});
+        if (is_here(target.span)) {
+            index_.references.push_back({target.span, &target, true, owner});
         }
     }
 
@@ -92,7 +84,7 @@ private:
     template <class Entities, class Parts> void define_all(Entities& entities, Parts const& parts)
     {
         for (auto& entity : entities) {
-            if (entity.span.file == module_.file) {
+            if (is_here(entity.span)) {
                 define(entity);
                 parts(entity);
             }
@@ -110,9 +102,7 @@ private:
     void finish_members();
     void finish_calls();
 
-    Module const& module_;
     source::SourceFile const& file_;
-    Locate const& locate_;
     FileIndex index_;
 };
 
@@ -142,7 +132,7 @@ void IndexBuilder::add_declarations(Environment const& environment)
         }
     });
     for (Function const& function : program.functions) {
-        if (function.span.file == module_.file && function.kind != FunctionKind::closure &&
+        if (is_here(function.span) && function.kind != FunctionKind::closure &&
             !function.variant_of && !(is_trait_method(function) && function.mutates_self)) {
             define(function);
             define_locals(function.parameters);
@@ -192,10 +182,6 @@ void IndexBuilder::finish_members()
 void IndexBuilder::finish_calls()
 {
     for (CallSite& call : index_.calls) {
-        call.name = locate(call.name).value_or(call.span);
-        for (Span& argument : call.arguments) {
-            argument = locate(argument).value_or(call.span);
-        }
         Reference const* const named =
             call.callee || call.name.empty() ? nullptr : index_.reference_at(call.name.begin);
         if (named && std::holds_alternative<Function const*>(named->target) &&
@@ -235,14 +221,14 @@ FileIndex IndexBuilder::finish() &&
 
 } // namespace
 
-FileIndex build_index(Environment const& environment, ModuleScope const& scope,
-                      std::span<CheckedBody* const> bodies, source::SourceFile const& file,
-                      Locate const& locate)
+FileIndex build_index(Environment const& environment, source::SourceFile const& file)
 {
-    IndexBuilder builder{scope, file, locate};
-    builder.add(environment.bodies.front().found.index, true);
-    for (CheckedBody const* const body : bodies) {
-        builder.add(body->found.index, false);
+    ModuleScope const& scope = environment.scopes[file.id()];
+    IndexBuilder builder{scope, file};
+    for (CheckedBody const& body : environment.bodies) {
+        if (!body.scope || body.scope->module == scope.module) {
+            builder.add(body.found.index);
+        }
     }
     builder.add_declarations(environment);
     return std::move(builder).finish();

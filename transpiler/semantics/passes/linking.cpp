@@ -1,4 +1,4 @@
-#include "semantics/incremental/linking.hpp"
+#include "semantics/passes/linking.hpp"
 
 #include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/columns.hpp"
@@ -6,7 +6,7 @@
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/environment/recording.hpp"
-#include "semantics/incremental/contested_names.hpp"
+#include "semantics/passes/contested_names.hpp"
 
 #include <fmt/format.h>
 
@@ -293,20 +293,20 @@ Declarations declare_program(Environment& environment, std::vector<ModuleInput> 
 }
 
 void warn_of_unused_imports(Environment& environment, ModuleInput const& input,
-                            ModuleScope const& scope, std::unordered_set<void const*> const& used)
+                            ModuleScope const& scope)
 {
     for (ResolvedImport const& import : input.imports) {
         ModuleScope const* const target = imported_scope(environment, import);
         if (!target) {
             continue;
         }
-        if (import.syntax->names.empty() && !used.contains(target)) {
+        if (import.syntax->names.empty() && !scope.used_imports.contains(target)) {
             environment.report(Code::W0002, import.syntax->span,
                                fmt::format("the import of `{}` is not used", module_name(*target)));
         }
         for (ast::Name const& name : import.syntax->names) {
             if (auto const found = scope.selected.find(name.text);
-                found != scope.selected.end() && !used.contains(&found->second)) {
+                found != scope.selected.end() && !scope.used_imports.contains(&found->second)) {
                 environment.report(Code::W0002, name.span,
                                    fmt::format("`{}` is not used", name.text));
             }

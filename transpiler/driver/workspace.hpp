@@ -12,13 +12,6 @@
 
 namespace janus::driver {
 
-/// The work that one call of `Workspace::update` has done.
-struct UpdateCounts {
-    std::size_t parsed_files = 0;
-    std::size_t checked_bodies = 0; ///< Functions, methods, handlers, hooks and tests.
-    bool is_full_check = false;
-};
-
 /// One program: the files that `Options::load` names, and everything that they import.
 ///
 /// A file is identified by its index in `sources()`, which may change when an import changes. All
@@ -38,10 +31,11 @@ public:
     /// Forgets the text from `set_text`, and reads the file again at the next `update`. Call it
     /// also when a file has been changed, created or removed on the disk.
     void reload(std::string const& path);
-    /// Checks what has changed since the last call. Call it before any of the functions below.
-    UpdateCounts update();
+    /// Checks the whole program if one of its files has changed since the last call, and returns
+    /// the number of files that had to be parsed. Call it before any of the functions below.
+    std::size_t update();
 
-    /// Returns the diagnostics of all files, whose spans refer to the current texts.
+    /// Returns the diagnostics of all files.
     [[nodiscard]] diagnostics::Diagnostics const& diagnostics() const;
     /// Returns the messages about named files that cannot be read. If there is one, nothing has
     /// been checked.
@@ -54,23 +48,20 @@ public:
     /// Returns the index of the file, or nothing if the file is not part of the program.
     [[nodiscard]] std::optional<std::uint32_t> find_file(std::string const& path) const;
     /// Returns the syntax tree of the current text.
-    [[nodiscard]] ast::Module const& syntax(std::uint32_t file);
+    [[nodiscard]] ast::Module const& syntax(std::uint32_t file) const;
     /// Returns the references, scopes and types of a file. It is empty if `environment` is null.
     [[nodiscard]] semantics::FileIndex const& index(std::uint32_t file);
 
     /// Returns the checked program with its scopes, for `methods_of` and similar queries. Returns
     /// null if a file is unreadable or the imports form a cycle. Statements with errors are missing
-    /// from the bodies, and every span in the program must be passed through `locate`.
+    /// from the bodies.
     [[nodiscard]] semantics::Environment* environment();
-    /// Translates a span of the checked program, which may stem from an earlier text, to the
-    /// current text. Returns nothing for a span of the prelude. A current span is left unchanged.
-    [[nodiscard]] std::optional<source::Span> locate(source::Span span) const;
     /// Returns the name in the declaration of `target`, or the start of the file for a module.
     /// Returns nothing for what is built in.
     [[nodiscard]] std::optional<source::Span> definition(semantics::Target const& target) const;
 
 private:
-    class State;
+    struct State;
     std::unique_ptr<State> state_;
 };
 
