@@ -96,7 +96,6 @@ void grow(sqlite3* database, std::string const& count)
          " SELECT type, CAST(1000000000 + i AS BLOB), etag, epoch, owner, write_id,"
          " revision, stored_at, bytes, checksum"
          " FROM (SELECT * FROM grains WHERE type = 'grains.Tally' LIMIT 1), n;"
-         "INSERT OR IGNORE INTO stored_keys SELECT type, key FROM grains;"
          "PRAGMA journal_mode=WAL")
             .c_str());
 }

@@ -137,11 +137,6 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         return runner->run({{main_job(run)}, "", settings.given_flags()}, options);
     }
     flush_before_terminating();
-    for (Component const& component : linked_components()) {
-        if (component.prepare_process != nullptr) {
-            component.prepare_process();
-        }
-    }
     options.ends_on_signals = true;
     std::int64_t code = 0;
     try {

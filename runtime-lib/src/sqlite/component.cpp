@@ -1,7 +1,6 @@
 #include "node/component.hpp"
 #include "sqlite/damage_search.hpp"
 #include "sqlite/row_export.hpp"
-#include "sqlite/sqlite_connection.hpp"
 #include "sqlite/sqlite_dialect.hpp"
 #include "sqlite/sqlite_store.hpp"
 #include "store/store_engine.hpp"
@@ -10,7 +9,7 @@ namespace janus::detail {
 
 JANUS_COMPONENT(sqlite)
 {
-    add_component({.name = "sqlite", .prepare_process = &prepare_sqlite});
+    add_component({.name = "sqlite"});
     add_store_engine({.name = "sqlite",
                       .schemes = {"sqlite"},
                       .takes_paths = true,

@@ -20,9 +20,8 @@ public:
 
     std::vector<StoreDamage> run()
     {
-        for (auto const check :
-             {&DamageSearch::check_parts, &DamageSearch::check_pages, &DamageSearch::check_keys,
-              &DamageSearch::check_rows, &DamageSearch::check_pieces}) {
+        for (auto const check : {&DamageSearch::check_parts, &DamageSearch::check_pages,
+                                 &DamageSearch::check_keys, &DamageSearch::check_rows}) {
             try {
                 tables_.refresh();
                 (this->*check)();
@@ -53,32 +52,30 @@ private:
         }
     }
 
-    bool has_row(char const* sql, StoreKey const& key)
-    try {
-        SqliteStatement& find = tables_.statement(key.type, sql);
-        bool const is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
+    bool can_find_row(StoreKey const& key)
+    {
+        SqliteStatement& find = tables_.statement(
+            key.type, "SELECT 1 FROM grains AS found WHERE type = ?1 AND key = ?2 AND"
+                      " (SELECT type = ?1 AND key = ?2 FROM grains WHERE rowid = found.rowid)");
+        bool is_found = false;
+        try {
+            is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
+        } catch (SqliteError const&) { // the lookup has met a damaged page
+        }
         find.reset();
         return is_found;
-    } catch (SqliteError const&) {
-        tables_.reset();
-        return false;
     }
 
-    void require_rows(char const* keys_sql, char const* row_sql, char const* problem)
-    {
-        for (SqliteStatement keys(connection_, keys_sql); keys.step();) {
-            if (StoreKey key{keys.bytes(0), keys.bytes(1)}; !has_row(row_sql, key)) {
-                found_.push_back({problem, std::move(key)});
-            }
-        }
-    }
-
+    // This order makes SQLite read only the index, which still has the keys of a damaged page.
     void check_keys()
     {
-        require_rows("SELECT type, key FROM stored_keys",
-                     "SELECT 1 FROM grains AS found WHERE type = ?1 AND key = ?2 AND"
-                     " (SELECT type = ?1 AND key = ?2 FROM grains WHERE rowid = found.rowid)",
-                     "the store cannot find its row");
+        SqliteStatement& keys = tables_.union_of("SELECT type, key FROM grains", "ORDER BY 1, 2");
+        while (keys.step()) {
+            if (StoreKey key{keys.bytes(0), keys.bytes(1)}; !can_find_row(key)) {
+                found_.push_back({"the store cannot find its row", std::move(key)});
+            }
+        }
+        keys.reset();
     }
 
     // A listing leaves out the erased rows, so their checksums are checked here.
@@ -97,28 +94,11 @@ private:
                                .next_reminder = RowTime(rows.number(7))};
             if (rows.number(2) != 0 && written_checksum(key, row) != 0) {
                 found_.push_back({false_erasure_text, key});
-            } else if (!is_key_stored(key)) {
-                found_.push_back({"the list of stored keys lacks its key", key});
+            } else if (!can_find_row(key)) {
+                found_.push_back({"the index does not lead to its row", key});
             }
         }
         rows.reset();
-    }
-
-    bool is_key_stored(StoreKey const& key)
-    {
-        SqliteStatement& find =
-            tables_.statement(key.type, "SELECT 1 FROM stored_keys WHERE type = ?1 AND key = ?2");
-        bool const is_found = find.bind(1, std::string_view(key.type)).bind_blob(2, key.key).step();
-        find.reset();
-        return is_found;
-    }
-
-    // Missing or reordered pieces fail the checksum of their row.
-    void check_pieces()
-    {
-        require_rows("SELECT DISTINCT type, key FROM pieces",
-                     "SELECT 1 FROM grains WHERE type = ?1 AND key = ?2 AND length(bytes) = 0",
-                     orphaned_changes_text);
     }
 
     SqliteConnection& connection_;

@@ -91,8 +91,6 @@ GrainRows::GrainRows(StoreFile& file, RowTables& tables)
                     "UPDATE OR FAIL pieces SET bytes = CAST(bytes || ?3 AS BLOB) WHERE rowid ="
                     " (SELECT rowid FROM pieces WHERE type = ?1 AND key = ?2"
                     " ORDER BY etag DESC LIMIT 1) AND length(bytes) < ?4"),
-      was_stored_(file.connection(), "SELECT 1 FROM stored_keys WHERE type = ?1 AND key = ?2"),
-      add_key_(file.connection(), "INSERT OR IGNORE INTO stored_keys VALUES (?1, ?2)"),
       claimant_(file.connection(), "SELECT owner, epoch FROM claims WHERE type = ?1 AND key = ?2"),
       claim_(file.connection(),
              "REPLACE INTO claims (type, key, owner, epoch) VALUES (?1, ?2, ?3, ?4)"),
@@ -233,9 +231,6 @@ CommitResult GrainRows::write(StoreWrite const& write)
     if (!is_fast && !write_slowly()) {
         return {StoreStatus::conflict, write.expect_etag};
     }
-    if (first) {
-        bind_key(add_key_, write.key).run();
-    }
     if (write.appends && try_extend_last_piece(write)) {
         return done;
     }
@@ -243,9 +238,10 @@ CommitResult GrainRows::write(StoreWrite const& write)
     if (write.appends) {
         had_bytes_in_row = !is_fast && run(for_row(write.key, copy_to_piece_sql)) &&
                            run(for_row(write.key, empty_row_sql));
-    } else if (!first) {
+    } else {
+        // Even a first write may find pieces, because a row that is deleted by hand leaves them.
         bind_key(drop_pieces_, write.key).run();
-        had_bytes_in_row = file_.connection().changes() == 0;
+        had_bytes_in_row = !first && file_.connection().changes() == 0;
     }
     if (is_piece) {
         run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes));
@@ -320,12 +316,9 @@ StoreRow GrainRows::with_pieces(StoreKey const& key, StoreRow row)
     return row;
 }
 
-// A row that is lost gets a checksum without a state, so that it reads as a damaged one.
 StoreRow GrainRows::read_claim(StoreKey const& key)
 {
     StoreRow row;
-    row.checksum = bind_key(was_stored_, key).step() ? 1 : 0;
-    was_stored_.reset();
     if (bind_key(claimant_, key).step()) {
         row.owner = static_cast<std::uint64_t>(claimant_.number(0));
         row.epoch = static_cast<std::uint64_t>(claimant_.number(1));
@@ -343,7 +336,7 @@ bool GrainRows::run(SqliteStatement& statement)
 void GrainRows::reset() noexcept
 {
     for (SqliteStatement* const statement :
-         {&was_stored_, &claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
+         {&claimant_, &claim_, &release_, &pieces_, &add_piece_, &drop_pieces_}) {
         statement->reset();
     }
     tables_.reset();

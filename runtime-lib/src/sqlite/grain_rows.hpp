@@ -5,8 +5,7 @@
 // active grain that was never stored has an entry in the small table `claims` instead, so that
 // activating it does not modify a large table. The bytes of a state are either in its row or in the
 // table `pieces`. Large states and appended changes go there, because SQLite rewrites a whole row
-// whenever one column changes. The table `stored_keys` repeats the key of each row, so that a row
-// that damage has hidden does not pass for a grain that was never stored.
+// whenever one column changes.
 
 #include <cstdint>
 #include <optional>
@@ -52,7 +51,6 @@ private:
     bool try_extend_last_piece(StoreWrite const& write);
     std::int64_t& cached_row_id(StoreKey const& key);
     // Returns the owner and the epoch of a grain that was never stored, or zeros without a claim.
-    // Throws SqliteError if the grain was stored.
     StoreRow read_claim(StoreKey const& key);
     // Returns true if the statement has changed a row.
     bool run(SqliteStatement& statement);
@@ -62,8 +60,6 @@ private:
     // Caches row ids by the hash of the key, to save the index lookup. An entry may be wrong.
     std::vector<std::int64_t> row_ids_;
     SqliteStatement extend_piece_;
-    SqliteStatement was_stored_;
-    SqliteStatement add_key_;
     SqliteStatement claimant_;
     SqliteStatement claim_;
     SqliteStatement release_;

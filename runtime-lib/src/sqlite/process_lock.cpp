@@ -59,23 +59,6 @@ bool ProcessLock::is_held(std::int64_t number) const
     return platform::is_byte_locked(fd_, number);
 }
 
-std::string ProcessLock::read(std::size_t size) const
-{
-    std::string bytes(size, '\0');
-    ssize_t const count = ::pread(fd_, bytes.data(), size, lock_note_size);
-    if (count < 0) {
-        throw std::system_error(errno, std::generic_category(), "read");
-    }
-    bytes.resize(static_cast<std::size_t>(count));
-    return bytes;
-}
-
-bool ProcessLock::try_write(std::size_t offset, std::string_view bytes)
-{
-    auto const start = static_cast<off_t>(lock_note_size + offset);
-    return ::pwrite(fd_, bytes.data(), bytes.size(), start) == static_cast<ssize_t>(bytes.size());
-}
-
 std::string ProcessLock::read_note() const
 {
     std::string note(lock_note_size, ' ');

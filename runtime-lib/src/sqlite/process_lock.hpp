@@ -2,11 +2,9 @@
 // ProcessLock lets the processes that share a store see which of them are alive. Each process locks
 // one byte of a file, at the offset of its number. The operating system releases the lock when the
 // process ends, even after a crash. Any thread may use it.
-// The contents of the file are independent of the locks; see `StoreProgress`.
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
 namespace janus::detail {
 
@@ -27,14 +25,10 @@ public:
     void release(std::int64_t number);
     bool is_held(std::int64_t number) const;
 
-    // The file begins with a note of one short line. Errors are ignored.
+    // The file contains a note of one short line, which is independent of the locks.
+    // Errors are ignored.
     std::string read_note() const;
     void write_note(std::string note);
-
-    // These two work on the bytes after the note. `read` may return fewer bytes than `size`, and
-    // throws std::system_error.
-    std::string read(std::size_t size) const;
-    bool try_write(std::size_t offset, std::string_view bytes);
 
 private:
     int fd_ = -1;

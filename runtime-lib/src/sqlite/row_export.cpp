@@ -27,10 +27,10 @@ public:
     void run()
     {
         tables_.refresh();
-        std::int64_t const scanned = visit_all(tables_.union_of(exported_rows_sql));
-        if (error_ || scanned < connection_.number("SELECT count(*) FROM stored_keys")) {
+        visit_all(tables_.union_of(exported_rows_sql));
+        if (error_) {
             visit_by_keys();
-            throw error_.value_or(SqliteError(SQLITE_CORRUPT, "rows are missing"));
+            throw *error_;
         }
     }
 
@@ -40,18 +40,17 @@ private:
     {
         static std::string const sql =
             std::string(exported_rows_sql) + " WHERE type = ? AND key = ?";
-        for (SqliteStatement keys(connection_, "SELECT type, key FROM stored_keys"); keys.step();) {
+        SqliteStatement& keys = tables_.union_of("SELECT type, key FROM grains", "ORDER BY 1, 2");
+        while (try_step(keys)) {
             StoreKey const key{keys.bytes(0), keys.bytes(1)};
             SqliteStatement& row = tables_.statement(key.type, sql.c_str());
             visit_all(row.bind(1, std::string_view(key.type)).bind_blob(2, key.key));
         }
     }
 
-    // Returns the number of rows.
-    std::int64_t visit_all(SqliteStatement& rows)
+    void visit_all(SqliteStatement& rows)
     {
-        std::int64_t count = 0;
-        for (; try_step(rows); ++count) {
+        while (try_step(rows)) {
             StoreKey const key{rows.bytes(0), rows.bytes(1)};
             StoreRow row{.has_state = !rows.is_null(2),
                          .bytes = rows.bytes(2),
@@ -69,7 +68,6 @@ private:
             }
             visit_(key, std::move(row));
         }
-        return count;
     }
 
     // Resets the statement at its end, and at a damaged page.

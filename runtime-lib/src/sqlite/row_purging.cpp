@@ -27,7 +27,9 @@ RowPurging::RowPurging(StoreFile& file, RowTables& tables)
           file.connection(),
           "DELETE FROM claims WHERE type = ?1 AND key = ?2 AND owner = ?3 AND epoch = ?4"),
       drop_pieces_(file.connection(), "DELETE FROM pieces WHERE type = ?1 AND key = ?2"),
-      drop_key_(file.connection(), "DELETE FROM stored_keys WHERE type = ?1 AND key = ?2")
+      record_deletion_(file.connection(),
+                       "INSERT INTO janus_deletions VALUES (1, ?1) ON CONFLICT"
+                       " DO UPDATE SET logical_time = ?1 WHERE logical_time < ?1")
 {}
 
 std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
@@ -93,7 +95,7 @@ SqliteStatement& RowPurging::statement_for(RowEdit const& change)
 CommitResult RowPurging::edit(RowEdit const& change)
 {
     if (change.kind == RowEdit::Kind::remove) { // a restore relies on this despite a conflict
-        file_.progress().note_deleted(change.logical_time);
+        record_deletion_.bind(1, change.logical_time.micros()).run();
     }
     auto const owner = static_cast<std::int64_t>(change.row.owner);
     if (change.only_if_owner_dead && owner != 0 && file_.is_alive(owner)) {
@@ -105,9 +107,6 @@ CommitResult RowPurging::edit(RowEdit const& change)
     }
     if (change.kind != RowEdit::Kind::postpone && change.row.etag != 0) {
         for_row(drop_pieces_, change.key).run();
-    }
-    if (change.kind == RowEdit::Kind::remove && change.row.etag != 0) {
-        for_row(drop_key_, change.key).run();
     }
     return {StoreStatus::done};
 }

@@ -23,7 +23,7 @@ private:
     RowTables& tables_;
     SqliteStatement remove_claim_;
     SqliteStatement drop_pieces_;
-    SqliteStatement drop_key_;
+    SqliteStatement record_deletion_;
 };
 
 } // namespace janus::detail

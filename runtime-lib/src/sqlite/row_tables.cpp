@@ -63,7 +63,7 @@ std::string create_row_table_sql(std::string_view table)
     owner INTEGER NOT NULL, write_id INTEGER NOT NULL, revision INTEGER NOT NULL,
     stored_at INTEGER NOT NULL, bytes BLOB, checksum INTEGER NOT NULL DEFAULT 0,
     next_reminder INTEGER NOT NULL DEFAULT 0, indexed_fields TEXT, plain_fields TEXT,
-    purge_at INTEGER NOT NULL DEFAULT 0, last_edit INTEGER, PRIMARY KEY (type, key)))",
+    purge_at INTEGER NOT NULL DEFAULT 0, PRIMARY KEY (type, key)))",
                      table);
 }
 
@@ -95,7 +95,7 @@ void move_to_own_table(SqliteConnection& connection, std::string_view type)
     constexpr char const* move = R"(
         INSERT INTO janus_types VALUES ({0}, '{1}');
         INSERT INTO {1} SELECT type, key, etag, epoch, owner, write_id, revision, stored_at, bytes,
-            checksum, next_reminder, indexed_fields, plain_fields, purge_at, last_edit
+            checksum, next_reminder, indexed_fields, plain_fields, purge_at
             FROM grains WHERE type = {0};
         DELETE FROM grains WHERE type = {0})";
     connection.run("BEGIN IMMEDIATE");

@@ -9,7 +9,6 @@
 #include "memory/prefault.hpp"
 #include "seams/c_names.hpp"
 #include "seams/threads.hpp"
-#include "sqlite/lasting_locks.hpp"
 
 namespace janus::detail {
 
@@ -35,15 +34,8 @@ SqliteError error_of(sqlite3* handle, int extended_code)
 
 } // namespace
 
-void prepare_sqlite()
-{
-    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
-    make_sqlite_locks_last();
-}
-
 SqliteConnection::SqliteConnection(std::string const& path, char const* vfs)
 {
-    make_sqlite_locks_last(); // Tools and programs in C++ do not call `prepare_sqlite`.
     int const flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
     int const code =
         has_nul(path) ? SQLITE_CANTOPEN : sqlite3_open_v2(path.c_str(), &handle_, flags, vfs);
@@ -81,11 +73,6 @@ std::int64_t SqliteConnection::number(char const* sql)
 int SqliteConnection::changes() const
 {
     return sqlite3_changes(handle_);
-}
-
-int SqliteConnection::total_changes() const
-{
-    return sqlite3_total_changes(handle_);
 }
 
 bool SqliteConnection::in_transaction() const

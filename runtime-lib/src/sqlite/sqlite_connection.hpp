@@ -29,10 +29,6 @@ private:
     int system_error_;
 };
 
-/// Turns off SQLite's memory statistics, which take a lock for each allocation, and calls
-/// `make_sqlite_locks_last`. This affects the whole process, and must precede its threads.
-void prepare_sqlite();
-
 class SqliteConnection {
 public:
     // Creates the file if it is absent. A null `vfs` selects the default one.
@@ -46,8 +42,6 @@ public:
     bool try_run(char const* sql) noexcept;
     std::int64_t number(char const* sql);
     int changes() const;
-    // Returns a number that differs after any statement that has changed a row.
-    int total_changes() const;
     bool in_transaction() const;
     std::int64_t last_row_id() const;
     // Makes statements retry for about five seconds while another connection is writing.

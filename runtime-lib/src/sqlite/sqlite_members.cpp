@@ -121,6 +121,7 @@ private:
 
 std::unique_ptr<MemberTable> SqliteStore::open_members()
 try {
+    before_connecting();
     return std::make_unique<ThreadedMemberTable<SqliteMembers>>(name(), file_.is_read_only());
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(name(), error));

@@ -12,8 +12,6 @@
 #include "sqlite/error_text.hpp"
 #include "sqlite/gathered_writes.hpp"
 #include "sqlite/stored_types.hpp"
-#include "store/boot_time.hpp"
-#include "store/replaced_store.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -36,9 +34,6 @@ SqliteStore::SqliteStore(std::string const& path, StoreFile::Mode mode)
 
 SqliteStore::~SqliteStore()
 {
-    if (watch_alarm_) {
-        watch_alarm_->stop();
-    }
     queue_.stop();
 }
 
@@ -51,23 +46,20 @@ void SqliteStore::watch_clock(NodeClock& clock)
 
 // A database that SQLite keeps in memory has no file to watch.
 void SqliteStore::exit_when_replaced(Log& log)
-{
+try {
     std::error_code error;
-    watched_path_ = std::filesystem::absolute(name(), error).string();
-    if (!std::filesystem::exists(watched_path_, error)) {
-        return;
+    if (auto const path = std::filesystem::absolute(name(), error); exists(path, error)) {
+        watch_.emplace(file_, path.string(), log);
     }
-    watch_alarm_.emplace([] { return time_since_boot().nanoseconds(); }, [this] { wake_watch(); });
-    watch_log_ = &log;
-    wake_watch();
+} catch (SqliteError const& error) {
+    throw StoreError(log_line_for(name(), error));
 }
 
-// An idle store runs a transaction too, so that its grains do not keep replying from a lost state.
-void SqliteStore::wake_watch()
+void SqliteStore::before_connecting()
 {
-    list({}, 0, [this](ListResult const&) {
-        watch_alarm_->set((time_since_boot() + seconds(1)).millis());
-    });
+    if (watch_) {
+        watch_->check_store();
+    }
 }
 
 std::vector<StoredType> SqliteStore::types(StoreUser const& user)
@@ -101,9 +93,6 @@ void SqliteStore::run(Requests requests)
         }
         stage = Stage::commit;
         commit_transaction(requests);
-        if (watch_) {
-            watch_->after_commit();
-        }
         return;
     } catch (SqliteError const& caught) {
         error = caught;
@@ -168,12 +157,6 @@ void SqliteStore::run_each(Requests requests, bool was_outcome_unknown)
 // does not either.
 void SqliteStore::begin(Requests requests)
 {
-    if (Log* const log = watch_log_; log != nullptr && !watch_) {
-        watch_.emplace(file_, watched_path_, *log);
-    }
-    if (watch_) {
-        watch_->check_file();
-    }
     bool const syncs = std::any_of(requests.begin(), requests.end(),
                                    [](Request const& request) { return bool(request.committed); });
     if (syncs != syncs_) {
@@ -186,56 +169,28 @@ void SqliteStore::begin(Requests requests)
     }
     // A batch that only reads, as a backup does, must not block writers.
     bool const is_read_only = std::ranges::all_of(requests, &Request::only_reads);
+    if (watch_ && !is_read_only) {
+        watch_->before_writing();
+    }
     (is_read_only ? begin_reading_ : begin_writing_).run();
     if (watch_) {
         watch_->follow_schema();
-        if (syncs) {
-            watch_->before_writes();
-        }
     }
     tables_.refresh();
-    if (std::string const loss = watch_ ? file_.find_new_loss(!is_read_only) : ""; !loss.empty()) {
-        exit_for_replaced_store(*watch_log_, watched_path_, loss);
-    }
-    changes_at_begin_ = file_.connection().total_changes();
-}
-
-void SqliteStore::note_last_writes(Requests requests)
-{
-    std::vector<std::string_view> types;
-    for (auto request = requests.rbegin(); request != requests.rend(); ++request) {
-        RowEdit const* const edit = request->call == Call::edit ? &request->purge->edit : nullptr;
-        std::string_view const type = request->write.key.type;
-        if (!request->committed || request->commit_result.status != StoreStatus::done ||
-            (edit != nullptr && edit->kind == RowEdit::Kind::postpone) ||
-            std::ranges::find(types, type) != types.end()) {
-            continue;
-        }
-        types.push_back(type);
-        if (edit != nullptr) {
-            file_.progress().note_last_edit(type);
-        } else {
-            file_.progress().note_last_write(request->write);
-        }
-    }
 }
 
 void SqliteStore::commit_transaction(Requests requests)
 {
-    if (file_.connection().total_changes() == changes_at_begin_) {
-        return commit_.run();
+    // A grain needs this time only from its activation on, so plain writes do not read it.
+    auto const is_plain_write = [](Request const& request) { return request.call == Call::commit; };
+    if (!file_.is_read_only() && !std::ranges::all_of(requests, is_plain_write)) {
+        file_.refresh_deleted_logical_time();
     }
-    note_last_writes(requests);
-    file_.progress().advance();
     std::optional<GatheredWrites> gathered;
     if (*syncs_) {
         gathered.emplace(file_.connection().handle(), log_buffer_);
     }
     commit_.run();
-    CommitId const commit = file_.progress().confirm();
-    if (*syncs_) {
-        file_.acknowledge(commit);
-    }
 }
 
 void SqliteStore::run_one(Request& request)
@@ -291,9 +246,6 @@ void SqliteStore::run_one(Request& request)
 void SqliteStore::roll_back()
 {
     rows_.reset();
-    if (watch_) {
-        watch_->after_rollback();
-    }
     if (file_.connection().in_transaction()) {
         file_.connection().try_run("ROLLBACK");
     }

@@ -1,7 +1,6 @@
 #pragma once
 // SqliteStore keeps grains in an SQLite file, in WAL mode with synchronous=FULL.
 
-#include "seams/threads.hpp"
 #include "sqlite/clock_record.hpp"
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/restore_watch.hpp"
@@ -49,9 +48,8 @@ private:
     void begin(Requests requests);
     void run_one(Request& request);
     void commit_transaction(Requests requests);
-    void note_last_writes(Requests requests);
     void roll_back();
-    void wake_watch();
+    void before_connecting();
     RowPurging& ensure_purging() { return purging_ ? *purging_ : purging_.emplace(file_, tables_); }
 
     StoreFile file_;
@@ -64,15 +62,12 @@ private:
     SqliteStatement commit_{file_.connection(), "COMMIT"};
     SqliteMarking marking_{name()};
     std::string log_buffer_;
-    int changes_at_begin_ = 0;         // `total_changes` at the start of the transaction
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
     std::atomic<bool> wants_snapshot_{false};
     bool has_begun_snapshot_ = false;
-    std::string watched_path_;
-    std::atomic<Log*> watch_log_{nullptr}; // makes the store's thread create `watch_`
     std::optional<RestoreWatch> watch_;
-    std::optional<AlarmThread> watch_alarm_;
-    ViewThreads views_{[this] { return make_sqlite_views(name()); }};
+    ViewThreads views_{
+        [this] { return make_sqlite_views(name(), [this] { before_connecting(); }); }};
     BatchQueue queue_{[this](Requests batch) {
         run(batch);
         report(batch);

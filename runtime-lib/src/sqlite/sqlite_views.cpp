@@ -17,7 +17,9 @@ namespace {
 
 class SqliteViews final : public ViewEngine {
 public:
-    explicit SqliteViews(std::string path) : path_(std::move(path)) {}
+    SqliteViews(std::string path, std::function<void()> before_connecting)
+        : path_(std::move(path)), before_connecting_(std::move(before_connecting))
+    {}
 
     ViewResult run(ViewRequest const& request, TimeLeft const& time_left) override
     try {
@@ -50,6 +52,7 @@ private:
     void connect()
     {
         constexpr int steps_between_checks = 10'000; // about 0.2 ms
+        before_connecting_();
         connection_.emplace(path_);
         connection_->wait_when_busy();
         connection_->run("PRAGMA synchronous=NORMAL");
@@ -178,6 +181,7 @@ private:
     }
 
     std::string const path_;
+    std::function<void()> const before_connecting_;
     TimeLeft time_left_;
     std::set<std::string, std::less<>> types_with_table_;
     std::optional<SqliteConnection> connection_;
@@ -186,9 +190,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<ViewEngine> make_sqlite_views(std::string path)
+std::unique_ptr<ViewEngine> make_sqlite_views(std::string path,
+                                              std::function<void()> before_connecting)
 {
-    return std::make_unique<SqliteViews>(std::move(path));
+    return std::make_unique<SqliteViews>(std::move(path), std::move(before_connecting));
 }
 
 } // namespace janus::detail

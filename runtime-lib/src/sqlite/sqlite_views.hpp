@@ -1,6 +1,7 @@
 #pragma once
 // Carries out view requests on an SQLite file.
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -8,6 +9,8 @@
 
 namespace janus::detail {
 
-std::unique_ptr<ViewEngine> make_sqlite_views(std::string path);
+/// The engine calls `before_connecting` on its own thread, whenever it is about to open the file.
+std::unique_ptr<ViewEngine> make_sqlite_views(std::string path,
+                                              std::function<void()> before_connecting);
 
 } // namespace janus::detail

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 #include <system_error>
+#include <vector>
 
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -21,6 +22,10 @@
 namespace janus::detail {
 
 namespace {
+
+// A process locks the byte at this offset plus its first number for as long as it runs. The lock of
+// the number itself cannot show that, because `renew_number` releases it.
+constexpr std::int64_t running_lock_offset = std::int64_t{1} << 62;
 
 [[noreturn]] void refuse(std::string const& path, std::string const& why, std::string const& hint)
 {
@@ -62,6 +67,12 @@ std::string const& checked_path(std::string const& path)
         refuse(path, "it is on a network file system, where a store can lose writes",
                "Choose a file on a local disk with --store PATH.");
     }
+    if (platform::is_mount_point(path.c_str())) {
+        refuse(path,
+               "the file is a mount point, so its write-ahead log would be outside the mount, "
+               "where a crash can lose writes",
+               "Mount the folder that contains the file instead.");
+    }
     return path;
 }
 
@@ -70,7 +81,6 @@ bool has_tables(SqliteConnection& connection)
     return connection.number("SELECT count(*) FROM sqlite_master") != 0;
 }
 
-// FileWatch uses the table `stamp`.
 void create_tables(SqliteConnection& connection)
 {
     create_shared_table(connection);
@@ -78,18 +88,15 @@ void create_tables(SqliteConnection& connection)
         CREATE TABLE janus_format (version INTEGER NOT NULL);
         CREATE TABLE processes (
             number INTEGER PRIMARY KEY AUTOINCREMENT, program TEXT, types TEXT, first INTEGER,
-            process_id INTEGER NOT NULL);
+            process_id INTEGER NOT NULL, counter INTEGER NOT NULL DEFAULT 0);
         CREATE TABLE claims (
             type TEXT NOT NULL, key BLOB NOT NULL, owner INTEGER NOT NULL,
             epoch INTEGER NOT NULL DEFAULT 1, PRIMARY KEY (type, key)) WITHOUT ROWID;
-        CREATE TABLE stored_keys (
-            type TEXT NOT NULL, key BLOB NOT NULL, PRIMARY KEY (type, key)) WITHOUT ROWID;
         CREATE TABLE pieces (
             type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
             UNIQUE (type, key, etag));
-        CREATE TABLE stamp (value BLOB))");
+        CREATE TABLE janus_deletions (id INTEGER PRIMARY KEY, logical_time INTEGER NOT NULL))");
     connection.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
-    StoreProgress::create_table(connection);
 }
 
 // Maps the name of each table and index to its SQL, without white space.
@@ -101,33 +108,6 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
         std::erase_if(sql, [](char letter) { return letter == ' ' || letter == '\n'; });
     }
     return all;
-}
-
-[[noreturn]] void refuse_for_loss(std::string const& path, std::string const& why)
-{
-    refuse(path, why,
-           fmt::format("It was not changed. Put back the store's own file and log. If you have "
-                       "restored a backup or want to begin again, delete '{}'.",
-                       lock_path_of(path)));
-}
-
-// This precedes the connection, which would create a missing file and delete the log of an empty
-// one.
-std::vector<CommitId> read_acknowledged_of(std::string const& path)
-try {
-    std::error_code error;
-    if (!std::filesystem::exists(lock_path_of(path), error)) {
-        return {};
-    }
-    std::vector<CommitId> commits = read_acknowledged(ProcessLock(lock_path_of(path)));
-    if (!commits.empty() && (std::filesystem::file_size(path, error) == 0 || error)) {
-        refuse_for_loss(path, fmt::format("it has held grains, but its file is {}",
-                                          error ? "missing" : "empty"));
-    }
-    return commits;
-} catch (std::system_error const& error) {
-    refuse(path, fmt::format("cannot read its lock file: {}", error.what()),
-           "Check the permissions of the file, or choose another store with --store PATH.");
 }
 
 } // namespace
@@ -142,7 +122,7 @@ std::string find_unfitting_part(SqliteConnection& connection)
             return fmt::format("its table or index `{}` is missing or was changed", name);
         }
     }
-    return StoreProgress(connection).find_stale_part();
+    return {};
 }
 
 // The tables identify a store and its format, because a copy through SQL text, as `sqlite3 .dump`
@@ -173,16 +153,12 @@ void require_sqlite_store(SqliteConnection& connection, std::string const& path)
 }
 
 StoreFile::StoreFile(std::string const& path, Mode mode)
-    : StoreFile(path, mode, read_acknowledged_of(checked_path(path)))
-{}
-
-StoreFile::StoreFile(std::string const& path, Mode mode, std::vector<CommitId> const& commits)
-try : connection_(path) {
+try : connection_(checked_path(path)) {
     connection_.wait_when_busy();
     // A file that is refused must stay unchanged.
     mode == Mode::read ? connection_.only_read() : connection_.forbid_changes();
-    if (mode == Mode::read || has_tables(connection_) || !commits.empty()) {
-        require_whole(path, mode, commits);
+    if (mode == Mode::read || has_tables(connection_)) {
+        require_whole(path, mode);
     }
     if (mode != Mode::restore) {
         require_finished_restore(path, read_sqlite_mark(connection_));
@@ -193,9 +169,10 @@ try : connection_(path) {
     connection_.allow_changes();
     prepare(path, mode);
     lock_.emplace(lock_path_of(path));
-    progress_.emplace(connection_);
-    has_file_ = ::access(path.c_str(), F_OK) == 0;
     take_number();
+    protect_files();
+    read_deleted_logical_time_.emplace(connection_, "SELECT logical_time FROM janus_deletions");
+    refresh_deleted_logical_time();
 } catch (SqliteError const& error) {
     refuse(path, error);
 } catch (std::system_error const& error) {
@@ -204,35 +181,15 @@ try : connection_(path) {
 }
 
 // A reader may open a store whose parts do not fit, so that it can rescue what is left.
-void StoreFile::require_whole(std::string const& path, Mode mode, std::span<CommitId const> commits)
+void StoreFile::require_whole(std::string const& path, Mode mode)
 {
     connection_.run("BEGIN");
-    if (!commits.empty() && !has_tables(connection_)) {
-        refuse_for_loss(path, "it has held grains, but now has no tables");
-    }
     require_sqlite_store(connection_, path);
     if (std::string const part = mode != Mode::read ? find_unfitting_part(connection_) : "";
         !part.empty()) {
         refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
     }
-    try {
-        if (std::string const loss = StoreProgress(connection_).find_loss(commits); !loss.empty()) {
-            refuse_for_loss(path, loss);
-        }
-    } catch (SqliteError const& error) {
-        bool const is_damaged = error.code() == SQLITE_CORRUPT || error.code() == SQLITE_ERROR;
-        if (mode != Mode::read || !is_damaged) {
-            throw;
-        }
-    }
     connection_.try_run("ROLLBACK"); // a COMMIT fails after any read of a damaged page
-}
-
-void StoreFile::acknowledge(CommitId commit)
-{
-    if (has_file_) {
-        write_acknowledged(lock_.value(), own_number_, commit);
-    }
 }
 
 void StoreFile::prepare(std::string const& path, Mode mode)
@@ -295,14 +252,48 @@ void StoreFile::take_number()
     for (int attempt = 0; attempt < 100; ++attempt) {
         connection_.run(insert.c_str());
         own_number_ = connection_.last_row_id();
-        if (lock_->hold(own_number_)) {
-            progress_->advance();
+        if (lock_->hold(running_lock_offset + own_number_) && lock_->hold(own_number_)) {
+            forget_ended_processes(connection_, "");
             connection_.run("COMMIT");
-            progress_->confirm();
             return;
         }
     }
     throw std::system_error(errno, std::generic_category(), "lock");
+}
+
+void StoreFile::forget_ended_processes(SqliteConnection& connection, std::string_view program) const
+{
+    SqliteStatement earlier(connection, "SELECT number FROM processes WHERE number < ?2"
+                                        " AND (program = ?1 OR program IS NULL)");
+    earlier.bind(1, program).bind(2, process_number());
+    std::vector<std::int64_t> ended;
+    while (earlier.step()) {
+        if (!is_alive(running_lock_offset + earlier.number(0))) {
+            ended.push_back(earlier.number(0));
+        }
+    }
+    SqliteStatement forget(connection, "DELETE FROM processes WHERE number = ?");
+    for (std::int64_t const number : ended) {
+        forget.bind(1, number).run();
+    }
+}
+
+// The name is empty for a database that SQLite keeps in memory.
+void StoreFile::protect_files()
+{
+    if (std::string const file = sqlite3_db_filename(connection_.handle(), "main"); !file.empty()) {
+        for (std::string const& path : {file, file + "-wal", file + "-shm", lock_path_of(file)}) {
+            protected_files_.emplace_back(path);
+        }
+    }
+}
+
+void StoreFile::refresh_deleted_logical_time()
+{
+    SqliteStatement& read = read_deleted_logical_time_.value();
+    Timestamp const stored = Timestamp::from_microseconds(read.step() ? read.number(0) : 0);
+    read.reset();
+    deleted_logical_time_ = std::max(deleted_logical_time_.load(), stored);
 }
 
 void StoreFile::renew_number()

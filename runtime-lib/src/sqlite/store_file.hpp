@@ -4,12 +4,15 @@
 
 #include <atomic>
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <string>
 
+#include <janus/values/time_values.hpp>
+
+#include "seams/protected_file.hpp"
 #include "sqlite/process_lock.hpp"
 #include "sqlite/sqlite_connection.hpp"
-#include "sqlite/store_progress.hpp"
 
 namespace janus::detail {
 
@@ -19,8 +22,8 @@ inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
 /// Throws StoreError unless the file is a store of the present format. It only reads.
 void require_sqlite_store(SqliteConnection& connection, std::string const& path);
 
-/// Returns which table, index or file of a store does not fit the rest, or an empty string. It
-/// reads only a few rows. Call it in a transaction. Throws SqliteError.
+/// Returns which table or index of a store is missing or changed, or an empty string. Call it in a
+/// transaction. Throws SqliteError.
 std::string find_unfitting_part(SqliteConnection& connection);
 
 class StoreFile {
@@ -37,37 +40,33 @@ public:
     SqliteConnection& connection() { return connection_; }
     // Returns the number that identifies this process in the store.
     std::int64_t own_number() const { return own_number_; }
+    // Returns the key of this process's row in `processes`, which `renew_number` does not change.
+    std::int64_t process_number() const { return own_number_ & 0xFFFF'FFFF; }
     // Switches to a new number with the same low 32 bits. Any thread may call it.
     void renew_number();
     bool is_alive(std::int64_t number) const { return lock_.value().is_held(number); }
     // Returns the operating system's id of a process that has used the store.
     std::int64_t process_id(std::int64_t number);
-    // Only a file that is not read-only has a `StoreProgress`.
-    StoreProgress& progress() { return progress_.value(); }
-    // Any thread may call it.
-    Timestamp deleted_logical_time() const
-    {
-        return progress_ ? progress_->deleted_logical_time() : Timestamp();
-    }
-    // Calls `StoreProgress::find_new_loss`.
-    std::string find_new_loss(bool writes)
-    {
-        return progress().find_new_loss(writes ? &lock_.value() : nullptr);
-    }
-    // Records outside the file that the writes of this transaction are about to be acknowledged.
-    void acknowledge(CommitId commit);
+    // Deletes the rows of the ended processes of `program`, and those of ended tools. Any thread
+    // may call it, in a transaction of its own connection.
+    void forget_ended_processes(SqliteConnection& connection, std::string_view program) const;
+    // Implements `StorePurging::deleted_logical_time`. Any thread may call it.
+    Timestamp deleted_logical_time() const { return deleted_logical_time_; }
+    // Reads that time from the store. The file must not be read-only.
+    void refresh_deleted_logical_time();
 
 private:
-    StoreFile(std::string const& path, Mode mode, std::vector<CommitId> const& commits);
-    void require_whole(std::string const& path, Mode mode, std::span<CommitId const> commits);
+    void require_whole(std::string const& path, Mode mode);
     void prepare(std::string const& path, Mode mode);
     void use_write_ahead_log();
     void take_number();
+    void protect_files();
 
     SqliteConnection connection_;
     std::optional<ProcessLock> lock_;
-    std::optional<StoreProgress> progress_;
-    bool has_file_ = false; // SQLite takes some names for databases in memory
+    std::list<ProtectedFile> protected_files_;
+    std::optional<SqliteStatement> read_deleted_logical_time_;
+    std::atomic<Timestamp> deleted_logical_time_{Timestamp()};
     std::atomic<std::int64_t> own_number_{0};
 };
 

@@ -1,7 +1,6 @@
 #include "sqlite/stored_types.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <set>
 
 #include "sqlite/row_tables.hpp"
@@ -29,25 +28,6 @@ void add_lines(std::string const& lines, std::set<std::string>& names)
     }
 }
 
-// Deletes the entries of this program's dead processes, which the entry of this process replaces.
-void forget_ended(SqliteConnection& connection, StoreFile const& file, std::string const& program)
-{
-    SqliteStatement mine(connection, "SELECT number FROM processes WHERE number < ?2"
-                                     " AND (program = ?1 OR program IS NULL)");
-    mine.bind(1, std::string_view(program)).bind(2, file.own_number());
-    std::vector<std::int64_t> ended;
-    while (mine.step()) {
-        if (!file.is_alive(mine.number(0))) {
-            ended.push_back(mine.number(0));
-        }
-    }
-    mine.reset();
-    SqliteStatement forget(connection, "DELETE FROM processes WHERE number = ?");
-    for (std::int64_t const number : ended) {
-        forget.bind(1, number).run();
-    }
-}
-
 // Returns the grain types of the other programs that share this store. Each process records its
 // program, the program's types, and the number of the program's first process. Another program
 // counts only if it has started since this program's first process, because otherwise it may be
@@ -61,12 +41,12 @@ std::set<std::string> types_of_others(SqliteConnection& connection, StoreFile co
                          "(SELECT min(first) FROM processes WHERE program = ?1), number)"
                          " WHERE number = ?3");
     note.bind(1, std::string_view(user.program)).bind(2, std::string_view(types));
-    note.bind(3, file.own_number()).run();
-    forget_ended(connection, file, user.program);
+    note.bind(3, file.process_number()).run();
+    file.forget_ended_processes(connection, user.program);
     SqliteStatement others(connection,
                            "SELECT DISTINCT types FROM processes WHERE program <> ?1 AND number >"
                            " (SELECT first FROM processes WHERE number = ?2)");
-    others.bind(1, std::string_view(user.program)).bind(2, file.own_number());
+    others.bind(1, std::string_view(user.program)).bind(2, file.process_number());
     std::set<std::string> known;
     while (others.step()) {
         add_lines(others.bytes(0), known);
@@ -100,7 +80,9 @@ std::vector<StoredType> types_in(std::string const& path, StoreFile const& file,
 {
     SqliteConnection connection(path);
     connection.wait_when_busy();
-    connection.run("PRAGMA synchronous=NORMAL"); // this record need not be durable
+    // This record need not be durable. It shares a page with the counter of `RestoreWatch`, which
+    // must not stay in the log.
+    connection.run("PRAGMA synchronous=NORMAL; PRAGMA fullfsync=ON; PRAGMA wal_autocheckpoint=1");
     connection.run("BEGIN IMMEDIATE");
     std::set<std::string> const others = types_of_others(connection, file, user);
     connection.run("COMMIT");

@@ -26,7 +26,7 @@ foreach(part sqlite postgresql sqlite=100000)
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
 
-foreach(part sample postgresql matrix=3)
+foreach(part sample postgresql)
   set(test "${JANUS_TEST_PREFIX}cluster/damage ${part}")
   add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/damage.py" ${part})
   set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 3600 SKIP_RETURN_CODE 77)

@@ -1,10 +1,9 @@
-"""Damages each table and each file of a store. No grain may then lose a write without a refusal.
+"""Damages the rows and pages of a store. `verify` must name the damage, and `dump` rescue the rest.
 
-The argument is `sample`, `postgresql`, `citus`, or `matrix=ROUNDS` for all damage to SQLite.
+The argument is `sample` for SQLite, `postgresql` or `citus`.
 """
 
 import contextlib
-import itertools
 import json
 import random
 import re
@@ -19,7 +18,6 @@ from processes import Process, attempt, expect, expect_equal, expect_output, run
 
 STATE = "janusc", "state"
 FILE = Path("data/shop.db")
-FILES = [Path(f"{FILE}{ending}") for ending in ("", "-wal", "-shm", ".processes")]
 # The states of the last three carts have a change log. Together the carts fill several pages.
 ITEMS = {f"cart{number:02}": "x" * (300 if number < 27 else 6000) for number in range(30)}
 CHANGES = "y" * 1100, "z" * 1100  # too large to share a piece
@@ -64,8 +62,11 @@ def probe(shop, known):
     return set(found)
 
 
-def check_stopped(store, known):
-    """Returns the carts that `verify` has named, and those that the dump has rescued."""
+def check_stopped(store, known, hidden=()):
+    """Returns the carts that `verify` has named, and those that the dump has rescued.
+
+    The program is not asked for the `hidden` carts, whose rows the database no longer finds.
+    """
     verified = attempt(*STATE, "verify", "--store", store)
     dumped = attempt(*STATE, "dump", "--store", store)
     expect({verified.returncode, dumped.returncode} <= {0, 1, 2}, "the tool has crashed")
@@ -78,13 +79,12 @@ def check_stopped(store, known):
         rows = [json.loads(line) for line in dumped.stdout.splitlines()[:-1]]
         keys = [bytes.fromhex(row["key"]) for row in rows if row["type"].endswith("Cart")]
         rescued = {cart for cart in known if any(cart.encode() in key for key in keys)}
-        if "older" not in dumped.stderr and "does not belong" not in dumped.stderr:
-            shop = start("rescue/shop.db")
-            expect_equal(probe(shop, {cart: known[cart] for cart in rescued}), rescued)
-            shop.kill()
+        shop = start("rescue/shop.db")
+        expect_equal(probe(shop, {cart: known[cart] for cart in rescued}), rescued)
+        shop.kill()
     expect(dumped.returncode != 0 or rescued == set(known), "the dump lacks grains silently")
     shop = start(store)
-    served = probe(shop, known)
+    served = probe(shop, {cart: known[cart] for cart in known if cart not in hidden})
     shop.kill()
     expect(verified.returncode != 0 or served == set(known), "`verify` has missed damage")
     return set(re.findall(r'Cart \["(\w+)"\]', verified.stdout)), rescued
@@ -97,114 +97,17 @@ def sql(script):
     return rows
 
 
-def prepare_copies():
-    """Saves a stopped store in `base`, and the files of killed ones in `older` and `foreign`."""
-    for name in "foreign", "older":
-        shutil.rmtree("data", ignore_errors=True)
-        Path("data").mkdir()
-        fill(FILE, None)
-        shop = start()
-        ask(shop, [f"add {cart} a" for cart in ITEMS])
-        shop.kill()
-        shutil.copytree("data", name)
-        shutil.copytree("data", name + "_tables")  # a connection changes the files
-    fill(FILE, "b")
-    shutil.copytree("data", "base")
-
-
-def begin(moment):
-    """Returns the carts' items, and the program, which is `running`, `killed` or `stopped`."""
-    shutil.rmtree("data")
+def begin():
+    """Makes `FILE` a copy of the intact store, and returns the items of its carts."""
+    shutil.rmtree("data", ignore_errors=True)
     shutil.copytree("base", "data")
-    known = {cart: [item, "a", "b"] for cart, item in ITEMS.items()}
-    if moment == "stopped":
-        return known, None
-    shop = start()
-    # The other carts stay inactive, and the log lacks some of their pages.
-    for cart in list(known)[::9]:
-        known[cart] = carts_in(ask(shop, [f"add {cart} c"]))[cart]
-    if moment == "killed":
-        shop.kill()
-    return known, shop
+    return {cart: [item, "a", "b"] for cart, item in ITEMS.items()}
 
 
 def overwrite(path, offset, data):
     with open(path, "r+b") as file:
         file.seek(offset)
         file.write(data)
-
-
-def flip_bit(path, begin=0, end=None):
-    data = path.read_bytes()
-    at = random.choice([i for i in range(begin, end or len(data)) if data[i]] or [begin])
-    overwrite(path, at, bytes([data[at] ^ 1 << random.randrange(8)]))
-
-
-def damage_file(path, how):
-    if not path.exists():
-        if how in ("older", "foreign"):
-            shutil.copy(Path(how, path.name), path)
-        return
-    size = path.stat().st_size
-    if how == "flipped":
-        flip_bit(path)
-    elif how == "zeroed":
-        overwrite(path, random.randrange(0, size, 4096), bytes(min(size, 4096)))
-    elif how in ("truncated", "emptied"):
-        path.write_bytes(path.read_bytes()[: random.randrange(size) if how == "truncated" else 0])
-    elif how == "deleted":
-        path.unlink()
-    else:
-        shutil.copyfile(Path(how, path.name), path)
-
-
-def damage_table(table, how):
-    if how in ("flipped", "zeroed"):
-        sql("PRAGMA wal_checkpoint(TRUNCATE)")
-        ((page,),) = sql(f"SELECT rootpage - 1 FROM sqlite_master WHERE name = '{table}'")
-        if how == "flipped":
-            flip_bit(FILE, page * 4096, page * 4096 + 4096)
-        else:
-            overwrite(FILE, page * 4096, bytes(4096))
-    elif how == "truncated":
-        ((column,),) = sql(f"SELECT name FROM pragma_table_info('{table}') ORDER BY cid LIMIT 1")
-        column = "key" if column == "type" and table != "janus_types" else column
-        sql(f"DELETE FROM {table} WHERE {column} = (SELECT max({column}) FROM {table})")
-    elif how == "emptied":
-        sql(f"DELETE FROM {table}")
-    elif how == "deleted":
-        sql(f"DROP TABLE {table}")
-    else:
-        sql(f"ATTACH '{how}_tables/shop.db' AS other; BEGIN IMMEDIATE; DELETE FROM main.{table};"
-            f"INSERT INTO main.{table} SELECT * FROM other.{table}; COMMIT")
-
-
-def check(part, how, moment):
-    print(part, how, moment, flush=True)
-    known, shop = begin(moment)
-    if isinstance(part, Path):
-        damage_file(part, how)
-    else:
-        damage_table(part, how)
-    if moment == "running":
-        probe(shop, known)
-        shop.kill()
-    return check_stopped(FILE, known)
-
-
-def all_cases():
-    begin("stopped")
-    parts = sql("SELECT name, type FROM sqlite_master") + [(path, "file") for path in FILES]
-    kinds = "flipped", "zeroed", "truncated", "emptied", "deleted", "older", "foreign"
-    moments = "stopped", "killed", "running"
-    for (part, kind), how, moment in itertools.product(parts, kinds, moments):
-        is_impossible = (kind == "index" and how not in kinds[:2]) or (
-            part == "sqlite_sequence" and how == "deleted"
-        )
-        # SQLite has mapped this file into memory, so writing it is writing the program's memory.
-        is_memory = part == FILES[2] and moment == "running" and how != "deleted"
-        if not is_impossible and not is_memory:
-            yield part, how, moment
 
 
 def check_columns(store, execute, rows, changes, is_key):
@@ -224,66 +127,49 @@ def check_columns(store, execute, rows, changes, is_key):
 
 
 def check_sample():
-    known, _ = begin("stopped")
+    known = begin()
     sql("VACUUM")
     ((page,),) = sql("SELECT rootpage - 1 FROM sqlite_master WHERE name LIKE '%index_grains_1'")
     overwrite(FILE, FILE.read_bytes().index(b"cart08", page * 4096) + 5, b"9")
-    named, rescued = check_stopped(FILE, known)
+    named, rescued = check_stopped(FILE, known, hidden=["cart08", "cart09"])
     expect("cart08" in named, "`verify` does not name the grain that the index hides")
     expect_equal(rescued, set(ITEMS))
 
-    known, _ = begin("stopped")
+    known = begin()
     overwrite(FILE, FILE.read_bytes().index(b"x" * 300) // 4096 * 4096, bytes(4096))
     named, rescued = check_stopped(FILE, known)
     expect(named and rescued, "a damaged page hides all grains")
     expect_equal(named | rescued, set(ITEMS))
 
-    known, _ = begin("stopped")
+    known = begin()
     FILE.write_bytes(FILE.read_bytes()[:-4096])
     named, rescued = check_stopped(FILE, known)
     expect(rescued, "nothing is rescued from a file that is cut off")
     expect_equal(named | rescued, set(ITEMS))
-    known, _ = begin("stopped")
+    known = begin()
     sql("CREATE VIEW mine AS SELECT 'marker'")
     overwrite(FILE, FILE.read_bytes().index(b"SELECT 'marker'"), b"R")
     expect_equal(check_stopped(FILE, known), (set(), set(ITEMS)))
-    for table in "progress", "janus_types", "janus_format":
-        expect_equal(check(table, "zeroed", "stopped"), (set(), set(ITEMS)))
+    for table in "janus_deletions", "janus_types", "janus_format":
+        known = begin()
+        ((page,),) = sql(f"SELECT rootpage - 1 FROM sqlite_master WHERE name = '{table}'")
+        overwrite(FILE, page * 4096, bytes(4096))
+        expect_equal(check_stopped(FILE, known), (set(), set(ITEMS)))
 
-    begin("stopped")
+    begin()
     fill(FILE, *CHANGES)
     check_columns(FILE, sql, "grains", "pieces", lambda cart: f"instr(key, CAST('{cart}' AS BLOB))")
 
-    begin("stopped")
-    damage_table("stored_keys", "emptied")
-    expect_output("`stored_keys` was emptied", "shop", "--store", FILE, input="show\n", code=2)
-    expect_equal(check("stored_keys", "emptied", "stopped")[1], set(ITEMS))
 
-    check(FILE, "older", "killed")
-    check(FILES[1], "deleted", "killed")
-    check(FILES[1], "emptied", "running")
-    check("grains", "older", "running")
-    check(FILE, "emptied", "stopped")
-    expect_equal(FILE.stat().st_size, 0)
-    FILES[3].unlink()  # as the refusal says
-    expect_output("ann has figs", "shop", "--store", FILE, input="add ann figs\n")
-
-
-def check_older_table_after_purge():
-    """The purge deletes the row of the last write, or then every row."""
-    for erased in ["cart00"], ITEMS:
-        known, _ = begin("stopped")
-        for cart in erased:
-            run(*STATE, "rm", "main.Cart", cart, "--store", FILE)
-            del known[cart]
-        shop = start()
-        ask(shop, ["show"])
-        rows = "SELECT count(*) FROM grains WHERE type = 'main.Cart'"
-        wait_until(lambda: sql(rows) == [(len(known),)], "the remains are deleted")
-        shop.kill()
-        expect_output("0 damaged", *STATE, "verify", "--store", FILE)
-        damage_table("grains", "older")
-        expect_output("lacks the last write", "shop", "--store", FILE, input="show\n", code=2)
+def check_deleted_sqlite_rows():
+    """The last cart has the last write, and leaves its pieces behind."""
+    known = begin()
+    sql("DELETE FROM grains WHERE instr(key, CAST('cart29' AS BLOB))")
+    del known["cart29"]
+    expect_output("29 intact, 0 unverified, 0 damaged", *STATE, "verify", "--store", FILE)
+    expect_equal(check_stopped(FILE, known), (set(), set(known)))
+    run(*STATE, "rm", "main.Cart", "cart00", "--store", FILE)
+    expect_output("cart29 has figs on", "shop", "--store", FILE, input="add cart29 figs\n")
 
 
 def check_index(server):
@@ -340,7 +226,9 @@ def check_dropped_members(server):
 
 def check_link():
     """A store has the same locks under each of its names."""
-    _, shop = begin("running")
+    begin()
+    shop = start()
+    ask(shop, ["add cart00 c"])
     Path("link.db").symlink_to(FILE)
     replies = attempt("shop", "--store", "link.db", input="add cart00 d\n").stdout
     expect_equal(carts_in(replies), {})
@@ -363,16 +251,12 @@ def check_postgresql(has_files):
 
 
 configure(log_level="warn")
-mode, _, rounds = sys.argv[1].partition("=")
+mode = sys.argv[1]
 if mode in ("postgresql", "citus"):
     check_postgresql(has_files=mode == "postgresql")
 else:
-    prepare_copies()
-if mode == "sample":
+    Path("base").mkdir()
+    fill(Path("base", FILE.name), None, "a", "b")
     check_sample()
+    check_deleted_sqlite_rows()
     check_link()
-    check_older_table_after_purge()
-for seed, case in itertools.product(range(int(rounds or 0)), list(all_cases()) if rounds else []):
-    if seed == 0 or case[1] in ("flipped", "zeroed", "truncated"):
-        random.seed(f"{seed} {case}")
-        check(*case)

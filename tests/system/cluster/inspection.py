@@ -117,8 +117,9 @@ expect_equal(names("type=Counter"), counters)
 expect_equal(api("grain?type=Counter&key=c42")["state"], {"count": 42})
 expect_equal(api("grain?type=Parcel&key=first&key=1")["state"]["next"], other)
 
-# A row that SQLite has lost is not taken for one that never existed.
-expect_equal(on_grains("shop.db", "DELETE FROM grains WHERE instr(key, CAST('c41' AS blob))"), 1)
+# A row that has lost its state is not taken for one that never existed.
+damage = "UPDATE grains SET bytes = NULL WHERE instr(key, CAST('c41' AS blob))"
+expect_equal(on_grains("shop.db", damage), 1)
 expect("is damaged" in api("grain?type=Counter&key=c41")["note"], "the loss is not shown")
 expect_equal(api("grain?type=Counter&key=c0")["note"], "Nothing is stored under this key.")
 a.drain()

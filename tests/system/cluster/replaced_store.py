@@ -32,7 +32,6 @@ def expect_noticed(shop, is_idle=False, repair=()):
     shop.await_log("was replaced or set back|ann has .*lost")
     expect(not shop.logged("ann has .*lost"), "a write was acknowledged")
     shop.expect_exit(1)
-    Path(FILE + ".processes").unlink(missing_ok=True)  # accepts the backup
     if repair:
         expect_refusal("DELETE FROM janus_writes", "shop")
         run(*repair)
@@ -48,9 +47,22 @@ def copy_database(source, target):
         origin.backup(copy)
 
 
-def try_checkpoint():
-    with connect(FILE) as database:
-        return database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0] == 0
+def await_counter():
+    """Waits until the oldest process has raised its counter twice, in the file itself.
+
+    The checkpoint that follows the first rise has then ended.
+    """
+
+    def counter(address):
+        with contextlib.closing(sqlite3.connect(address, timeout=60, uri=True)) as database:
+            return database.execute("SELECT counter FROM processes ORDER BY number").fetchone()[0]
+
+    def has_risen():
+        with contextlib.suppress(sqlite3.DatabaseError):  # a checkpoint has torn the read
+            return counter(f"file:{FILE}?immutable=1") >= before + 2
+
+    before = counter(FILE)
+    wait_until(has_risen, "the counter rises")
 
 
 def replace_folder():
@@ -69,51 +81,75 @@ def start_with_file(*options):
     return shop
 
 
+def expect_backup():
+    with connect(FILE) as database:
+        expect_equal(database.execute("PRAGMA integrity_check").fetchall(), [("ok",)])
+    expect("bob" not in expect_output("[ann: apples]", "shop", input="show\n"), "bob is back")
+
+
+def await_exit(shop):
+    shop.await_log("was replaced or set back")
+    shop.expect_exit(1)
+
+
 configure(store=FILE)
-for restore in (
-    replace_folder,
-    lambda: os.rename("backup/shop.db", FILE),
-    lambda: shutil.copyfile("backup/shop.db", FILE),
-    lambda: copy_database("backup/shop.db", FILE),
-):
+# A new inode is noticed before the next write.
+for restore in replace_folder, lambda: os.rename("backup/shop.db", FILE):
     for options in [], IN_CLUSTER:
         shop = start_with_file(*options)
         restore()
         expect_noticed(shop, is_idle=restore == replace_folder and not options)
-        with connect(FILE) as database:
-            expect_equal(database.execute("PRAGMA integrity_check").fetchall(), [("ok",)])
+        expect_backup()
 
-# All files are overwritten together, so they fit each other. To a later process that is a restore.
 shop = start_with_file()
-shop.freeze()
-run("cp", *Path("data").iterdir(), "backup")
-shop.resume()
-add(shop, "bob", "plums")
-shop.freeze()
-run("cp", *Path("backup").iterdir(), "data")
-shop.resume()
-shop.await_log("was replaced or set back")
-shop.expect_exit(1)
-expect_output("[bob: figs]", "shop", input="show\n")
+os.remove(FILE + "-wal")
+shop.send("add ann lost")
+await_exit(shop)
+expect(not shop.logged("ann has .*lost"), "a write to a deleted log was acknowledged")
 
-# Maintenance is not a restore.
+# In the same file, the counter reveals the backup.
+for restore, options in (
+    (lambda: copy_database("backup/shop.db", FILE), []),
+    (lambda: copy_database("backup/shop.db", FILE), IN_CLUSTER),
+    (lambda: shutil.copyfile("backup/shop.db", FILE), []),
+):
+    shop = start_with_file(*options)
+    await_counter()
+    restore()
+    await_exit(shop)
+    expect_backup()
+
+# A backup from before the process has started lacks its counter.
+start_with_file().kill()
+shop = start()
+shutil.copyfile("backup/shop.db", FILE)
+await_exit(shop)
+
+# Another process continues from the backup, which is older than the frozen process.
+start_with_file().kill()
+shop = start()
+with connect(FILE) as database:
+    database.execute("BEGIN IMMEDIATE")  # keeps the process from being frozen with the lock
+    shop.freeze()
+copy_database("backup/shop.db", FILE)
+run("shop", input="add bob plums\n")
+shop.resume()
+await_exit(shop)
+
+# Maintenance is not a restore, and neither is another process's start or a deleted row.
 shop = start_with_file()
-for number, statement in enumerate(["VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)", "ANALYZE"]):
+statements = "VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)", "ANALYZE"
+for number, statement in enumerate(statements):
     with connect(FILE) as database:
         database.execute(statement)
     add(shop, "ann", f"item{number}")
 for number, command in enumerate([["touch"], ["touch", "-t", "200001010000"], ["chmod", "600"]]):
     run(*command, FILE, FILE + "-wal", FILE + "-shm")
     add(shop, "ann", f"touched{number}")
-shop.kill()
-
-# This copy has the size and the first pages of the file that it overwrites.
-shop = start_with_file()
-for item in "kept", "later":
-    run("cp", FILE, "backup/shop.db")
-    add(shop, "bob", item)
-    wait_until(try_checkpoint, "the file has all writes")
+add(shop, "bob", "last")
+with connect(FILE) as database, database:
+    database.execute("DELETE FROM grains WHERE instr(key, CAST('bob' AS BLOB))")
+run("shop", input="add carl plums\n")
+await_counter()
 add(shop, "ann", "pears")
-run("cp", "backup/shop.db", FILE)
-shop.await_log("its file was overwritten")
-shop.expect_exit(1)
+shop.kill()

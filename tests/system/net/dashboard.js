@@ -182,13 +182,15 @@ tests({
   },
   async "the operator sees that the store is away, and that it is back"() {
     if (await run("command -v sqlite3") === "") return console.log("skipped: needs sqlite3");
-    const rename = (from, to) => run(`sqlite3 -cmd '.timeout 60000' market.db 'ALTER TABLE ${from} RENAME TO ${to}'`);
+    const sqlite = (statement) => run(`sqlite3 -cmd '.timeout 60000' market.db '${statement}'`);
+    const tables = ["grains", ...(await sqlite("SELECT name FROM janus_types")).split("\n").filter(Boolean)];
+    const rename = (from, to) => sqlite(tables.map((table) => `ALTER TABLE ${from}${table} RENAME TO ${to}${table};`).join(""));
     await activate("nav a", "Overview");
-    assert.equal(await rename("progress", "away"), "");
+    assert.equal(await rename("", "away_"), "");
     await sees(".banner", "cannot write to the store");
     await sees("#nodes", "no store");
     await look("no-store");
-    assert.equal(await rename("away", "progress"), "");
+    assert.equal(await rename("away_", ""), "");
     await sees("#health", "3 nodes up");
   },
   async "the operator watches a node hang and die, on a phone in the dark"() {

@@ -40,15 +40,11 @@ def check_missing_receiver():
     store = Store("sqlite", "missing")
     run(old, "closed", "first")
     table = on_grains(store.file, "SELECT name FROM janus_types WHERE type = 'bank.Account'")
-    # The store would otherwise notice the edits, and be refused as damaged.
-    forget_writes = "DELETE FROM progress WHERE type = 'bank.Account'"
     store.execute(f"CREATE TABLE saved AS SELECT * FROM {table} WHERE type = 'bank.Account'"
                   f" ORDER BY key LIMIT 2; DELETE FROM {table} WHERE type = 'bank.Account';"
-                  f" INSERT INTO {table} SELECT * FROM saved; {forget_writes};"
-                  " DELETE FROM stored_keys WHERE type = 'bank.Account'"
-                  " AND key NOT IN (SELECT key FROM saved)")
+                  f" INSERT INTO {table} SELECT * FROM saved")
     store.finish_work(old)
-    store.execute(f"REPLACE INTO {table} SELECT * FROM saved; {forget_writes}")
+    store.execute(f"REPLACE INTO {table} SELECT * FROM saved")
     handled = posts_in("outbox")
     expect_equal(len(handled), 2)
     run(old, "closed", "second")

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Tests a store that is truncated, on a network file system, or on a full or read-only disk.
+# Tests a store that is truncated, a mount point, on a network file system, or on a full or
+# read-only disk.
 set -uo pipefail
 if [[ -z ${own_mounts:-} ]] && unshare -rm true 2>/dev/null; then
     own_mounts=yes exec unshare -rm bash "$0" "$@"
@@ -53,6 +54,13 @@ if [[ -z ${own_mounts:-} ]] || ! mount -t tmpfs -o size=3m none disk; then
     echo "no disk of its own may be mounted here, so none is filled"
     finish
 fi
+# The mounted file has the same device as its folder.
+touch mounted.db
+mount --bind whole.db mounted.db
+run run heap.jan --store mounted.db
+expect_code 2 "mount point" "Mount the folder"
+umount mounted.db
+
 head -c 2500000 /dev/zero >disk/ballast
 run run heap.jan --store disk/heap.db -- overflow
 expect_code 0 "the disk is full" "Free some space" "the store works again"

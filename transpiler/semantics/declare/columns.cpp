@@ -18,9 +18,8 @@ namespace {
 constexpr std::size_t max_sql_name_bytes = 63;
 
 // These tables and indexes of an SQLite store lack the prefix `janus_`.
-constexpr std::string_view store_tables[] = {"claims",   "grains", "heartbeats",
-                                             "members",  "pieces", "processes",
-                                             "progress", "stamp",  "stored_keys"};
+constexpr std::string_view store_tables[] = {"claims",  "grains", "heartbeats",
+                                             "members", "pieces", "processes"};
 
 ast::Annotation const* exposing_annotation(ast::ActorMember const& member)
 {

@@ -31,9 +31,6 @@ struct Component {
     void (*finish_options)(Options& options, SourceOfOption const& source_of) = nullptr;
     /// Returns the value of any option without the passwords that this component recognises.
     std::string (*hide_passwords)(std::string const& option, std::string const& value) = nullptr;
-    /// Changes settings of the whole process. Only `run_program` calls it, before any thread
-    /// starts.
-    void (*prepare_process)() = nullptr;
 };
 
 /// Implements `Component::make_module`.

@@ -3,13 +3,28 @@
 
 #include "platform/platform.hpp"
 
-#include "platform/byte_range.hpp"
+#include <fcntl.h>
+#include <unistd.h>
 
 #if !defined(F_OFD_SETLK)
-#error "Janus needs locks of open file descriptions (F_OFD_SETLK) to protect SQLite's files"
+#error "Janus needs locks of open file descriptions (F_OFD_SETLK) for the owners of an SQLite store"
 #endif
 
 namespace janus::detail::platform {
+
+namespace {
+
+struct flock byte_range(short type, std::int64_t offset)
+{
+    struct flock range{};
+    range.l_type = type;
+    range.l_whence = SEEK_SET;
+    range.l_start = offset;
+    range.l_len = 1;
+    return range;
+}
+
+} // namespace
 
 bool lock_byte(int file, std::int64_t offset)
 {
@@ -27,20 +42,6 @@ bool is_byte_locked(int file, std::int64_t offset)
 {
     struct flock range = byte_range(F_WRLCK, offset);
     return ::fcntl(file, F_OFD_GETLK, &range) != 0 || range.l_type != F_UNLCK;
-}
-
-std::optional<int> open_file_lock_command(int command) noexcept
-{
-    switch (command) {
-    case F_GETLK:
-        return F_OFD_GETLK;
-    case F_SETLK:
-        return F_OFD_SETLK;
-    case F_SETLKW:
-        return F_OFD_SETLKW;
-    default:
-        return std::nullopt;
-    }
 }
 
 } // namespace janus::detail::platform

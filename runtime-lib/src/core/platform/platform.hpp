@@ -75,12 +75,12 @@ std::string_view build_id() noexcept;
 
 // Files
 
-/// Returns when the file that `status` describes was last written.
-timespec modification_time(struct stat const& status) noexcept;
-/// Returns when the content or the attributes of that file were last changed.
+/// Returns when the content or the attributes of the file that `status` describes last changed.
 timespec change_time(struct stat const& status) noexcept;
 /// Returns whether the path is known to be on NFS, SMB or a similar file system.
 bool is_on_network_file_system(char const* path) noexcept;
+/// Returns whether the file is known to be mounted by itself, apart from its folder.
+bool is_mount_point(char const* path) noexcept;
 /// Waits until an open file or folder is on the disk. Returns false and sets `errno` on failure.
 bool sync_file(int file) noexcept;
 /// Does the same for the whole file system that holds the file.
@@ -93,9 +93,6 @@ bool lock_byte(int file, std::int64_t offset);
 void unlock_byte(int file, std::int64_t offset);
 /// Returns whether another descriptor holds the lock. Returns true if that cannot be found out.
 bool is_byte_locked(int file, std::int64_t offset);
-/// Returns the command of `fcntl` that does for an open file what `command` does for the process.
-/// Returns nothing if `command` does not concern locks.
-std::optional<int> open_file_lock_command(int command) noexcept;
 
 /// The name under which `dlopen` finds PostgreSQL's client library.
 extern char const* const libpq_name;

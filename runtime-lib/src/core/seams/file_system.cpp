@@ -4,10 +4,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +17,8 @@
 
 #include "platform/platform.hpp"
 #include "seams/c_names.hpp"
+#include "seams/lock.hpp"
+#include "seams/protected_file.hpp"
 
 namespace janus::detail {
 
@@ -55,6 +59,33 @@ Result<void, IoError> done_unless(std::error_code const& error)
     return ok;
 }
 
+struct ProtectedFiles {
+    Lock lock;
+    std::multiset<FileId> ids;
+};
+
+// The set is never destroyed, because a store may outlive `main`.
+ProtectedFiles& protected_files()
+{
+    static ProtectedFiles* const files = new ProtectedFiles;
+    return *files;
+}
+
+bool is_protected(std::string const& path)
+{
+    FileId const id = FileId::of(path).value_or(FileId());
+    LockGuard const guard(protected_files().lock);
+    return id != FileId() && protected_files().ids.contains(id);
+}
+
+IoError protected_file_error(std::string const& path)
+{
+    return IoError{IoError::Other{String(
+        fmt::format("'{}' is a file of the program's store, and opening it would release the "
+                    "store's locks; to copy the store, run `janusc state dump`",
+                    path))}};
+}
+
 class RealFileSystem final : public FileSystem {
 public:
     FileKind kind(std::string const& path) override
@@ -77,6 +108,9 @@ public:
 
     Result<std::string, IoError> read(std::string const& path) override
     {
+        if (is_protected(path)) {
+            return protected_file_error(path);
+        }
         Descriptor const file(path, O_RDONLY);
         if (file.fd() < 0) {
             return last_error();
@@ -108,6 +142,9 @@ public:
     Result<std::string, IoError> read_part(std::string const& path, std::int64_t offset,
                                            std::size_t size) override
     {
+        if (is_protected(path)) {
+            return protected_file_error(path);
+        }
         Descriptor const file(path, O_RDONLY);
         std::string part(size, '\0');
         ssize_t const count = file.fd() < 0 ? -1 : ::pread(file.fd(), part.data(), size, offset);
@@ -134,6 +171,9 @@ public:
     Result<void, IoError> write(std::string const& path, std::string_view content,
                                 bool append) override
     {
+        if (is_protected(path)) {
+            return protected_file_error(path);
+        }
         Descriptor const file(path, O_WRONLY | O_CREAT | (append ? O_APPEND : O_TRUNC));
         if (file.fd() < 0) {
             return last_error();
@@ -195,6 +235,27 @@ public:
 };
 
 } // namespace
+
+std::optional<FileId> FileId::of(std::string const& path)
+{
+    struct stat status{};
+    if (::stat(c_name(path), &status) != 0) {
+        return errno == ENOENT || errno == ENOTDIR ? std::optional(FileId()) : std::nullopt;
+    }
+    return FileId{static_cast<std::uint64_t>(status.st_dev), status.st_ino};
+}
+
+ProtectedFile::ProtectedFile(std::string const& path) : id_(FileId::of(path).value_or(FileId()))
+{
+    LockGuard const guard(protected_files().lock);
+    protected_files().ids.insert(id_);
+}
+
+ProtectedFile::~ProtectedFile()
+{
+    LockGuard const guard(protected_files().lock);
+    protected_files().ids.extract(id_);
+}
 
 FileSystem& machine_files() noexcept
 {

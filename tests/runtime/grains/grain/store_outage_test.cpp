@@ -66,15 +66,14 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
     CHECK(count(log, "works again") == 1);
 }
 
-TEST_CASE("a grain whose row SQLite has lost is not taken for absent", "[grain][sqlite]")
+TEST_CASE("a grain whose row is damaged is not taken for absent", "[grain][sqlite]")
 {
     namespace detail = janus::detail;
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
     {
         ActorSystem system(sample::options_with(path));
-        // The loss of the last write would make the next process refuse the whole store.
-        for (char const* const owner : {"lost", "kept"}) {
+        for (char const* const owner : {"damaged", "kept"}) {
             auto const account = system.grain<Account>(janus::String(owner));
             REQUIRE(account.ask_blocking(AccountMsg::DepositAndTell{1, {}}, janus::seconds(60))
                         .is_ok());
@@ -82,7 +81,7 @@ TEST_CASE("a grain whose row SQLite has lost is not taken for absent", "[grain][
     }
     {
         detail::SqliteConnection other(path);
-        other.run("DELETE FROM grains WHERE instr(key, CAST('lost' AS blob))");
+        other.run("UPDATE grains SET bytes = NULL WHERE instr(key, CAST('damaged' AS blob))");
         REQUIRE(other.changes() == 1);
     }
     ActorSystem system(sample::options_with(path));
@@ -94,6 +93,6 @@ TEST_CASE("a grain whose row SQLite has lost is not taken for absent", "[grain][
         return found->get_future().get();
     };
     CHECK(presence_of("kept") == detail::GrainPresence::possible);
-    CHECK(presence_of("lost") == detail::GrainPresence::possible);
+    CHECK(presence_of("damaged") == detail::GrainPresence::possible);
     CHECK(presence_of("unused") == detail::GrainPresence::absent);
 }

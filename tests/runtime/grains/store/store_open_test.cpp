@@ -9,9 +9,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <janus/detail/seams/file_system.hpp>
 #include <janus/store.hpp>
 
-#include "platform/byte_range.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "store/store_format.hpp"
 #include "store_calls.hpp"
@@ -127,17 +127,18 @@ TEST_CASE("a process that opens a new store waits for another that is creating i
     sqlite3_close(other);
 }
 
-TEST_CASE("reading the files of a store releases none of its locks", "[store][sqlite]")
+TEST_CASE("a program cannot open the files of its store, whose locks stay", "[store][sqlite]")
 {
-    namespace platform = janus::detail::platform;
     // Each connection has a shared lock on these bytes of the file and of the log's index.
     constexpr std::int64_t shared_byte = 0x4000'0002, index_in_use_byte = 128;
     auto const is_locked = [](std::string const& file, std::int64_t offset) {
-        CHECK(::close(::open(file.c_str(), O_RDONLY)) == 0); // as foreign code may do
         // Only another process can see POSIX locks.
         pid_t const child = ::fork();
         if (child == 0) {
-            struct flock range = platform::byte_range(F_WRLCK, offset);
+            struct flock range{};
+            range.l_type = F_WRLCK;
+            range.l_start = offset;
+            range.l_len = 1;
             bool const is_known = ::fcntl(::open(file.c_str(), O_RDWR), F_GETLK, &range) == 0;
             ::_exit(is_known ? range.l_type != F_UNLCK : 2);
         }
@@ -150,29 +151,105 @@ TEST_CASE("reading the files of a store releases none of its locks", "[store][sq
     auto first = janus::open_sqlite_store(path);
     auto second = janus::open_sqlite_store(path);
     first.reset(); // It has taken the locks, which the second one still needs.
+    janus::detail::FileSystem& files = janus::detail::machine_files();
+    std::filesystem::create_symlink(path, path + ".link");
+    for (char const* const ending : {"", "-wal", "-shm", ".processes", ".link"}) {
+        INFO(ending);
+        CHECK(files.read(path + ending).is_error());
+        CHECK(files.read_part(path + ending, 0, 1).is_error());
+        CHECK(files.write(path + ending, "", true).is_error());
+    }
     CHECK(is_locked(path, shared_byte));
     CHECK(is_locked(path + "-shm", index_in_use_byte));
     second.reset();
     CHECK_FALSE(is_locked(path, shared_byte));
-    CHECK(::access((path + "-wal").c_str(), F_OK) != 0); // That has needed an exclusive lock.
+    CHECK(files.read(path).is_ok());
 }
 
-TEST_CASE("a lost row reads as a damaged one, and can be written again", "[store][sqlite]")
+TEST_CASE("a store leaves SQLite as it is for the rest of the process", "[store][sqlite]")
 {
+    TemporaryFolder const folder;
+    auto const store = janus::open_sqlite_store(folder.file("store.db"));
+    sqlite3_vfs* const vfs = sqlite3_vfs_find(nullptr);
+    REQUIRE(std::string_view(vfs->zName) == "unix");
+    auto const is_called = [&](char const* name, auto* function) {
+        return vfs->xGetSystemCall(vfs, name) == reinterpret_cast<sqlite3_syscall_ptr>(function);
+    };
+    CHECK(is_called("close", &::close));
+    CHECK(is_called("fcntl", &::fcntl));
+}
+
+TEST_CASE("a grain whose row was deleted starts anew", "[store][sqlite]")
+{
+    using namespace store_calls;
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    janus::StoreKey const key{"t", "deleted"};
+    auto store = janus::open_sqlite_store(path);
+    char letter = 'a';
+    auto const expect_new_grain = [&] {
+        janus::LoadResult const found = load(*store, key);
+        REQUIRE(found.status == janus::StoreStatus::done);
+        CHECK((!found.row.has_state && found.row.checksum == 0));
+        std::string const state(janus::large_value, letter++); // its piece outlives the row
+        CHECK(commit(*store, write_of(key, 0, found.row.epoch, state)).status ==
+              janus::StoreStatus::done);
+        CHECK((load(*store, key).row.bytes == state));
+    };
+    expect_new_grain();
+    run_sql(path, "DELETE FROM grains");
+    expect_new_grain();
+
+    store.reset();
+    run_sql(path, "DELETE FROM grains");
+    store = janus::open_sqlite_store(path);
+    expect_new_grain();
+
+    store.reset();
+    std::string empty_all;
+    {
+        janus::detail::SqliteConnection connection(path);
+        janus::detail::SqliteStatement tables(
+            connection, "SELECT name FROM sqlite_master WHERE type = 'table'");
+        while (tables.step()) {
+            empty_all += "DELETE FROM " + tables.bytes(0) + ";";
+        }
+    }
+    run_sql(path, empty_all.c_str());
+    store = janus::open_sqlite_store(path);
+    expect_new_grain();
+}
+
+TEST_CASE("a write changes only the page of its row", "[store][sqlite]")
+{
+    using namespace store_calls;
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
     auto const store = janus::open_sqlite_store(path);
-    janus::StoreKey const key{"t", "lost"};
-    auto const write = [&] {
-        std::uint64_t const epoch = store_calls::load(*store, key).row.epoch;
-        return store_calls::commit(*store, store_calls::write_of(key, 0, epoch, "a")).status;
+    janus::StoreKey const key{"t", "k"};
+    commit(*store, write_of(key, 0, load(*store, key).row.epoch, "a"));
+    run_sql(path, "PRAGMA wal_checkpoint(TRUNCATE)");
+    REQUIRE(commit(*store, write_of(key, 1, 1, "b")).status == janus::StoreStatus::done);
+    constexpr std::uintmax_t log_header_bytes = 32, frame_bytes = 24 + 4'096;
+    CHECK(std::filesystem::file_size(path + "-wal") == log_header_bytes + frame_bytes);
+}
+
+TEST_CASE("a new process deletes the counters of ended processes only", "[store][sqlite]")
+{
+    TemporaryFolder const folder;
+    std::string const path = folder.file("store.db");
+    auto const open_program = [&] {
+        auto store = janus::open_sqlite_store(path);
+        store->features().diagnosis->types({"program", {}});
+        return store;
     };
-    REQUIRE(write() == janus::StoreStatus::done);
-    run_sql(path, "DELETE FROM grains");
-    janus::LoadResult const lost = store_calls::load(*store, key);
-    CHECK((lost.status == janus::StoreStatus::done && !lost.row.has_state));
-    CHECK(lost.row.checksum != 0);
-    CHECK(write() == janus::StoreStatus::done);
+    auto const running = open_program();
+    running->renew_owner(); // as a node does that joins its cluster again
+    open_program();
+    janus::open_sqlite_store(path); // as a tool does
+    auto const last = open_program();
+    CHECK(select_number(path, "SELECT count(*) FROM processes") == 2);
+    CHECK(select_number(path, "SELECT min(number) FROM processes") == 1);
 }
 
 TEST_CASE("folders and missing folders are refused", "[store][sqlite]")

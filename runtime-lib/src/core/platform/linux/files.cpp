@@ -2,15 +2,12 @@
 
 #include "platform/platform.hpp"
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
 namespace janus::detail::platform {
-
-timespec modification_time(struct stat const& status) noexcept
-{
-    return status.st_mtim;
-}
 
 timespec change_time(struct stat const& status) noexcept
 {
@@ -34,6 +31,15 @@ bool is_on_network_file_system(char const* path) noexcept
     default:
         return false;
     }
+}
+
+// Comparing devices would miss a bind mount from the same file system. Linux has reported this
+// attribute since version 5.8.
+bool is_mount_point(char const* path) noexcept
+{
+    struct statx facts{};
+    return ::statx(AT_FDCWD, path, 0, 0, &facts) == 0 &&
+           (facts.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
 bool sync_file(int file) noexcept

@@ -13,11 +13,6 @@ namespace janus::detail::platform {
 
 #if defined(__APPLE__)
 
-timespec modification_time(struct stat const& status) noexcept
-{
-    return status.st_mtimespec;
-}
-
 timespec change_time(struct stat const& status) noexcept
 {
     return status.st_ctimespec;
@@ -33,11 +28,6 @@ char const* const libpq_name = "libpq.5.dylib";
 
 #else
 
-timespec modification_time(struct stat const& status) noexcept
-{
-    return status.st_mtim;
-}
-
 timespec change_time(struct stat const& status) noexcept
 {
     return status.st_ctim;
@@ -51,6 +41,11 @@ bool is_on_network_file_system(char const*) noexcept
 char const* const libpq_name = "libpq.so.5";
 
 #endif
+
+bool is_mount_point(char const*) noexcept
+{
+    return false;
+}
 
 // On macOS, a plain fsync leaves the data in the cache of the disk.
 bool sync_file(int file) noexcept
