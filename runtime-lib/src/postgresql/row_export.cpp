@@ -200,10 +200,6 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
             WHERE i.next_reminder > 0 AND i.next_reminder = g.next_reminder
                 /*+AND i.bucket = ?*/) END)",
                        whole_key_sql()));
-    report(orphaned_changes_text, R"(
-        SELECT DISTINCT type, key FROM janus_changes c WHERE type > '' /*+AND bucket = ?*/
-            AND (SELECT bool_or(g.bytes IS NOT NULL) FROM janus_grains g
-                 WHERE g.type = c.type AND g.key = c.key /*+AND g.bucket = ?*/) IS NOT TRUE)");
 }
 
 // With buckets, the outer queries may read through the primary key, and would miss what it lacks.

@@ -7,7 +7,7 @@ import sqlite3
 from pathlib import Path
 
 from nodes import ANY_PORT, configure
-from processes import Process, expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from processes import Process, expect, expect_equal, expect_output, run, wait_until
 
 FILE = "data/shop.db"
 IN_CLUSTER = ["--cluster", "shop", "--listen", ANY_PORT]
@@ -24,7 +24,7 @@ def start(*options):
     return shop
 
 
-def expect_noticed(shop, is_idle=False, repair=()):
+def expect_noticed(shop, is_idle=False):
     """Ann's row is the same in the backup, so her write would meet no conflict."""
     if not is_idle:
         with contextlib.suppress(BrokenPipeError):
@@ -32,9 +32,6 @@ def expect_noticed(shop, is_idle=False, repair=()):
     shop.await_log("was replaced or set back|ann has .*lost")
     expect(not shop.logged("ann has .*lost"), "a write was acknowledged")
     shop.expect_exit(1)
-    if repair:
-        expect_refusal("DELETE FROM janus_writes", "shop")
-        run(*repair)
     expect("bob" not in expect_output("[ann: apples]", "shop", input="show\n"), "bob is back")
 
 

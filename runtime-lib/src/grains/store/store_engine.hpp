@@ -31,7 +31,6 @@ struct StoreDamage {
 };
 
 inline constexpr char const* false_erasure_text = "its row looks erased, but is damaged";
-inline constexpr char const* orphaned_changes_text = "the store has changes that belong to no row";
 
 /// Describes an engine. Its strings must be literals, and any thread may call its functions.
 struct StoreEngine {
