@@ -32,6 +32,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling simulated"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 20)
 add_test(NAME "${JANUS_TEST_PREFIX}docs/modelling with mistakes"
   COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/modelling.py" 10 --planted)
+add_test(NAME "${JANUS_TEST_PREFIX}docs/stop timeouts"
+  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/stop_timeouts.py" "${PROJECT_SOURCE_DIR}")
 add_test(NAME "${JANUS_TEST_PREFIX}docs/links"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/links.sh" "${PROJECT_SOURCE_DIR}")
 get_property(tests DIRECTORY PROPERTY TESTS)
