@@ -42,8 +42,7 @@ void end_quarantine(detail::AttemptLedger& ledger, std::string const& id, bool d
         throw Problem(fmt::format("nothing is quarantined as '{}'; `ls` shows the ids", id));
     }
     auto const kind = static_cast<WorkKind>(entry->kind);
-    bool const is_returned = kind == WorkKind::post || kind == WorkKind::returned_post;
-    if (kind != WorkKind::reminder && drops != is_returned) {
+    if (kind != WorkKind::reminder && drops != is_returned_work(kind)) {
         throw Problem(fmt::format("{} cannot be {}. {}", entry->text.view(),
                                   drops ? "dropped" : "released", entry->advice()));
     }

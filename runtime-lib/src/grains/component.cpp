@@ -29,7 +29,13 @@ namespace {
 // A client has a GrainHost for its references, but neither hosts grains nor opens the store.
 class GrainsModule final : public NodeModule {
 public:
-    explicit GrainsModule(Node& node) : node_(node) {}
+    explicit GrainsModule(Node& node) : node_(node)
+    {
+        node.set_end_request([&node] {
+            note_stop_request(node.runtime());
+            node.runtime().request_end();
+        });
+    }
 
     void start(NodeStage stage) override
     {

@@ -55,7 +55,6 @@ public:
         // that a test can keep calling from the node and demand that nothing is lost.
         bool drains_like_signal = false;
         // Gives the nodes of a cluster a quarantine, for a test whose handlers crash their nodes.
-        // Set TMPDIR to something other than a folder, so that no scoreboard outlasts the run.
         bool has_quarantine = false;
         Stores* stores = nullptr; // opens the store of a single node, unless it is null
         // Is called after each write to the ModelStore.

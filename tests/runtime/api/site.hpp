@@ -124,7 +124,6 @@ private:
 
     static janus::detail::World::Settings settings_for(std::size_t nodes, Adjust const& adjust)
     {
-        ::setenv("TMPDIR", "/dev/null", 1); // see `World::Settings::has_quarantine`
         janus::detail::World::Settings made = settings(nodes, "none");
         made.limits.milliseconds = janus::days(1).millis();
         made.always_models_store = made.drains_like_signal = true;

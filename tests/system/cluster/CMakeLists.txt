@@ -15,7 +15,7 @@ endforeach()
 foreach(mode single cluster postgresql)
   set(test "${JANUS_TEST_PREFIX}cluster/quarantine_${mode}")
   add_test(NAME "${test}" COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/quarantine.py" ${mode})
-  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 600 SKIP_RETURN_CODE 77
+  set_tests_properties("${test}" PROPERTIES LABELS cluster TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
 endforeach()
 

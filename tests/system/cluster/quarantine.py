@@ -5,6 +5,7 @@ arguments choose among the checks.
 """
 
 import json
+import signal
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +14,8 @@ from pathlib import Path
 
 from nodes import ANY_PORT, Node, fetch, request
 from postgresql import Server
-from processes import expect, expect_equal, expect_refusal, run, wait_until
+from processes import (Failure, expect, expect_equal, expect_refusal, run, shifted_clock,
+                       wait_until)
 
 MODE = sys.argv[1]
 TOKEN = "0123456789abcdef"
@@ -28,6 +30,7 @@ class Service:
         self.deaths = 0
         self.started = 0
         self.arguments = []
+        self.clock = {}
         self.gateway = None if MODE == "single" else self.start("storage_nvme")
         self.hosts = [self.start() for _ in range(1 if MODE == "single" else 2)]
         for host in self.hosts:
@@ -36,9 +39,10 @@ class Service:
     def start(self, offers="network_infiniband"):
         self.started += 1
         options = ["--store", self.store, "--admin", ANY_PORT, "--admin-token", TOKEN]
+        options += ["--shutdown", "10m", "--drain", "20m"]  # so that `stopped` can kill a drain
         if MODE != "single":
             options += ["--cluster", self.name, "--listen", ANY_PORT, "--offers", offers]
-        env = {"TMPDIR": str(Path.cwd()), **({"JANUS_NODE": None} if MODE == "single" else {})}
+        env = {"JANUS_NODE": None, **self.clock} if MODE == "single" else {}
         return Node(f"{self.name}{self.started}", program, *options, *self.arguments, env=env)
 
     def url(self, path):
@@ -52,6 +56,9 @@ class Service:
         lines = run(*self.state("--json", "quarantine", "ls")).splitlines()
         return [json.loads(line) for line in lines]
 
+    def has_ledger(self):
+        return "@quarantine" in run(*self.state("dump"))
+
     def await_count(self, name, count):
         url = self.url(f"count/{name}")
         wait_until(lambda: request(url)[1] == str(count), f"{self.name}: {name} has {count}")
@@ -64,8 +71,11 @@ class Service:
                 expect(self.deaths <= max_deaths, f"{self.name} has ended {self.deaths} processes")
                 self.hosts[index] = self.start()
 
-    def poison(self, path, work):
-        """Requires that only this work is quarantined, after three deaths. Returns its id."""
+    def poison(self, path, work, max_deaths=3):
+        """Requires that only this work is quarantined, after 3 to `max_deaths` deaths.
+
+        Returns its id.
+        """
 
         # The runtime gives a call up while no host is left.
         def send(url):
@@ -73,12 +83,12 @@ class Service:
                 wait_until(lambda: request(url) and (path != "key" or self.deaths == 3), path)
 
         def reporters():
-            self.replace_ended_hosts(3)
+            self.replace_ended_hosts(max_deaths)
             return [host for host in self.hosts if host.logged("is quarantined, because")]
 
         threading.Thread(target=send, args=[self.url(path)], daemon=True).start()
         wait_until(reporters, f"{work} is quarantined")
-        expect_equal(self.deaths, 3)
+        expect(self.deaths >= 3, f"{work} is quarantined after {self.deaths} deaths")
         [entry] = self.quarantined()
         expect_equal(entry["work"], work)
         admin = reporters()[0].admin_url()
@@ -105,7 +115,8 @@ class Service:
 
 def post(service):
     """The neighbours of the poison are slower than it is, and ask one of themselves."""
-    found = service.poison("post", 'the post Msg.Poison from Box("post") to Box("target")')
+    # At most 16 attempts run together: five deliveries, their activations and three keyed calls.
+    found = service.poison("post", 'the post Msg.Poison from Box("post") to Box("target")', 6)
     for name, count in {"post": 100, "target": 2, "v0": 1, "v1": 1, "v2": 1, "v3": 4}.items():
         service.await_count(name, count)
     expect_refusal("returned to its sender", *service.state("quarantine", "release", found))
@@ -125,6 +136,30 @@ def reminder(service):
     service.await_count("reminder", 0)
     run(*service.state("quarantine", "release", found))
     service.await_count("reminder", 1)
+
+
+def crowd(service):
+    """One of 16 reminders ends the process while the others are running."""
+    found = service.poison("crowd", """the reminder 'tick' of Box("culprit")""", 7)
+    for number in range(15):
+        service.await_count(f"slow{number}", 1)
+    run(*service.state("quarantine", "drop", found))
+
+
+def stopped(service):
+    """The hosts are told to stop and then killed, each time while the same reminder runs."""
+    fetch(service.url("stopped"))
+    for stop in signal.SIGTERM, signal.SIGINT, signal.SIGTERM, signal.SIGINT:
+        wait_until(lambda: any(host.logged("the hook waits") for host in service.hosts), "it runs")
+        for host in service.hosts:
+            host.await_log(r"^port \d+")
+            host.signal(stop)
+        wait_until(lambda: not service.has_ledger(), "the attempt is forgotten")
+        for host in service.hosts:
+            host.kill()
+        service.hosts = [service.start() for _ in service.hosts]
+    Path("may end").touch()
+    service.await_count("stopped", 1)
 
 
 def dropped(service):
@@ -157,6 +192,27 @@ def activation(service):
     service.restart("fixed")
     run(*service.state("quarantine", "release", found))
     service.await_count("cursed", 1)
+
+
+def retried(service):
+    """The activation ends one process after the first pause, and succeeds after the second."""
+    service.poison("activation", 'the activation or expiry of Box("cursed")')
+    [first] = service.quarantined()
+    service.clock = shifted_clock("+2h")
+    service.restart()
+
+    def is_quarantined_again():
+        service.replace_ended_hosts(4)
+        with suppress(OSError, Failure):
+            request(service.url("count/cursed"))
+        return service.quarantined()[0]["at_ms"] > first["at_ms"]
+
+    wait_until(is_quarantined_again, "the activation is quarantined again")
+    expect_equal(service.deaths, 4)
+    service.clock = shifted_clock("+4h")
+    service.restart("fixed")
+    service.await_count("cursed", 1)
+    wait_until(lambda: not service.quarantined(), "the activation has left the list")
 
 
 def expiry(service, path="expiry", lease="lease"):
@@ -194,7 +250,7 @@ def backfill(service):
     service.hosts = [service.start() for _ in service.hosts]
 
     def is_contained():
-        service.replace_ended_hosts(2)
+        service.replace_ended_hosts(3)  # the three rows are one page
         return service.quarantined()
 
     wait_until(is_contained, "the row is quarantined")
@@ -229,7 +285,8 @@ def check(scenario):
 
 
 scenarios = [post, returned, reminder, dropped, chain, activation, expiry, farewell, backlog]
-scenarios += [backfill] if MODE == "single" else [backfill, key]
+scenarios += [crowd, stopped]
+scenarios += [backfill, retried] if MODE == "single" else [backfill, key]
 chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
 server = Server().create().start() if MODE == "postgresql" else None
 with ThreadPoolExecutor({"single": len(scenarios), "cluster": 3, "postgresql": 1}[MODE]) as pool:

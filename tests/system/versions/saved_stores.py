@@ -3,7 +3,6 @@
 import json
 import re
 import zlib
-from pathlib import Path
 
 from nodes import ANY_PORT, Node
 from postgresql import find_programs
@@ -17,13 +16,12 @@ KEPT_TEXT = b"<kept>"
 
 def fill(store, program):
     """Leaves the store as a member does that is killed with all kinds of pending work."""
-    env = {**PAST, "TMPDIR": Path.cwd()}  # the quarantine's scoreboards stay in the sandbox
-    single = {**env, "JANUS_NODE": None}
-    run(program, "first", "report", env=env)
+    single = {**PAST, "JANUS_NODE": None}
+    run(program, "first", "report", env=PAST)
     for steps in ["poison"], [], []:
         Node("poisoned", program, *steps, "wait", env=single).expect_exit(70)
     node = Node(f"{store.engine}-writer", program, *MEMBER, "closed", "parts", "remind", "second",
-                "remains", "wait", env=env)
+                "remains", "wait", env=PAST)
     node.await_log("^waiting")
     for text, *command in [
         ("poison", "quarantine", "ls"),

@@ -2,7 +2,6 @@
 
 import json
 import re
-from pathlib import Path
 
 from nodes import ANY_PORT, Node, fetch
 from processes import run
@@ -16,7 +15,7 @@ class Service(Node):
         options = ["--store", self.store, "--admin", ANY_PORT]
         if node:
             options += ["--cluster", store, "--listen", ANY_PORT]
-        env = {"JANUS_NODE": node, "TMPDIR": Path.cwd(), **(env or {})}
+        env = {"JANUS_NODE": node, **(env or {})}
         super().__init__(name or node or store, "workflow_service", *options, *words, env=env)
 
     def get(self, path):

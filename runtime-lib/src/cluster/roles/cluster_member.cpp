@@ -74,6 +74,7 @@ void ClusterMember::wait_until_joined()
 void ClusterMember::request_end()
 {
     if (!is_ending_.exchange(true)) {
+        note_stop_request(runtime_);
         network_.net().after(options_.cluster.drain_delay.millis(),
                              [this] { runtime_.request_end(); });
     }

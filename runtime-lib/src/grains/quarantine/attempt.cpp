@@ -64,12 +64,11 @@ bool Attempt::covers(std::int64_t number) const
            number <= (is_waiting() ? request_->entry.first : request_->entry.last);
 }
 
-void Attempt::begin(std::int64_t number)
+void Attempt::begin()
 {
     JANUS_ASSERT(!is_waiting());
     if (request_) {
         request_->has_begun = true;
-        request_->show_running(number);
     }
 }
 
@@ -82,17 +81,14 @@ void Attempt::admit_others()
 
 void Attempt::abandon()
 {
-    if (request_ && std::exchange(request_->has_begun, false)) {
-        request_->show_idle();
+    if (request_) {
+        request_->has_begun = false;
     }
     request_.reset();
 }
 
 void Attempt::End::operator()(AttemptRequest* request) const
 {
-    if (request->has_begun) {
-        request->show_idle();
-    }
     Runtime& runtime = *request->cell->runtime;
     bool const is_pending = !is_background_work(static_cast<WorkKind>(request->entry.kind));
     runtime.get<Quarantine>().close(*request);

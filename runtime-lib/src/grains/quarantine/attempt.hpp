@@ -31,6 +31,7 @@ enum class AttemptVerdict : std::uint8_t {
 /// Returns true if a process may have ended since the work became due at this wall time.
 bool is_recovered(GrainContext const& grain, Timestamp due);
 /// Returns the state in which this node has last seen the work in the ledger, if it has.
+/// Quarantined work whose pause is over is reported as `isolated`.
 std::optional<LedgerEntry::State> listed_state(GrainContext const& grain, WorkKind kind,
                                                std::string_view name);
 
@@ -49,9 +50,8 @@ public:
     bool is_waiting() const { return verdict() < AttemptVerdict::run; }
     /// Returns whether the verdict applies to this post. It may cover fewer than were asked for.
     bool covers(std::int64_t number) const;
-    /// Reports that the work begins, which for a post has a number. Destroying the attempt then
-    /// clears the work of suspicion.
-    void begin(std::int64_t number = 0);
+    /// Reports that the work begins. Destroying the attempt then clears the work of suspicion.
+    void begin();
     /// Reports that the work waits for other work, which must therefore not wait for this attempt.
     void admit_others();
     /// Empties the attempt, and leaves the work as suspect as it was.

@@ -11,6 +11,9 @@ namespace janus::detail {
 
 namespace {
 
+// A true culprit ends one more process after each pause.
+constexpr Duration quarantine_pause = minutes(60);
+
 struct StoredLedger {
     List<LedgerEntry> entries;
     NewerFields newer;
@@ -34,6 +37,13 @@ StoredLedger stored_ledger_in(StoreRow const& row)
 
 } // namespace
 
+LedgerEntry::State LedgerEntry::state_at(Timestamp now) const
+{
+    bool const is_due = state == quarantined && !is_returned_work(static_cast<WorkKind>(kind)) &&
+                        now >= Timestamp::from_milliseconds(at) + quarantine_pause;
+    return is_due ? recorded : static_cast<State>(state);
+}
+
 std::string LedgerEntry::id() const
 {
     return fmt::format("{:016x}", subject ^ static_cast<std::uint64_t>(first));
@@ -44,6 +54,8 @@ std::string LedgerEntry::advice() const
     auto const command = [this](std::string_view action) {
         return fmt::format("`janusc state quarantine {} {}`", action, id());
     };
+    std::string const next_try =
+        fmt::format("the next try an hour later, or {}", command("release"));
     switch (static_cast<WorkKind>(kind)) {
     case WorkKind::post:
     case WorkKind::returned_post:
@@ -51,23 +63,22 @@ std::string LedgerEntry::advice() const
                            "unless `on_returned` takes it; {} clears this report",
                            command("drop"));
     case WorkKind::reminder:
-        return fmt::format("It stays stored; {} lets it fire, and `drop` skips this occurrence",
-                           command("release"));
+        return fmt::format("It stays stored until {}; `drop` skips this occurrence", next_try);
     case WorkKind::keyed_call:
-        return fmt::format("Calls with its key fail until {}", command("release"));
+        return fmt::format("Calls with its key fail until {}", next_try);
     case WorkKind::view:
-        return fmt::format("The live view fails until {}", command("release"));
+        return fmt::format("The live view fails until {}", next_try);
     case WorkKind::segment:
     case WorkKind::effect:
-        return fmt::format("The workflow is stuck until {}", command("release"));
+        return fmt::format("The workflow is stuck until {}", next_try);
     case WorkKind::backfill:
         return fmt::format("Queries that need its columns fail until it is written, its `migrate` "
-                           "steps change, or the program starts after {}",
+                           "steps change, or the program starts an hour later or after {}",
                            command("release"));
     case WorkKind::activation:
         break;
     }
-    return fmt::format("The grain stays inactive until {}", command("release"));
+    return fmt::format("The grain stays inactive until {}", next_try);
 }
 
 // This is FNV-1a. The 32 bits of `checksum_of` would let one of many grains pass for another.

@@ -11,6 +11,7 @@
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/store.hpp>
 #include <janus/string.hpp>
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
 
@@ -34,6 +35,13 @@ constexpr bool is_background_work(WorkKind kind)
     return kind == WorkKind::backfill;
 }
 
+/// Returns whether the work goes back to its sender when it is quarantined, and so never runs
+/// again.
+constexpr bool is_returned_work(WorkKind kind)
+{
+    return kind == WorkKind::post || kind == WorkKind::returned_post;
+}
+
 struct LedgerEntry {
     /// If several entries cover the same work, the highest state counts.
     enum State : std::uint8_t {
@@ -50,10 +58,14 @@ struct LedgerEntry {
     std::uint8_t state = recorded;
     std::uint64_t process = 0; ///< The random number of the process that makes the attempt, or 0.
     std::int64_t at = 0;       ///< When it got its state, in milliseconds since 1970.
-    std::uint64_t slot = 0;    ///< In the Scoreboard of the process, or 0.
-    String text = {};          ///< Describes quarantined work, without secrets.
+    /// How many attempts may run together with the next attempt at this work, including that one.
+    std::uint64_t group_size = 1;
+    String text = {}; ///< Describes quarantined work, without secrets.
     NewerFields newer = {};
 
+    /// Returns the state that counts at this wall time. Quarantined work counts as `recorded` again
+    /// after a long pause, because kills can get healthy work quarantined.
+    State state_at(Timestamp now) const;
     /// Returns the name by which operators refer to the entry.
     std::string id() const;
     /// Returns what has become of quarantined work, and what an operator can do.
@@ -69,7 +81,7 @@ struct LedgerEntry {
         archive& stored_field("state", state, "#5");
         archive& stored_field("process", process, "#6");
         archive& stored_field("at", at, "#7");
-        archive& stored_field("slot", slot, "#8");
+        archive& stored_field("group_size", group_size, "#8");
         archive& stored_field("text", text, "#9");
         newer.serialize_with(archive);
     }

@@ -1,8 +1,6 @@
 #include "quarantine/attempt_queue.hpp"
 
 #include <algorithm>
-#include <array>
-#include <iterator>
 
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
@@ -24,12 +22,11 @@ constexpr Duration suspect_backoff = seconds(2);
 constexpr Duration max_isolation_time = minutes(1);
 // Work that was committed just before its process ended never comes back to remove its entry.
 constexpr Duration stale_entry_time = minutes(60);
-// Thousands of effects would take days one at a time, so suspects that have waited this long run in
-// groups. Each process that ends beside a suspect moves it to the next size, and then to isolation.
-constexpr Duration max_wait_for_isolation = minutes(1);
-constexpr std::array<std::size_t, 2> effect_group_sizes{256, 16};
 // If this many rows have ended processes, the code is at fault, and would do so for further rows.
 constexpr std::ptrdiff_t max_quarantined_rows = 2;
+// Each loss costs an effect one of its attempts, of which it has ten by default. Halving the 4,096
+// effects that may run together would use those up, so the groups of effects shrink faster.
+constexpr std::size_t effect_group_divisor = 4;
 
 bool is_backfill(LedgerEntry const& entry)
 {
@@ -42,10 +39,10 @@ bool is_effect(AttemptRequest const& request)
 }
 
 // Removes the suspicion from the first work of `done`, and from the earlier posts of its sequence.
-void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done)
+void clear_suspicion(AttemptLedger& ledger, LedgerEntry const& done, Timestamp now)
 {
     for (LedgerEntry& entry : ledger) {
-        if (entry.subject == done.subject && entry.state != LedgerEntry::quarantined) {
+        if (entry.subject == done.subject && entry.state_at(now) != LedgerEntry::quarantined) {
             entry.first = std::max(entry.first, done.first + 1);
         }
     }
@@ -64,15 +61,22 @@ void remove_stale_entries(AttemptLedger& ledger, AttemptQueue::Times const& now)
 }
 
 // Returns the entry that counts for the first of `work`. Shortens `work` to what that applies to.
-std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry& work)
+// The ledger must be sorted by subject.
+std::optional<LedgerEntry> match_entry(AttemptLedger const& ledger, LedgerEntry& work,
+                                       Timestamp now)
 {
+    auto const outranks = [now](LedgerEntry const& one, LedgerEntry const& other) {
+        return one.state_at(now) != other.state_at(now) ? one.state_at(now) > other.state_at(now)
+                                                        : one.group_size < other.group_size;
+    };
     std::optional<LedgerEntry> found;
-    for (LedgerEntry const& entry : ledger) {
-        if (entry.subject != work.subject || entry.last < work.first) {
+    for (LedgerEntry const& entry :
+         std::ranges::equal_range(ledger, work.subject, {}, &LedgerEntry::subject)) {
+        if (entry.last < work.first) {
             continue;
         }
         work.last = std::clamp(entry.first - 1, work.first, work.last);
-        if (entry.first <= work.first && (!found || entry.state >= found->state)) {
+        if (entry.first <= work.first && (!found || outranks(entry, *found))) {
             found = entry;
         }
     }
@@ -88,67 +92,102 @@ std::ptrdiff_t count_quarantined_rows(AttemptLedger const& ledger, LedgerEntry c
     });
 }
 
-// Returns whether two processes may have ended while they ran the work, one of them in isolation.
-// A quarantined row counts as one of them, so that the rows of one page end only three processes.
-bool has_ended_processes(AttemptLedger const& ledger, LedgerEntry const& work,
-                         std::ptrdiff_t quarantined_rows)
-{
-    std::ptrdiff_t ended = quarantined_rows;
-    bool was_isolated = false;
-    for (LedgerEntry const& entry : ledger) {
-        if (entry.subject == work.subject && entry.first <= work.first &&
-            work.first <= entry.last && may_have_been_running(entry, work.first)) {
-            ++ended;
-            was_isolated |= entry.state == LedgerEntry::isolated;
-        }
-    }
-    return was_isolated && ended >= 2;
-}
-
-// Returns the entries that count for a backfill. Living processes may compute the same row all the
-// time, so an attempt that has begun later than this one counts only if it is isolated.
-AttemptLedger entries_of_backfill(AttemptRequest& request, AttemptLedger const& ledger,
-                                  Duration elapsed)
-{
-    AttemptLedger entries;
-    std::ranges::copy_if(ledger, std::back_inserter(entries), [&](LedgerEntry const& entry) {
-        return entry.subject == request.entry.subject;
-    });
-    auto const is_new = [&](LedgerEntry const& entry) {
-        return std::ranges::count(request.seen, entry) == 0;
-    };
-    if (!request.seen_at || std::ranges::any_of(entries, [&](LedgerEntry const& entry) {
-            return entry.state != LedgerEntry::recorded && is_new(entry);
-        })) {
-        request.seen = entries;
-        request.seen_at = elapsed;
-    }
-    std::erase_if(entries, is_new);
-    return entries;
-}
-
-bool is_within_backoff(AttemptRequest const& request, LedgerEntry const& found,
+// Another process that still lists the work after the backoff has not survived it.
+bool is_within_backoff(LedgerEntry const& work, LedgerEntry const& found,
                        AttemptQueue::Times const& now)
 {
-    if (request.seen_at) {
-        return now.elapsed < *request.seen_at + suspect_backoff;
+    Timestamp const listed_at = Timestamp::from_milliseconds(found.at);
+    // Living processes may compute the same row of a backfill in turn. The time that this work has
+    // waited must therefore not count against an isolated attempt that has only just begun.
+    if (found.state == LedgerEntry::isolated && now.wall > listed_at - suspect_backoff &&
+        now.wall < listed_at + suspect_backoff) {
+        return true;
     }
-    Timestamp const lost_at = std::max(now.last_loss, Timestamp::from_milliseconds(found.at));
-    return now.wall <
-           std::min(lost_at, Timestamp::from_milliseconds(request.entry.at)) + suspect_backoff;
+    Timestamp const lost_at = std::max(now.last_loss, listed_at);
+    return now.wall < std::min(lost_at, Timestamp::from_milliseconds(work.at)) + suspect_backoff;
 }
 
-// Returns how many recovered effects may be running once this suspect has started.
-std::size_t group_size_of(AttemptRequest const& suspect, AttemptLedger const& ledger,
-                          Timestamp wall)
+// Returns `run` if the work may run as soon as its group has room, and sets the size of that group.
+// The ledger is sorted by subject, and stays so.
+AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, AttemptQueue::Times const& now)
 {
-    if (!is_effect(suspect) ||
-        wall - Timestamp::from_milliseconds(suspect.entry.at) < max_wait_for_isolation) {
-        return 1;
+    LedgerEntry& work = request.entry;
+    std::optional<LedgerEntry> const found = match_entry(ledger, work, now.wall);
+    LedgerEntry::State const state = found ? found->state_at(now.wall) : LedgerEntry::recorded;
+    if (state >= LedgerEntry::dropped) {
+        return state == LedgerEntry::dropped ? AttemptVerdict::skip : AttemptVerdict::quarantined;
     }
-    auto const losses = static_cast<std::size_t>(
-        std::ranges::count(ledger, suspect.entry.subject, &LedgerEntry::subject));
-    return losses <= effect_group_sizes.size() ? effect_group_sizes.at(losses - 1) : 1;
+    if (found && is_within_backoff(work, *found, now)) {
+        return AttemptVerdict::queued;
+    }
+    if (state == LedgerEntry::isolated) {
+        clear_suspicion(ledger, work, now.wall);
+        auto const place =
+            std::ranges::upper_bound(ledger, work.subject, {}, &LedgerEntry::subject);
+        ledger.insert(place, work)->state = LedgerEntry::quarantined;
+        return AttemptVerdict::quarantined;
+    }
+    bool const is_retry = found && found->state == LedgerEntry::quarantined;
+    if (is_backfill(work) && !is_retry &&
+        count_quarantined_rows(ledger, work) >= max_quarantined_rows) {
+        return AttemptVerdict::quarantined;
+    }
+    request.group_size = found ? found->group_size : AttemptRequest::unlimited;
+    Timestamp const takeover =
+        std::min(now.last_loss, Timestamp::from_milliseconds(work.at) + max_takeover_backoff);
+    return !found && now.wall < takeover ? AttemptVerdict::queued : AttemptVerdict::run;
+}
+
+// Attempts that run together. The smallest `group_size` among them limits their number.
+struct Group {
+    std::size_t size = 0;
+    std::size_t limit = AttemptRequest::unlimited;
+
+    bool admits(AttemptRequest const& request) const
+    {
+        return size < std::min(limit, request.group_size);
+    }
+    void add(AttemptRequest const& request)
+    {
+        ++size;
+        limit = std::min(limit, request.group_size);
+    }
+};
+
+// The running attempts that hold others up.
+struct Load {
+    std::size_t recent = 0;
+    Group all;
+    // An effect may run for hours, and end its process at any time. It therefore holds other
+    // effects up for as long as it runs, which its timeout bounds.
+    Group effects;
+
+    bool admits(AttemptRequest const& request) const
+    {
+        return recent < GrainThresholds::max_recent_attempts() && all.admits(request) &&
+               (!is_effect(request) || effects.admits(request));
+    }
+    void add(AttemptRequest const& request, Duration age)
+    {
+        recent += age < recent_attempt_time ? 1 : 0;
+        if (age < max_isolation_time) {
+            all.add(request);
+        }
+        if (is_effect(request)) {
+            effects.add(request);
+        }
+    }
+};
+
+// Returns the size of the group for the next attempt, should the process end during this one.
+std::size_t next_group_size(AttemptRequest const& request, std::size_t running)
+{
+    std::size_t const suspects = std::min(running, request.group_size);
+    std::size_t const divisor = is_effect(request) ? effect_group_divisor : 2;
+    // Only one post of a range can have been running, so none of them is isolated at once. The next
+    // attempts take one post each.
+    std::size_t const min_size = request.entry.first < request.entry.last ? 2 : 1;
+    return std::max((suspects + divisor - 1) / divisor, min_size);
 }
 
 void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
@@ -160,47 +199,21 @@ void announce_verdict(AttemptRequest& request, AttemptVerdict verdict)
 
 } // namespace
 
-void AttemptRequest::show_running(std::int64_t number) const
-{
-    if (scoreboard != nullptr) {
-        scoreboard->set_running(entry.slot, entry.subject, number);
-    }
-}
-
-void AttemptRequest::show_idle() const
-{
-    if (scoreboard != nullptr) {
-        scoreboard->set_idle(entry.slot);
-    }
-}
-
 AttemptLedger AttemptQueue::plan(AttemptLedger ledger, Times const& now)
 {
     std::erase_if(ledger, [this](LedgerEntry const& entry) { return is_own(entry); });
     if (requests_.empty()) {
         remove_stale_entries(ledger, now);
     }
-    remove_ended(ledger);
-    Load load = load_at(now.elapsed);
-    // Effects come last, because a queue of suspects among them takes far longer than other work.
-    for (bool const judges_effects : {false, true}) {
-        for (AttemptRequest& request : requests_) {
-            if (request.verdict < AttemptVerdict::run && is_effect(request) == judges_effects) {
-                auto const kind = static_cast<WorkKind>(request.entry.kind);
-                bool const must_wait = load.is_blocked ||
-                                       (now.waits_for_main && !is_background_work(kind)) ||
-                                       (judges_effects && load.are_effects_blocked) ||
-                                       load.recent >= GrainThresholds::max_recent_attempts();
-                request.planned =
-                    must_wait ? AttemptVerdict::queued : judge(request, ledger, load, now);
-            }
-        }
+    remove_ended(ledger, now.wall);
+    plan_waiting(ledger, now);
+    if (!is_stop_requested_) {
+        add_own_entries(ledger);
     }
-    add_own_entries(ledger);
     return ledger;
 }
 
-void AttemptQueue::remove_ended(AttemptLedger& ledger)
+void AttemptQueue::remove_ended(AttemptLedger& ledger, Timestamp now)
 {
     for (auto next = requests_.begin(); next != requests_.end();) {
         if (auto const request = next++; request->cell == nullptr) {
@@ -209,114 +222,75 @@ void AttemptQueue::remove_ended(AttemptLedger& ledger)
     }
     for (AttemptRequest const& request : ended_) {
         if (request.has_begun) {
-            clear_suspicion(ledger, request.entry);
+            clear_suspicion(ledger, request.entry, now);
         }
     }
 }
 
-AttemptQueue::Load AttemptQueue::load_at(Duration elapsed) const
+void AttemptQueue::plan_waiting(AttemptLedger& ledger, Times const& now)
 {
+    std::ranges::stable_sort(ledger, {}, &LedgerEntry::subject);
     Load load;
-    for (AttemptRequest const& request : requests_) {
-        if (request.verdict != AttemptVerdict::run || request.admits_others) {
-            continue;
-        }
-        if (is_effect(request)) {
-            ++load.running_effects;
-            load.are_effects_blocked |= request.is_suspect;
-        }
-        if (Duration const age = elapsed - request.granted_at; age < max_isolation_time) {
-            ++load.running;
-            load.recent += age < recent_attempt_time ? 1 : 0;
-            load.is_blocked |= request.is_suspect;
+    std::vector<AttemptRequest*> ready;
+    for (AttemptRequest& request : requests_) {
+        if (request.verdict == AttemptVerdict::run && !request.admits_others) {
+            load.add(request, now.elapsed - request.granted_at);
+        } else if (request.verdict < AttemptVerdict::run) {
+            bool const is_held = now.waits_for_main &&
+                                 !is_background_work(static_cast<WorkKind>(request.entry.kind));
+            request.planned = is_held ? AttemptVerdict::queued : judge(request, ledger, now);
+            if (request.planned == AttemptVerdict::run) {
+                request.planned = AttemptVerdict::queued;
+                ready.push_back(&request);
+            }
         }
     }
-    return load;
+    // The smallest groups go first, so that one culprit is found before the search for another
+    // begins. Effects come last, because one may wait for hours, and nothing overtakes it.
+    std::ranges::stable_sort(ready, {}, [](AttemptRequest const* request) {
+        return std::pair(is_effect(*request), request->group_size);
+    });
+    for (AttemptRequest* const request : ready) {
+        if (!load.admits(*request)) {
+            break;
+        }
+        load.add(*request, Duration());
+        request->planned = AttemptVerdict::run;
+        request->granted_at = now.elapsed;
+        request->entry.at = now.wall.millis();
+    }
 }
 
-// Another process that still lists the work after the backoff has not survived it.
-AttemptVerdict AttemptQueue::judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
-                                   Times const& now)
-{
-    // Nothing starts beside a suspect, so that the end of the process blames no innocent work.
-    JANUS_ASSERT(!load.is_blocked);
-    LedgerEntry& work = request.entry;
-    std::ptrdiff_t const quarantined_rows =
-        is_backfill(work) ? count_quarantined_rows(ledger, work) : 0;
-    if (quarantined_rows >= max_quarantined_rows) {
-        return AttemptVerdict::quarantined;
-    }
-    AttemptLedger const of_backfill =
-        is_backfill(work) ? entries_of_backfill(request, ledger, now.elapsed) : AttemptLedger();
-    AttemptLedger const& evidence = is_backfill(work) ? of_backfill : ledger;
-    if (std::optional<LedgerEntry> const found = match_entry(evidence, work)) {
-        if (found->state >= LedgerEntry::dropped) {
-            return found->state == LedgerEntry::dropped ? AttemptVerdict::skip
-                                                        : AttemptVerdict::quarantined;
-        }
-        if (is_within_backoff(request, *found, now)) {
-            return AttemptVerdict::queued;
-        }
-        if (found->state == LedgerEntry::isolated &&
-            has_ended_processes(evidence, work, quarantined_rows)) {
-            clear_suspicion(ledger, work);
-            ledger.emplace_back(work).state = LedgerEntry::quarantined;
-            return AttemptVerdict::quarantined;
-        }
-        std::size_t const group_size = group_size_of(request, ledger, now.wall);
-        load.is_blocked = group_size == 1;
-        if ((group_size == 1 && load.running != 0) ||
-            (is_effect(request) && load.running_effects >= group_size)) {
-            load.are_effects_blocked |= load.running_effects >= effect_group_sizes.front();
-            return AttemptVerdict::queued;
-        }
-        request.is_suspect = group_size == 1;
-    } else if (now.wall < std::min(now.last_loss,
-                                   Timestamp::from_milliseconds(work.at) + max_takeover_backoff)) {
-        return AttemptVerdict::queued;
-    }
-    if (request.scoreboard == nullptr) {
-        request.scoreboard = &scoreboard_;
-        work.slot = scoreboard_.acquire_slot();
-    }
-    ++load.running;
-    ++load.recent;
-    load.running_effects += is_effect(request) ? 1 : 0;
-    request.granted_at = now.elapsed;
-    return AttemptVerdict::run;
-}
-
-// Several suspects run only if all but the latest admit others or have lasted for
-// `max_isolation_time`.
+// Only the latest attempt that runs alone is isolated. Any earlier one admits others, or has lasted
+// for `max_isolation_time`.
 void AttemptQueue::add_own_entries(AttemptLedger& ledger) const
 {
-    std::optional<std::size_t> latest_suspect;
+    auto const running = static_cast<std::size_t>(
+        std::ranges::count(requests_, AttemptVerdict::run, &AttemptRequest::planned));
+    std::optional<std::size_t> isolated;
     Duration latest_grant;
     for (AttemptRequest const& request : requests_) {
         if (request.planned != AttemptVerdict::run) {
             continue;
         }
-        if (request.is_suspect && request.granted_at >= latest_grant) {
-            latest_suspect = ledger.size();
+        if (request.group_size == 1 && request.granted_at >= latest_grant) {
+            isolated = ledger.size();
             latest_grant = request.granted_at;
         }
         LedgerEntry& entry = ledger.emplace_back(request.entry);
         entry.process = process_;
+        entry.group_size = next_group_size(request, running);
         entry.text = String();
     }
-    if (latest_suspect) {
-        ledger[*latest_suspect].state = LedgerEntry::isolated;
+    if (isolated) {
+        ledger[*isolated].state = LedgerEntry::isolated;
     }
 }
 
 void AttemptQueue::confirm()
 {
     waiting_count_ = 0;
-    for (AttemptRequest const& request : std::exchange(ended_, {})) {
-        if (request.scoreboard != nullptr) {
-            scoreboard_.release_slot(request.entry.slot);
-        }
-    }
+    ended_.clear();
     for (AttemptRequest& request : requests_) {
         // Work that may already be running stays in the ledger.
         JANUS_ASSERT(request.verdict != AttemptVerdict::run ||

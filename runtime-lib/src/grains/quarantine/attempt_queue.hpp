@@ -4,12 +4,10 @@
 // write has failed is planned again. It is not thread-safe.
 
 #include <atomic>
+#include <limits>
 #include <list>
 
-#include <janus/seams.hpp>
-
 #include "quarantine/attempt.hpp"
-#include "quarantine/scoreboard.hpp"
 
 namespace janus::detail {
 
@@ -17,21 +15,17 @@ namespace janus::detail {
 struct AttemptRequest {
     AttemptRequest(Cell& grain, LedgerEntry work) : cell(&grain), entry(std::move(work)) {}
 
-    /// These update the scoreboard. The verdict must be final.
-    void show_running(std::int64_t number) const;
-    void show_idle() const;
+    /// The `group_size` of work that no earlier process has listed.
+    static constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
 
     Cell* cell; ///< Is null once the Attempt has ended.
     LedgerEntry entry;
     std::atomic<AttemptVerdict> verdict{AttemptVerdict::recording};
     AttemptVerdict planned = AttemptVerdict::recording;
-    Duration granted_at;                    ///< A time of `AttemptQueue::Times::elapsed`.
-    Scoreboard const* scoreboard = nullptr; ///< Is set together with the slot of the entry.
+    Duration granted_at; ///< A time of `AttemptQueue::Times::elapsed`.
+    /// How many attempts may run together with this one, including itself.
+    std::size_t group_size = unlimited;
     std::atomic<bool> admits_others{false}; ///< See `Attempt::admit_others`.
-    /// For a backfill, these are the entries that other processes had for the work at `seen_at`.
-    AttemptLedger seen;
-    std::optional<Duration> seen_at;
-    bool is_suspect = false;
     bool has_begun = false; ///< The queue reads it only after the Attempt has ended.
 };
 
@@ -44,7 +38,8 @@ public:
         bool waits_for_main = false; ///< No work may run yet; see node/startup.hpp.
     };
 
-    explicit AttemptQueue(Random& random) : process_(random.next() | 1), scoreboard_(process_) {}
+    /// `process` identifies this process in the ledger, and must not be 0.
+    explicit AttemptQueue(std::uint64_t process) : process_(process) {}
 
     AttemptRequest& add(Cell& grain, LedgerEntry work)
     {
@@ -57,6 +52,9 @@ public:
     void confirm();
     /// Tells the grains that wait for a write that it will take longer.
     void postpone();
+    /// Keeps the attempts of this process out of the ledger from now on. The process has been told
+    /// to stop and may be killed for being slow, so its end says nothing about its work.
+    void note_stop_request() { is_stop_requested_ = true; }
 
     bool is_empty() const { return requests_.empty() && ended_.empty(); }
     /// Returns the number of attempts that have had no final verdict in the last round, or are new.
@@ -64,25 +62,12 @@ public:
     bool is_own(LedgerEntry const& entry) const { return entry.process == process_; }
 
 private:
-    // Counts the running attempts that hold others up.
-    struct Load {
-        std::size_t recent = 0;
-        std::size_t running = 0;
-        bool is_blocked = false; // a suspect is running, or is the next to run
-        // An effect may run for hours, and end its process at any time. It therefore holds other
-        // effects up for as long as it runs, which its timeout bounds.
-        std::size_t running_effects = 0;
-        bool are_effects_blocked = false;
-    };
-
-    void remove_ended(AttemptLedger& ledger);
-    Load load_at(Duration elapsed) const;
-    AttemptVerdict judge(AttemptRequest& request, AttemptLedger& ledger, Load& load,
-                         Times const& now);
+    void remove_ended(AttemptLedger& ledger, Timestamp now);
+    void plan_waiting(AttemptLedger& ledger, Times const& now);
     void add_own_entries(AttemptLedger& ledger) const;
 
     std::uint64_t const process_;
-    Scoreboard scoreboard_;
+    bool is_stop_requested_ = false;
     std::size_t waiting_count_ = 0;
     std::list<AttemptRequest> requests_; // in the order of their arrival
     std::list<AttemptRequest> ended_;    // the stored ledger may still list these

@@ -1,7 +1,5 @@
 #include "quarantine/quarantine.hpp"
 
-#include <set>
-
 #include <fmt/format.h>
 
 #include <janus/spawn.hpp>
@@ -27,26 +25,6 @@ constexpr Duration ledger_poll_interval = seconds(2);
 constexpr Duration min_ledger_backoff = milliseconds(2);
 constexpr Duration max_ledger_backoff = milliseconds(250);
 constexpr Duration ledger_flush_time = seconds(1);
-
-bool has_same_entries(AttemptLedger const& one, AttemptLedger const& other)
-{
-    return std::ranges::is_permutation(one, other);
-}
-
-void remove_unlisted_scoreboards(AttemptQueue const& queue, AttemptLedger const& before,
-                                 AttemptLedger const& after)
-{
-    std::set<std::uint64_t> unlisted;
-    for (LedgerEntry const& entry : before) {
-        if (!queue.is_own(entry)) {
-            unlisted.insert(entry.process);
-        }
-    }
-    for (LedgerEntry const& entry : after) {
-        unlisted.erase(entry.process);
-    }
-    std::ranges::for_each(unlisted, remove_scoreboard);
-}
 
 } // namespace
 
@@ -99,13 +77,20 @@ private:
 Quarantine::Quarantine(GrainHost& host)
     : host_(host), gauge_(host.runtime().metrics.registry(), "janus_quarantined",
                           "Messages and grains that are quarantined for having ended processes."),
-      last_loss_(host.runtime().clock().wall_time()), queue_(host.runtime().random())
+      last_loss_(host.runtime().clock().wall_time()), queue_(host.runtime().random().next() | 1)
 {}
 
 void Quarantine::note_loss()
 {
     last_loss_ = host_.runtime().clock().wall_time() + loss_clock_margin;
     LockGuard const guard(lock_);
+    request_round();
+}
+
+void Quarantine::note_stop_request()
+{
+    LockGuard const guard(lock_);
+    queue_.note_stop_request();
     request_round();
 }
 
@@ -199,7 +184,7 @@ Task<StoreStatus> Quarantine::run_round()
     AttemptLedger const stored = ledger_in(found.row);
     AttemptLedger const planned = plan(stored);
     CommitResult result{found.status, 0, found.failure};
-    if (found.status == StoreStatus::done && !has_same_entries(stored, planned)) {
+    if (found.status == StoreStatus::done && !std::ranges::is_permutation(stored, planned)) {
         std::int64_t const now = wall_milliseconds(current_cell());
         auto writing = call_store<CommitResult>(
             [&](auto done) { replace_ledger(store, found.row, planned, now, done); });
@@ -215,7 +200,6 @@ Task<StoreStatus> Quarantine::run_round()
     } else if (result.status != StoreStatus::done) {
         co_return result.status;
     }
-    remove_unlisted_scoreboards(queue_, stored, planned);
     publish(planned);
     co_return StoreStatus::done;
 }
@@ -223,12 +207,14 @@ Task<StoreStatus> Quarantine::run_round()
 void Quarantine::publish(AttemptLedger const& ledger)
 {
     std::vector<LedgerEntry> const known = quarantined();
+    Timestamp const now = host_.runtime().clock().wall_time();
     std::vector<LedgerEntry> present;
     std::map<std::uint64_t, LedgerEntry::State> states;
     for (LedgerEntry const& entry : ledger) {
         if (!queue_.is_own(entry)) {
             LedgerEntry::State& state = states[entry.subject];
-            state = std::max(state, static_cast<LedgerEntry::State>(entry.state));
+            bool const is_due_for_retry = entry.state_at(now) != entry.state;
+            state = std::max(state, is_due_for_retry ? LedgerEntry::isolated : entry.state_at(now));
         }
         if (entry.state != LedgerEntry::quarantined) {
             continue;
@@ -253,6 +239,13 @@ void note_process_loss(Runtime& runtime)
 {
     if (Quarantine* const quarantine = runtime.find<Quarantine>()) {
         quarantine->note_loss();
+    }
+}
+
+void note_stop_request(Runtime& runtime)
+{
+    if (Quarantine* const quarantine = runtime.find<Quarantine>()) {
+        quarantine->note_stop_request();
     }
 }
 

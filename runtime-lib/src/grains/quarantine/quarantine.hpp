@@ -22,6 +22,8 @@ public:
     Timestamp last_loss() const { return last_loss_; }
     /// Reports that another node may have ended.
     void note_loss();
+    /// See `AttemptQueue::note_stop_request`.
+    void note_stop_request();
     /// Reads the ledger in the background. The store must be open.
     void refresh();
     /// Waits briefly until the ledger lists no attempt of this process. Call it at shutdown.
@@ -62,5 +64,7 @@ private:
 
 /// Calls `note_loss` if the node has a quarantine.
 void note_process_loss(Runtime& runtime);
+/// Calls `note_stop_request` if the node has a quarantine.
+void note_stop_request(Runtime& runtime);
 
 } // namespace janus::detail

@@ -59,9 +59,10 @@ public:
         bool const waits_for_main = row.has_state &&
                                     is_recovered(grain_, row.stored_at.timestamp()) &&
                                     poll_wait_for_main(grain_.runtime());
-        if (cause_ == ActivationCause::recovered_request ||
+        bool const is_isolated = state == LedgerEntry::isolated;
+        if (is_isolated || cause_ == ActivationCause::recovered_request ||
             (cause_ == ActivationCause::runtime && (state || is_overdue || waits_for_main))) {
-            return await_permission();
+            return await_permission(is_isolated);
         }
         return std::nullopt;
     }
@@ -98,7 +99,9 @@ private:
     }
 
     // A caller does not wait in the queue, because it may be the suspect that holds the queue up.
-    PolledTask<bool> await_permission()
+    // An isolated activation never runs without a record, because callers could then end any number
+    // of processes with it.
+    PolledTask<bool> await_permission(bool is_isolated)
     {
         grain_.release_store_permit();
         Attempt attempt(grain_, {WorkKind::activation, {}, "the activation or expiry of"});
@@ -106,6 +109,9 @@ private:
         while (attempt.is_waiting()) {
             absorb(grain_.cell());
             if (cause_in_mailbox(grain_) == ActivationCause::caller) {
+                if (is_isolated) {
+                    refuse();
+                }
                 co_return true;
             }
             if (grain_.host().is_stopping()) {

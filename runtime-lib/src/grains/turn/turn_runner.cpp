@@ -18,7 +18,7 @@ void enter_turn(GrainActivation& grain, GrainTurn const& turn)
     JANUS_ASSERT(!incarnation.committer().is_atomic());
     if (turn.attempt != nullptr) {
         JANUS_ASSERT(turn.attempt->verdict() != AttemptVerdict::quarantined);
-        turn.attempt->begin(turn.number);
+        turn.attempt->begin();
     }
     if (rules.commit != TurnCommit::read_only) {
         incarnation.state().withdraw_promise();

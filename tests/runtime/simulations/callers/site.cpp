@@ -1,7 +1,5 @@
 #include "site.hpp"
 
-#include <cstdlib>
-
 #include <fmt/format.h>
 
 #include "activation/grain_host.hpp"
@@ -58,7 +56,6 @@ void Site::start_simulation(janus::detail::ProgramTypes const& types)
 
 void Site::start_real_nodes(janus::detail::ProgramTypes const& types, std::string const& folder)
 {
-    ::setenv("TMPDIR", folder.c_str(), 1); // for the scoreboard of the quarantine
     janus::Options options;
     options.workers = 2;
     options.store = plan_.uses_sqlite ? folder + "/store.db" : "memory";

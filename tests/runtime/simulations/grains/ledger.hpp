@@ -158,8 +158,10 @@ public:
     Duration last_activity;  ///< when the code of a grain last ran
     bool is_at_rest = false; ///< the hooks must start no further work
     bool has_lost_session = false;
-    Duration watched_until;      ///< a poll may activate a grain until then
-    Job const* poison = nullptr; ///< a run has at most one job that ends its process
+    Duration watched_until;       ///< a poll may activate a grain until then
+    Job const* poison = nullptr;  ///< a run has at most one job that ends its process
+    std::size_t max_recorded = 1; ///< that one process has had in the quarantine's ledger at once
+    int ends_after_stop = 0;      ///< the poison has ended so many processes that were draining
     int dead_posts = 0;
 
 private:

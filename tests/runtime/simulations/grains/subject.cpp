@@ -1,5 +1,7 @@
 #include "subject.hpp"
 
+#include <bit>
+
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
 #include <janus/nursery.hpp>
@@ -14,6 +16,13 @@ using janus::Persist;
 constexpr Duration poll_period = janus::seconds(1);
 // One turn that fans out overfills a small outbox, and its reports overfill a small mailbox.
 constexpr int fan_out = 12;
+
+// This is the promise of docs/reference/grain-guarantees.md.
+int max_ended_processes(Ledger const& ledger, Job const& job)
+{
+    auto const halvings = static_cast<int>(std::bit_width(ledger.max_recorded - 1));
+    return 2 + std::max(halvings, job.way == Way::post ? 2 : 1) + ledger.ends_after_stop;
+}
 
 janus::Task<> send_from_task(Job const* job, Duration delay)
 {
@@ -301,12 +310,12 @@ janus::Task<> Subject::wait_before_changes(Job& job)
 {
     Duration delay;
     if (job.ending == Ending::ends_process) {
-        expect(job.attempts <= max_ended_processes, Rule::quarantine,
-               "a message ends a fourth process");
-        if (job.attempts <= max_ended_processes) {
+        if (job.attempts <= max_ended_processes(*ledger, job) + 1) { // this node may be draining
             end_process();
             delay = janus::minutes(1);
         }
+        expect(job.attempts <= max_ended_processes(*ledger, job), Rule::quarantine,
+               "a message ends too many processes");
     } else if (job.action == Action::works_slowly) {
         delay = janus::milliseconds(50);
     } else if (job.action == Action::reports_back) {

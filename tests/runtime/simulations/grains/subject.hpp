@@ -13,8 +13,6 @@
 
 namespace grain_workload {
 
-inline constexpr int max_ended_processes = 3;
-
 /// Returns whether the calling node runs the second version of the program, which has a new field.
 bool is_upgraded_node();
 

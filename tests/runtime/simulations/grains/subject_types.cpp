@@ -63,8 +63,8 @@ janus::detail::ProgramTypes const& make_types(Ledger& ledger, std::function<void
         type.has_reminder_hook = plan.has(Feature::reminders);
         type.has_session = plan.has(Feature::sessions);
         type.posts = plan.has(Feature::posts) && grain == 0;
-        // The limit of attempts must not be what stops a poisonous post.
-        type.max_post_attempts = plan.has(Feature::poison) ? max_ended_processes + 2 : 3;
+        // Most poisonous posts end three or four processes. The limit must not be what stops them.
+        type.max_post_attempts = plan.has(Feature::poison) ? 5 : 3;
         if (plan.has(Feature::small_outboxes)) {
             type.max_outbox_posts = small_capacity;
         }

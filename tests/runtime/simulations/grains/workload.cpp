@@ -1,6 +1,6 @@
 #include "workload.hpp"
 
-#include <cstdlib>
+#include <map>
 
 #include <fmt/format.h>
 #include <janus/cluster.hpp>
@@ -8,6 +8,7 @@
 #include "activation/grain_host.hpp"
 #include "browsers.hpp"
 #include "callers.hpp"
+#include "quarantine/attempt_ledger.hpp"
 #include "roles/cluster_member.hpp"
 #include "saga_callers.hpp"
 #include "sim/world.hpp"
@@ -84,7 +85,20 @@ private:
         made.drains_like_signal = true;
         // Unlike a real timeout, this fault also ends an activation that waits with a suspect.
         made.has_quarantine = !plan_.faults.has("deactivate");
+        made.on_stored = [this](janus::StoreKey const& key) { count_recorded_attempts(key); };
         return made;
+    }
+
+    void count_recorded_attempts(janus::StoreKey const& key)
+    {
+        auto const row = world_.store().rows().find(key);
+        if (key.type != "@quarantine" || row == world_.store().rows().end()) {
+            return;
+        }
+        std::map<std::uint64_t, std::size_t> by_process;
+        for (auto const& entry : janus::detail::ledger_in(row->second)) {
+            ledger_.max_recorded = std::max(ledger_.max_recorded, ++by_process[entry.process]);
+        }
     }
 
     void write(janus::LogLevel, std::string_view line) noexcept override
@@ -114,6 +128,8 @@ private:
 
     void end_calling_process()
     {
+        auto& member = janus::detail::current_runtime().get<janus::detail::ClusterMember>();
+        ledger_.ends_after_stop += member.readiness_problem() == "draining" ? 1 : 0;
         world_.after({}, [this, name = janus::cluster::here()] {
             for (std::size_t const node : world_.living()) {
                 if (World::name_of(node) == name.view()) {
@@ -493,7 +509,6 @@ private:
 
 std::string run_workload(Plan const& plan, bool is_verbose)
 {
-    ::setenv("TMPDIR", "/dev/null", 1); // see `World::Settings::has_quarantine`
     return (new Workload(plan, is_verbose))->run();
 }
 

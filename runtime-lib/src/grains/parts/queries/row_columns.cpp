@@ -133,7 +133,7 @@ Task<std::vector<std::optional<StoreColumns>>> compute_columns(GrainHost& host,
                 computed[i] = give_up_columns(host, type, rows[i],
                                               "this code has ended processes, and is quarantined");
             } else {
-                attempt.begin(number_of_attempts(type, mark));
+                attempt.begin();
                 computed[i] = compute_row(host, type, rows[i]);
             }
         }
