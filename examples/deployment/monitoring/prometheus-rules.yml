@@ -100,7 +100,7 @@ groups:
         expr: max by (job) (increase(janus_store_rollbacks_total[1h])) > 0
         labels: { severity: critical }
         annotations:
-          summary: "The store of {{ $labels.job }} has lost acknowledged writes."
+          summary: "The store of {{ $labels.job }} may have lost acknowledged writes."
           description: "An asynchronous standby has taken over, or a backup was restored."
       - alert: JanusCommitsSlow
         expr: >-

@@ -151,10 +151,6 @@ struct StoreWrite {
     /// Covers all bytes of the row after this write; 0 means no checksum.
     std::uint64_t checksum = 0;
     std::string bytes = {}; ///< The snapshot, or the change to append.
-    /// Marks a write that repairs the row after a failover. It succeeds regardless of the owner, if
-    /// the row's etag is at most `expect_etag`, and the row either was never written or has an
-    /// epoch of at most `epoch`. Only engines that have timelines support it.
-    bool restores = false;
     /// Replaces the exposed fields of the row, also if the write appends. `erase` ignores it.
     StoreColumns columns = {};
     /// Makes the purge examine the row at this time at the latest, because a part of the row is
@@ -245,6 +241,9 @@ public:
     virtual void stay_on(std::uint64_t timeline) = 0;
     /// Returns false if the store refuses to work with standbys that can lack commits.
     virtual bool can_lose_commits() const { return true; }
+    /// Returns true once after a failover that may have lost commits. It knows of all failovers up
+    /// to the timeline on which the last request has succeeded.
+    virtual bool take_possible_loss() = 0;
 
 protected:
     ~StoreTimelines() = default;

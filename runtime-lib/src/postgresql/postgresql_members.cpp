@@ -315,7 +315,7 @@ private:
         if (result.replication == Replication::asynchronous && session_.access().sees_standbys) {
             result.warning =
                 "the PostgreSQL server has standbys, but no synchronous one: a failover would lose "
-                "the last writes of a node that dies with it. Set synchronous_standby_names, and "
+                "the last acknowledged writes. Set synchronous_standby_names, and "
                 "synchronous_commit = on";
         }
         return result;

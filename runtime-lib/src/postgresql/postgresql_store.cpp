@@ -200,6 +200,7 @@ public:
     }
     void stay_on(std::uint64_t timeline) override { context_.wanted_timeline = timeline; }
     bool can_lose_commits() const override { return shards_ == nullptr; }
+    bool take_possible_loss() override { return group_->lossy_timeline.exchange(0) != 0; }
     void set_log(Log& log) override
     {
         group_->log = &log;

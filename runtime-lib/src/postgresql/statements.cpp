@@ -134,21 +134,6 @@ void prepare_commits(Preparer const& prepare)
     prepare("append", guarded("", R"(
         INSERT INTO janus_changes (type, key, etag, bytes/*+, bucket*/)
         SELECT $1, $2, etag, $10/*+, ?*/ FROM written RETURNING etag)"));
-    if (prepare.tables.has_buckets()) {
-        return; // such a store never loses a commit, so nothing is written back
-    }
-    prepare("restore", R"(
-        WITH written AS (
-            INSERT INTO janus_grains AS g (type, key, owner, epoch, etag, write_id, revision,
-                                           stored_at, checksum, bytes, next_reminder,
-                                           indexed_fields, plain_fields)
-            VALUES ($1, $2, $3, $5, $4::bigint + 1, $6, $7, $8, $9, $10, $11, $12::text::jsonb,
-                    $13::text::jsonb)
-            ON CONFLICT (type, key) DO UPDATE SET etag = $4 + 1, write_id = $6, revision = $7,
-                stored_at = $8, checksum = $9, bytes = $10, next_reminder = $11,
-                indexed_fields = excluded.indexed_fields, plain_fields = excluded.plain_fields
-            WHERE g.etag <= $4 AND (g.etag = 0 OR g.epoch <= $5) RETURNING etag))" +
-                           drop_changes);
 }
 
 // In a FROM clause, `unnest` would copy each array into a tuple store first. The INSERT must be the

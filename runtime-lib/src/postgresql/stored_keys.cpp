@@ -45,7 +45,7 @@ bool StoredKeys::queue_whole_key(Pipeline& server, Tables tables, Request const&
 {
     StoreWrite const& write = request.write;
     bool const may_be_first_commit =
-        request.call == BatchingStore::Call::commit && (write.expect_etag == 0 || write.restores);
+        request.call == BatchingStore::Call::commit && write.expect_etag == 0;
     if (!may_be_first_commit || !shortened_.contains(write.key)) {
         return false;
     }

@@ -62,8 +62,7 @@ std::string is_attached_sql(std::string_view name)
 bool needs_table(BatchingStore::Request const& request)
 {
     return request.call == BatchingStore::Call::load ||
-           request.call == BatchingStore::Call::prove ||
-           request.call == BatchingStore::Call::claim || request.write.restores;
+           request.call == BatchingStore::Call::prove || request.call == BatchingStore::Call::claim;
 }
 
 PostgresError missing_table(std::string_view type)

@@ -124,7 +124,7 @@ public:
         account.unconfirmed = 0;
     }
 
-    // Acknowledged writes may be lost, because a node may end during an asynchronous failover.
+    // Acknowledged writes may be lost in an asynchronous failover.
     bool may_forget = false;
 
 private:

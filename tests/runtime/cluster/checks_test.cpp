@@ -125,20 +125,21 @@ TEST_CASE("the checks detect a migration that ignores a message in flight", "[cl
     });
 }
 
-TEST_CASE("the checks detect a node that writes nothing back after a failover", "[cluster]")
+TEST_CASE("the checks detect a node that keeps its grains after a lossy failover", "[cluster]")
 {
-    must_find(bugs::writes_nothing_back, "is overwritten", [](std::uint64_t seed, Planted bug) {
-        Grains sim(seed, 2, "none", bug);
-        REQUIRE(sim.ask(1, 1) == "1");
-        sim.pass(janus::seconds(2));
-        auto const fail_over = sim.world.store().copy_to_standby();
-        REQUIRE(sim.ask(1, 2) == "2");
-        fail_over();
-        sim.pass(janus::seconds(5));
-        sim.ask(1, 3); // conflicts if the second write is missing, which reloads the row
-        sim.ask(1, 4);
-        return sim.finish();
-    });
+    must_find(bugs::keeps_outdated_grains, "has kept its grains",
+              [](std::uint64_t seed, Planted bug) {
+                  Grains sim(seed, 2, "none", bug);
+                  REQUIRE(sim.ask(1, 1) == "1");
+                  sim.pass(janus::seconds(2));
+                  auto const fail_over = sim.world.store().copy_to_standby();
+                  REQUIRE(sim.ask(1, 2) == "2");
+                  fail_over();
+                  sim.pass(janus::seconds(5));
+                  sim.ask(1, 3); // conflicts if the second write is missing, which reloads the row
+                  sim.ask(1, 4);
+                  return sim.finish();
+              });
 }
 
 TEST_CASE("the checks detect a reminder that is lost with its node", "[cluster]")

@@ -6,28 +6,86 @@
 
 namespace world_test {
 
-TEST_CASE("writes that a standby lacks are written back, even for migrated grains", "[cluster]")
+constexpr char const* loss_notice = "may have lost its last writes; this node drops its grains";
+
+TEST_CASE("a cluster continues from what an asynchronous standby has", "[cluster]")
 {
     for (int const lag : {0, 3'000}) {
-        Grains sim(1, 3);
-        REQUIRE(sim.move(1, "node-2") == "");
-        REQUIRE(sim.ask(1, 1) == "1");
+        StoreCluster sim(3, Replication::asynchronous);
         auto const fail_over = sim.world.store().copy_to_standby();
-        REQUIRE(sim.ask(1, 2) == "2");
+        REQUIRE(sim.write());
         REQUIRE(sim.move(1, "node-3") == "");
-        REQUIRE(sim.ask(1, 3) == "3");
+        REQUIRE(sim.write());
         REQUIRE(sim.ask(2, 1) == "1"); // the standby has no row for grain 2
         sim.pass(janus::milliseconds(lag));
         fail_over();
-        sim.pass(janus::seconds(15));
-        CHECK(sim.log.has("states written back"));
-        CHECK(sim.ask(1, 4) == "4");
-        CHECK(sim.ask(2, 2) == "2");
+        sim.pass(janus::seconds(6));
+        CHECK(sim.log.has(loss_notice));
+        CHECK(sim.count(Member::dead) == 3);
+        CHECK(sim.count(Member::active) == 3);
+        CHECK(sim.ask(1, 0) == "1");
+        CHECK(sim.ask(2, 0) == "0");
+        CHECK(sim.write());
         CHECK(sim.finish() == "");
     }
 }
 
-TEST_CASE("a node that writes back to a former primary does so again on the new one", "[cluster]")
+TEST_CASE("a node that has seen the new timeline gives no reply from a lost state", "[cluster]")
+{
+    StoreCluster sim(3, Replication::asynchronous);
+    auto const fail_over = sim.world.store().copy_to_standby();
+    REQUIRE(sim.write());
+    fail_over();
+    while (sim.world.store().is_behind(1)) {
+        sim.world.run_for(janus::milliseconds(1));
+    }
+    CHECK(!sim.has_lease(1));
+    CHECK(sim.ask(1, 0, 1) != "2");
+}
+
+// The standby is synchronous in name only, as when a failover tool promotes the wrong server.
+TEST_CASE("all nodes drop their grains if one of them can prove a loss", "[cluster]")
+{
+    StoreCluster sim(3, Replication::synchronous);
+    // Only the first node raises its counter beyond that of the standby.
+    sim.world.store().cut(1);
+    sim.world.store().cut(2);
+    sim.pass(janus::milliseconds(300));
+    auto const fail_over = sim.world.store().copy_to_standby();
+    sim.pass(janus::milliseconds(1'200));
+    fail_over();
+    sim.world.store().heal();
+    sim.world.store().cut(0, janus::milliseconds(1'500));
+    while (sim.world.store().is_behind(1)) {
+        sim.world.run_for(janus::milliseconds(1));
+    }
+    CHECK(!sim.has_lease(1)); // it waits for the verdict of the first node
+    CHECK(!sim.log.has(loss_notice));
+    sim.pass(janus::seconds(8));
+    CHECK(sim.count(Member::dead) == 3);
+    CHECK(sim.count(Member::active) == 3);
+    CHECK(sim.ask(1, 0) == "1");
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("no grain stays on a node whose claim a synchronous failover has undone", "[cluster]")
+{
+    StoreCluster sim(3, Replication::synchronous);
+    janus::detail::ModelStore& store = sim.world.store();
+    store.lose_standby(janus::milliseconds(500), true);
+    // The third node has claimed a row for the first, and never learns the outcome.
+    janus::StoreKey const key{store.rows().rbegin()->first.type,
+                              *janus::detail::encode_key(std::tuple<std::int64_t>{2})};
+    janus::detail::NodeId const first = sim.world.member(0).member_id();
+    store.rows()[key] = {.bytes = {}, .epoch = 1, .owner = first};
+    REQUIRE(sim.ask(2, 0) == "0");
+    REQUIRE(store.failovers() == 0);
+    sim.pass(janus::seconds(10));
+    CHECK(!store.membership().is_live(first));
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a cluster follows two failovers that its nodes see at different times", "[cluster]")
 {
     StoreCluster sim(3, Replication::asynchronous);
     auto const fail_over = sim.world.store().copy_to_standby({0, 1, 2}, janus::seconds(30));
@@ -38,13 +96,14 @@ TEST_CASE("a node that writes back to a former primary does so again on the new 
     sim.world.store().copy_to_standby({1}, janus::seconds(20))();
     sim.pass(janus::seconds(25));
     REQUIRE(sim.world.run_until_stable());
-    CHECK(sim.ask(2, 0) == "1");
+    CHECK(sim.ask(1, 0) == "1");
+    CHECK(sim.ask(2, 0) == "0");
     CHECK(sim.finish() == "");
 }
 
 TEST_CASE("no node lists rows of a former primary once the new one has a write", "[cluster]")
 {
-    StoreCluster sim(3, Replication::asynchronous);
+    StoreCluster sim(3, Replication::synchronous);
     auto const can_list = [&] {
         auto const is_done = std::make_shared<bool>(false);
         sim.world.member(2).placement().host.shared_store().list(
@@ -60,37 +119,20 @@ TEST_CASE("no node lists rows of a former primary once the new one has a write",
     CHECK(!can_list());
 }
 
-TEST_CASE("changes of a large state are written back long after its snapshot", "[cluster]")
+TEST_CASE("failover to a synchronous standby fails no read and evicts no node", "[cluster]")
 {
-    Grains sim(2, 2);
-    for (std::int64_t caller = 1; caller <= 200; ++caller) {
-        sim.ask(1, caller << 32);
-    }
-    sim.pass(janus::seconds(130));
-    auto const fail_over = sim.world.store().copy_to_standby();
-    sim.ask(1, 1);
-    REQUIRE(sim.ask(1, 2) == "202");
-    sim.pass(janus::seconds(2));
-    fail_over();
-    sim.pass(janus::seconds(15));
-    CHECK(sim.ask(1, 3) == "203");
-}
-
-TEST_CASE("failover to an up-to-date standby interrupts no read and evicts no node", "[cluster]")
-{
-    Grains sim(3, 3);
-    REQUIRE(sim.ask(1, 1) == "1");
-    sim.pass(janus::seconds(2)); // a node that has just joined has no lease yet
+    StoreCluster sim(3, Replication::synchronous);
     sim.world.store().copy_to_standby()();
     for (int i = 0; i < 30; ++i) {
         REQUIRE(sim.ask(1, 0) == "1");
         sim.pass(janus::milliseconds(100));
     }
-    CHECK(sim.ask(1, 2) == "2");
+    CHECK(sim.ask(1, ++sim.serial) == "2");
     CHECK(sim.count(Member::dead) == 0);
+    CHECK(!sim.log.has(loss_notice));
 }
 
-TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
+TEST_CASE("a member that the standby never knew drops its grains", "[cluster]")
 {
     Grains sim(4, 2);
     auto const fail_over = sim.world.store().copy_to_standby();
@@ -102,7 +144,7 @@ TEST_CASE("a member that the standby never knew still writes back", "[cluster]")
     fail_over();
     sim.pass(janus::seconds(2));
     REQUIRE(sim.world.run_until_stable());
-    CHECK(sim.ask(1, 2) == "2");
+    CHECK(sim.ask(1, 2) == "1");
     CHECK(sim.finish() == "");
 }
 
@@ -136,7 +178,7 @@ TEST_CASE("a node whose death the standby forgot does not handle its old message
     sim.pass(janus::milliseconds(1'500));
     sim.world.heal();
     sim.pass(janus::seconds(15));
-    CHECK(sim.ask(1, 0) == "3");
+    CHECK(sim.ask(1, 0) == "0");
 }
 
 TEST_CASE("the simulator sees an acknowledged write being overwritten", "[cluster]")

@@ -11,7 +11,6 @@ namespace world_test {
 namespace {
 
 using janus::detail::GrainHost;
-using janus::detail::Replication;
 
 // These records are all that an idle grain keeps beside its object. The pool allocates them in
 // steps of 32 bytes, so a larger record changes the figures in docs/guides/capacity.md.
@@ -24,8 +23,7 @@ static_assert(sizeof(janus::detail::CachedLocation) <= 96);
 struct IdleGrains : Grains {
     static constexpr std::int64_t keys = 12;
 
-    explicit IdleGrains(std::int64_t cache_size = keys, Replication replication = Replication::none)
-        : Grains(1, under_memory_pressure(replication))
+    explicit IdleGrains(std::int64_t cache_size = keys) : Grains(1, under_memory_pressure())
     {
         world.member(0).placement().max_cached_locations = cache_size;
         for (std::int64_t key = 0; key < keys; ++key) {
@@ -37,11 +35,10 @@ struct IdleGrains : Grains {
     }
 
     // The fault `wake` makes every node behave as if it had thousands of grains.
-    static World::Settings under_memory_pressure(Replication replication)
+    static World::Settings under_memory_pressure()
     {
         World::Settings made = settings(3, "wake");
         made.faults.always = true;
-        made.replication = replication;
         return made;
     }
     GrainHost& host(std::size_t node) { return world.member(node).placement().host; }
@@ -144,17 +141,6 @@ TEST_CASE("hibernating grains answer again after their host has ended", "[cluste
         REQUIRE(sim.world.run_until_stable());
         sim.pass(janus::milliseconds(10)); // the peers handle the loss in their own turns
     }
-    sim.write_to_all();
-    CHECK(sim.finish() == "");
-}
-
-TEST_CASE("a drain migrates the hibernating grains whose writes a standby may lack", "[cluster]")
-{
-    IdleGrains sim(IdleGrains::keys, Replication::asynchronous);
-    sim.world.drain(1);
-    sim.pass(janus::seconds(5));
-    CHECK(sim.count(Member::left) == 1);
-    CHECK(sim.hibernating(0) + sim.hibernating(2) == sim.keys);
     sim.write_to_all();
     CHECK(sim.finish() == "");
 }

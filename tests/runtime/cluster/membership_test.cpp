@@ -201,9 +201,9 @@ TEST_CASE("a node that still writes to the former primary stops before its remov
     CHECK(sim.has_lease(1));
     sim.world.run_for(janus::seconds(6));
     CHECK(!sim.has_lease(1)); // although its last heartbeat is only 33 s old
-    CHECK(sim.count(Member::dead) == 0);
+    CHECK(!sim.log.has("node 'node-2' is declared dead"));
     sim.world.run_for(janus::seconds(5));
-    CHECK(sim.count(Member::dead) == 1);
+    CHECK(sim.log.has("node 'node-2' is declared dead by silence"));
 }
 
 TEST_CASE("a node without the store holds its replies after 10 s, and loses nothing", "[cluster]")
@@ -238,33 +238,21 @@ TEST_CASE("a slow failover discards grains only without a synchronous standby", 
     }
 }
 
-TEST_CASE("writes are restored even if the standby was synchronous", "[cluster]")
-{
-    StoreCluster sim(3, Replication::synchronous);
-    auto const fail_over = sim.world.store().copy_to_standby();
-    REQUIRE(sim.write());
-    fail_over();
-    sim.world.run_for(janus::seconds(3));
-    CHECK(sim.log.has("states written back: 1"));
-    CHECK(sim.ask(1, ++sim.serial) == "3");
-}
-
-TEST_CASE("writes are restored when the store returns to an earlier timeline", "[cluster]")
+TEST_CASE("grains are dropped when the store returns to an earlier timeline", "[cluster]")
 {
     StoreCluster sim(3, Replication::asynchronous);
     auto const return_to_first_primary = sim.world.store().copy_timeline();
     sim.world.store().copy_to_standby()();
-    sim.world.run_for(janus::seconds(3));
+    sim.world.run_for(janus::seconds(6));
     REQUIRE(sim.write());
     return_to_first_primary();
     sim.world.run_for(janus::seconds(3));
-    CHECK(sim.log.has("states written back: 1"));
-    CHECK(sim.ask(1, ++sim.serial) == "3");
-    CHECK(sim.count(Member::dead) == 0);
+    REQUIRE(sim.world.run_until_stable());
+    CHECK(sim.ask(1, ++sim.serial) == "2");
     CHECK(sim.finish() == "");
 }
 
-TEST_CASE("a node that reaches the new primary late writes back only as a member", "[cluster]")
+TEST_CASE("a node that reaches the new primary late brings no lost write back", "[cluster]")
 {
     for (bool const is_evicted : {false, true}) {
         StoreCluster sim(3, Replication::asynchronous);
@@ -273,12 +261,12 @@ TEST_CASE("a node that reaches the new primary late writes back only as a member
         sim.world.store().cut(1);
         fail_over();
         sim.world.run_for(janus::seconds(is_evicted ? 70 : 40));
-        if (is_evicted) { // a probe has told the node, so it is no longer the member that wrote
+        if (is_evicted) {
             REQUIRE(sim.ask(1, ++sim.serial) == "2");
         }
         sim.world.heal();
         sim.world.run_for(janus::seconds(5));
-        CHECK(sim.ask(1, ++sim.serial) == (is_evicted ? "3" : "5"));
+        CHECK(sim.ask(1, ++sim.serial) == (is_evicted ? "3" : "2"));
         CHECK(sim.finish() == "");
     }
 }

@@ -15,6 +15,7 @@
 #include "delivery/post_state.hpp"
 #include "delivery/row_posts.hpp"
 #include "delivery/small_posts.hpp"
+#include "delivery_ask.hpp"
 #include "message/program_types.hpp"
 #include "post_workload.hpp"
 #include "wallet.hpp"
@@ -28,6 +29,7 @@ struct Wallets : Cluster {
     explicit Wallets(std::size_t nodes = 1, std::string_view faults = "wake")
         : Cluster(1, wallet_settings(nodes, faults))
     {}
+    explicit Wallets(World::Settings const& made) : Cluster(1, made) {}
 
     static World::Settings wallet_settings(std::size_t nodes, std::string_view faults)
     {
@@ -235,6 +237,46 @@ TEST_CASE("a metric shows the age of the oldest post that is being retried", "[c
     CHECK(age_after(janus::milliseconds(2'500)) == 2);
     CHECK(age_after(janus::seconds(20)) == 0);
     CHECK(wallets.finish() == "");
+}
+
+TEST_CASE("a delivery from before an asynchronous failover creates no money", "[cluster]")
+{
+    using namespace janus::detail;
+    auto const total_after_failover = [](std::optional<PlantedBug> bug) {
+        World::Settings settings = Wallets::wallet_settings(3, "none");
+        settings.replication = Replication::asynchronous;
+        settings.faults.planted = bug;
+        Wallets wallets(settings);
+        wallets.pay(WalletMsg::credited);
+        wallets.pass(janus::seconds(2));
+        auto const fail_over = wallets.world.store().copy_to_standby();
+        wallets.pay(WalletMsg::credited);
+        janus::StoreRow row = wallets.row_of(1);
+        StoredPosts const posts = load_posts(row).unwrap();
+        auto const [number, post] = posts.outbox.last().unwrap();
+        janus::Bytes const key{std::string_view(*encode_key(std::tuple<std::int64_t>{1}))};
+        PostDelivery late{{janus::String(janus::actor_traits<Wallet>::name), key}, posts.clock};
+        late.posts.push(DeliveredPost::of(number, post));
+
+        fail_over();
+        wallets.pass(janus::seconds(6));
+        wallets.world.node(0).run([&]() -> janus::Task<> {
+            auto asking = janus::ActorRef<PostDelivery>(Wallet::at(3).address()).ask(late);
+            auto const receipt = co_await asking;
+            CHECK(receipt.is_ok());
+        });
+        std::int64_t total = 0;
+        for (std::int64_t const wallet : {1, 3}) {
+            WalletState state;
+            janus::StateReader(std::string_view(wallets.row_of(wallet).bytes)).read_record(state);
+            total += state.balance;
+        }
+        return total;
+    };
+    CHECK(total_after_failover({}) == 0);
+    if (has_planted_bugs) {
+        CHECK(total_after_failover(bugs::accepts_outdated_delivery) == 1);
+    }
 }
 
 TEST_CASE("posts take effect exactly once under all faults", "[cluster]")

@@ -96,6 +96,7 @@ bool is_credited(std::vector<WalletRow> const& wallets, WalletRow const& sender,
 struct LateDelivery {
     std::int64_t receiver;
     PostDelivery delivery;
+    std::size_t failovers = 0; // before the copy was made
 };
 
 struct KeyedRequest {
@@ -121,11 +122,8 @@ public:
     {
         while (is_sound() && (now() < end_of_faults_ || !has_recovered())) {
             start_callers();
-            // The rows that a failover may still undo need not be consistent.
-            if (!world_.settings().faults.has("failover")) {
-                check_money();
-                copy_a_delivery();
-            }
+            check_money();
+            copy_a_delivery();
             pass(janus::milliseconds(100));
             expect(now() < janus::seconds(300), "the nodes have not come together again");
         }
@@ -163,8 +161,9 @@ private:
         made.faults.always = true;
         made.may_end_first_node = true;
         made.types = &types;
-        // An asynchronous standby can lose acknowledged commits, and with them money.
-        made.replication = janus::detail::Replication::synchronous;
+        if (!made.faults.has("failover")) { // otherwise the seed decides
+            made.replication = janus::detail::Replication::synchronous;
+        }
         return made;
     }
 
@@ -287,9 +286,10 @@ private:
             return;
         }
         WalletRow const& sender = wallets[random_.below(wallets.size())];
-        // A worker without its standby may hold a commit that the sender would not deliver yet.
+        // A server without its standby may hold a commit that the sender would not deliver yet.
         janus::detail::ModelShards const& shards = world_.store().shards();
-        if (shards.healthy_time(shards.part_of({"", sender.key})) == janus::Duration()) {
+        if (shards.healthy_time(shards.part_of({"", sender.key})) == janus::Duration() ||
+            world_.store().lacks_standby()) {
             return;
         }
         auto const oldest = sender.posts.outbox.first();
@@ -298,12 +298,14 @@ private:
         }
         auto const& [number, post] = *oldest;
         PostDelivery delivery{origin_of(sender), sender.posts.clock};
+        delivery.lossy_timeline = world_.store().membership().settings.lossy_timeline;
         if (world_.settings().faults.planted == janus::detail::bugs::delivers_unstored_clock) {
             delivery.clock = janus::detail::lowest_number_at(sim_.clock.wall_time());
         }
         delivery.posts.push(janus::detail::DeliveredPost::of(number, post));
         auto const receiver = janus::decode<std::tuple<std::int64_t>>(post.receiver.key.view());
-        copies_.push_back({std::get<0>(*receiver), std::move(delivery)});
+        copies_.push_back(
+            {std::get<0>(*receiver), std::move(delivery), world_.store().failovers()});
     }
 
     // A full wallet that pays itself is the shortest cycle of full outboxes.
@@ -313,8 +315,16 @@ private:
         co_return;
     }
 
-    static janus::Task<> deliver(LateDelivery late)
+    janus::Task<> deliver(LateDelivery late)
     {
+        // Only a node that has outlived a failover can hold an earlier delivery, and such a node
+        // records a possible loss before it serves again.
+        janus::detail::ModelStore const& store = world_.store();
+        if (store.replication == janus::detail::Replication::asynchronous &&
+            late.failovers != store.failovers() &&
+            late.delivery.lossy_timeline == store.membership().settings.lossy_timeline) {
+            co_return;
+        }
         janus::ActorRef<PostDelivery> const receiver(Wallet::at(late.receiver).address());
         auto asking = receiver.ask(std::move(late.delivery), janus::seconds(1));
         (void)co_await asking;
@@ -340,7 +350,7 @@ private:
                 if (is_delivered && has_many_marks(wallet)) {
                     auto const key = janus::decode<std::tuple<std::int64_t>>(wallet.key);
                     world_.node(world_.living().front()).run([&] {
-                        return deliver({std::get<0>(*key), {}});
+                        return deliver({std::get<0>(*key), {}, world_.store().failovers()});
                     });
                 }
             }

@@ -47,7 +47,6 @@ namespace {
 using janus::seconds;
 using janus::detail::PlantedBug;
 using janus::detail::PostDelivery;
-using janus::detail::Replication;
 
 janus::StoreKey row_key(std::int64_t stop)
 {
@@ -68,19 +67,16 @@ template <class Message> janus::Task<bool> ask_depot(std::int64_t stop, Message 
 }
 
 struct Depots : world_test::Cluster {
-    Depots(std::uint64_t seed, std::string_view faults, std::optional<PlantedBug> bug = {},
-           Replication replication = Replication::none)
-        : Cluster(seed, with_short_period(settings(3, faults, bug), replication))
+    Depots(std::uint64_t seed, std::string_view faults, std::optional<PlantedBug> bug = {})
+        : Cluster(seed, with_short_period(settings(3, faults, bug)))
     {}
 
-    static world_test::World::Settings with_short_period(world_test::World::Settings made,
-                                                         Replication replication)
+    static world_test::World::Settings with_short_period(world_test::World::Settings made)
     {
         static janus::detail::ProgramTypes const types{{&janus::detail::grain_type_of<Depot>},
                                                        {&janus::detail::number_message}};
         made.types = &types;
         made.options.purge_after = seconds(1);
-        made.replication = replication;
         made.may_end_first_node = true;
         return made;
     }
@@ -212,26 +208,6 @@ TEST_CASE("the simulator finds the planted bugs of the purge", "[cluster][purge]
     CHECK(Depots(1, "none", bugs::ignores_purge_horizon).send_parcels() ==
           "3 parcels have arrived");
     CHECK(Depots(1, "none", bugs::purges_active_grain).use_after_erasing() == "a write fails");
-}
-
-TEST_CASE("a failover that undoes a deletion loses no later write", "[cluster][purge]")
-{
-    Depots depots(1, "none", {}, Replication::asynchronous);
-    REQUIRE((depots.ask(sink, count_one) && depots.ask(sink, erase_state)));
-    depots.world.run_for(seconds(10));
-    REQUIRE(depots.has_row(sink)); // the standby makes the period longer
-    depots.row(sink).stored_at = depots.row(sink).stored_at - janus::minutes(10);
-    depots.row(sink).purge_at = {};
-    auto const fail_over = depots.world.store().copy_to_standby();
-    depots.world.run_for(seconds(5));
-    REQUIRE(!depots.has_row(sink));
-    REQUIRE(depots.ask(sink, count_one));
-    fail_over();
-    depots.world.run_for(seconds(10));
-    REQUIRE(depots.world.run_until_stable());
-    REQUIRE(depots.ask(sink, count_one));
-    CHECK(depots.count_of(sink) == 2);
-    CHECK(depots.finish() == "");
 }
 
 TEST_CASE("the purge pauses while the store holds many of its requests", "[cluster][purge]")

@@ -71,7 +71,8 @@ TEST_CASE("a node that misses the new primary loses its grains after one grace p
         sim.world.store().cut(1);
         sim.world.store().copy_to_standby()();
         check_lasts_one_grace_period(time_until_written(sim), replication);
-        CHECK(sim.count(Member::dead) == 1);
+        // After an asynchronous failover the other two nodes have rejoined.
+        CHECK(sim.count(Member::dead) == (replication == Replication::synchronous ? 1 : 3));
         CHECK(sim.finish() == "");
     }
 }
@@ -90,9 +91,9 @@ TEST_CASE("the majority that survives an asynchronous failover evicts a dead nod
         sim.world.run_for(janus::milliseconds(1'500)); // the standby also lacks heartbeats
         sim.world.crash(1, true);
         fail_over();
-        CHECK(time_until_written(sim) < (loses_claims ? 6'000 : 4'500));
-        CHECK(sim.log.has("drops its grains") == loses_claims);
-        CHECK(sim.ask(2, 0) == (loses_claims ? "1" : "0"));
+        CHECK(time_until_written(sim) < 6'000);
+        CHECK(sim.log.has("drops its grains"));
+        CHECK(sim.ask(2, 0) == "0");
         CHECK(sim.finish() == "");
     }
 }

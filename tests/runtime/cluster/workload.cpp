@@ -52,10 +52,7 @@ public:
                 sim_.log.write(janus::LogLevel::info, fmt::format("enabled: {}", kind.name));
             }
         }
-        // A node that ends together with the store's server cannot write its commits back.
-        judge_.may_forget =
-            world_.store().replication == janus::detail::Replication::asynchronous &&
-            has_any({"crash", "partition", "drain", "outage", "lock"});
+        judge_.may_forget = world_.store().replication == janus::detail::Replication::asynchronous;
         auto const schedule = janus::detail::plan_faults(world_.settings().faults, seed);
         last_fault_ = now() + (schedule.empty() ? Duration() : schedule.back().time);
     }

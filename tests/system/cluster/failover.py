@@ -1,4 +1,4 @@
-"""Fails PostgreSQL over twice. No acknowledged write may be lost."""
+"""Fails PostgreSQL over to a synchronous standby, and then to one that lacks writes."""
 
 from pathlib import Path
 
@@ -28,12 +28,13 @@ a.kill()
 b.promote()
 write_round(2, total=60)
 for node in host, caller:
-    expect(not node.logged("lost its last writes|written back"), "a loss is reported falsely")
+    expect(not node.logged("lost its last writes"), "a loss is reported falsely")
 
 # The second standby lacks the writes of the third round.
 c.create_standby_of(b)
 write_round(3, total=120)
 b.kill()
 c.start().promote()
-write_round(4, total=200)
-host.await_log("states written back")
+for node in host, caller:
+    node.await_log("may have lost its last writes; this node drops its grains")
+write_round(4, total=140)

@@ -94,14 +94,14 @@ class Groups(unittest.TestCase):
 
 
 class Transfers(unittest.TestCase):
-    def check(self, payer, payee, responses=("ok 1",), exempt=()):
+    def check(self, payer, payee, responses=("ok 1",), losable=()):
         """The account a pays 1, 2 and 10 to b. `responses` belong to the first transfer."""
         requested = [
             Transfer(amount, "a", "b", responses=list(each))
             for amount, each in ((1, responses), (2, ["ok 2"]), (10, ["ok 3"]))
         ]
         statements = {"a": Statement.parse(payer), "b": Statement.parse(payee)}
-        return " ".join(transfers.violations(requested, statements, set(exempt)))
+        return " ".join(transfers.violations(requested, statements, set(losable)))
 
     def test_a_transfer_is_deposited_or_refunded_once(self):
         self.assertEqual("", self.check("-3;1 2 10;;10", "3;;1 2;"))
@@ -125,9 +125,12 @@ class Transfers(unittest.TestCase):
         self.assertIn("its responses were", self.check(*statements, ["ok 1", "ok 4"]))
         self.assertIn("was refused", self.check(*statements, ["refused Overloaded"]))
 
-    def test_only_an_exempt_transfer_may_be_lost(self):
-        self.assertEqual("", self.check("-3;1 2 10;;10", "2;;2;", exempt=[1]))
-        self.assertIn("is -2 instead of 0", self.check("-3;1 2 10;;10", "0;;;", exempt=[1]))
+    def test_a_transfer_may_be_lost_only_as_a_whole(self):
+        whole = "-2;2 10;;10", "2;;2;"
+        self.assertNotIn("transfer of 1 ", self.check(*whole, losable=[1]))
+        self.assertIn("transfer of 1 ", self.check(*whole))
+        self.assertIn("is -1 instead of 0", self.check("-3;1 2 10;;10", "2;;2;", losable=[1]))
+        self.assertIn("is 1 instead of 0", self.check("-2;2 10;;10", "3;;1 2;", losable=[1]))
 
 
 class Recovery(unittest.TestCase):

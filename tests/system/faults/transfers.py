@@ -54,28 +54,27 @@ class Statement:
         return Statement(int(balance), *([int(word) for word in each.split()] for each in lists))
 
 
-def violations(transfers, statements, exempt=frozenset()):
+def violations(transfers, statements, losable=frozenset()):
     """Yields what is wrong with the statements of all accounts once every post has arrived.
 
-    The `exempt` amounts belong to transfers whose writes the store may have lost.
+    The store may have lost the transfers of the `losable` amounts, but each only as a whole.
     """
     total = sum(statement.balance for statement in statements.values())
     entries = {transfer.amount: Counter() for transfer in transfers}
     for account, statement in statements.items():
-        for kind, sign in (("withdrawals", -1), ("deposits", 1), ("refunds", 1)):
+        for kind in ("withdrawals", "deposits", "refunds"):
             for amount in getattr(statement, kind):
-                if amount in exempt:
-                    total -= sign * amount
-                elif amount in entries:
+                if amount in entries:
                     entries[amount][account, kind] += 1
                 else:
                     yield f"the {kind} of {account} include {amount}, which was never requested"
     if total != 0:
         yield f"the total of all accounts is {total} instead of 0"
 
-    checked = [transfer for transfer in transfers if transfer.amount not in exempt]
+    checked = [t for t in transfers if t.amount not in losable or entries[t.amount]]
     for transfer in checked:
-        if problem := _check_transfer(transfer, entries[transfer.amount], statements):
+        is_losable = transfer.amount in losable
+        if problem := _check_transfer(transfer, entries[transfer.amount], statements, is_losable):
             yield f"the transfer of {transfer.amount} {problem}"
     for payer, payee in itertools.permutations(statements, 2):
         amounts = {t.amount for t in checked if t.payer == payer and t.payee == payee}
@@ -85,7 +84,7 @@ def violations(transfers, statements, exempt=frozenset()):
             yield f"the deposits of {payee} are not in the order of the withdrawals of {payer}"
 
 
-def _check_transfer(transfer, entries, statements):
+def _check_transfer(transfer, entries, statements, is_losable):
     if transfer.was_refused():
         return "was refused, but has had an effect" if entries else None
     is_returned = transfer.amount % REFUSED_MULTIPLE == 0
@@ -96,7 +95,7 @@ def _check_transfer(transfer, entries, statements):
     if sum(entries.values()) != 2:
         return f"has further entries: {dict(entries)}"
     position = statements[transfer.payer].withdrawals.index(transfer.amount) + 1
-    if transfer.positions() != {position}:
+    if transfer.positions() != {position} and not is_losable:
         return f"is withdrawal {position}, but its responses were {transfer.responses}"
     return None
 
@@ -109,23 +108,23 @@ class TransferWorkload:
         self.transfers = []
         self.is_paused = False
         self._lab = lab
-        self._exempt_before = -math.inf
+        self._losable_before = -math.inf
         self._is_stopping = False
         for account in self.accounts:
             lab.place(account, account[-2])
         self._thread = threading.Thread(target=asyncio.run, args=[self._run()], daemon=True)
         self._thread.start()
 
-    def exempt_earlier_transfers(self):
-        """Accepts any outcome of the transfers so far, because the store has lost writes."""
-        self._exempt_before = time.monotonic()
+    def allow_loss_of_earlier_transfers(self):
+        """Accepts that any transfer so far has no effect, because the store has lost writes."""
+        self._losable_before = time.monotonic()
 
     def finish(self):
         """Ends the workload, waits until its posts have arrived, and returns the violations."""
         self._is_stopping = True
         self._thread.join()
-        exempt = {t.amount for t in self.transfers if t.start < self._exempt_before}
-        checked = [t for t in self.transfers if t.amount not in exempt and not t.was_refused()]
+        losable = {t.amount for t in self.transfers if t.start < self._losable_before}
+        checked = [t for t in self.transfers if t.amount not in losable and not t.was_refused()]
         self._lab.expect(checked, "no transfer was accepted")
         unknown = [transfer for transfer in checked if not transfer.positions()]
         # The key makes a repetition safe, so afterwards no transfer has an unknown outcome. Some
@@ -134,7 +133,7 @@ class TransferWorkload:
             transfer.responses.append("ok " + self._lab.call_any_node(transfer.path()))
 
         begun = time.monotonic()
-        while (found := self._violations(exempt)) and time.monotonic() < begun + SETTLE_TIMEOUT:
+        while (found := self._violations(losable)) and time.monotonic() < begun + SETTLE_TIMEOUT:
             time.sleep(0.5)
         print(
             f"  {len(checked)} transfers, of which {len(unknown)} had an unknown outcome;"
@@ -142,12 +141,12 @@ class TransferWorkload:
         )
         return found
 
-    def _violations(self, exempt):
+    def _violations(self, losable):
         statements = {
             account: Statement.parse(self._lab.call_any_node("/statement/" + account))
             for account in self.accounts
         }
-        return list(violations(self.transfers, statements, exempt))
+        return list(violations(self.transfers, statements, losable))
 
     async def _run(self):
         tasks = []

@@ -23,7 +23,7 @@ Failover::Failover(MembershipContext& context, TableClient const& table,
     : context_(context), table_(table), notify_(std::move(notify))
 {}
 
-void Failover::begin_timeline(Duration wait, NodeId writer)
+void Failover::begin_timeline(Duration wait)
 {
     std::uint64_t const timeline = table_.state().timeline;
     bool const is_first = seen_timelines_.empty();
@@ -42,80 +42,91 @@ void Failover::begin_timeline(Duration wait, NodeId writer)
     }
     if (is_first) {
         context_.store.stay_on(timeline);
-        recovered_timeline_ = timeline;
+        judged_timeline_ = timeline;
         return;
     }
-    may_write_at_ = context_.now() + time_to_outlast_query_lease;
-    // If the cluster has continued without the writer, other nodes may have written its rows since.
-    MembershipView const& stored = table_.view();
-    bool const is_too_late =
-        stored.find(writer) != nullptr ? !stored.is_live(writer) : is_adopted();
-    if (is_too_late || context_.should_inject(bugs::writes_nothing_back)) {
-        context_.store.forget();
-    }
-    recovered_timeline_ = 0;
-    is_write_back_due_ = true;
+    awaits_members_until_ = context_.now() + time_to_outlast_query_lease;
+    judged_timeline_ = 0;
+    is_verdict_due_ = true;
 }
 
-// This also runs with a synchronous standby, because a failover tool can promote the wrong server.
-PolledTask<> Failover::write_back()
+PolledTask<> Failover::follow_failovers()
 {
     while (true) {
-        co_await until([this] { return is_write_back_due_; });
-        start_recovery();
-        co_await until([this] { return recovery_.has_value(); });
-        if (recovery_->restored != 0) {
-            context_.metrics().store_rollbacks.increment();
-            context_.log_once(LogLevel::warning,
-                              fmt::format("the store failed over to a standby that lacked the last "
-                                          "writes; states written back: {}",
-                                          recovery_->restored));
+        co_await until([this] { return is_verdict_due_; });
+        request_verdict();
+        co_await until([this] { return verdict_.has_value(); });
+        if (verdict_ == FencedStore::Verdict::may_have_lost) {
+            on_possible_loss();
         }
-        has_lost_claims_ = has_lost_claims_ || !recovery_->is_whole;
-        if (recovery_->has_failed) { // try again after the next successful heartbeat
+        if (verdict_ == FencedStore::Verdict::unknown) { // ask again after the next heartbeat
             BootTime const contact = table_.state().contact;
             co_await until([&] { return table_.state().contact != contact; });
-            is_write_back_due_ = true;
-        } else if (!is_write_back_due_) { // otherwise the store has failed over once more
-            recovered_timeline_ = table_.state().timeline;
+            is_verdict_due_ = true;
+        } else if (!is_verdict_due_) { // otherwise the store has failed over once more
+            judged_timeline_ = table_.state().timeline;
         }
     }
 }
 
-void Failover::start_recovery()
+void Failover::request_verdict()
 {
-    is_write_back_due_ = false;
-    recovery_.reset();
+    is_verdict_due_ = false;
+    verdict_.reset();
     Net& net = context_.peers.net();
-    context_.store.recover(table_.state().timeline, [this, &net](RecoveringStore::Recovery result) {
-        net.after(0, [this, result] {
-            recovery_ = result;
+    context_.store.follow_failover(table_.state().timeline, [this, &net](auto verdict) {
+        net.after(0, [this, verdict] {
+            verdict_ = verdict;
             notify_();
         });
     });
 }
 
+void Failover::on_possible_loss()
+{
+    must_record_loss_ = true;
+    outdate_grains();
+}
+
+void Failover::begin_serving()
+{
+    grains_ = Grains::current;
+    context_.store.lossy_timeline = table_.view().settings.lossy_timeline;
+}
+
+void Failover::outdate_grains()
+{
+    if (grains_ == Grains::current && !context_.should_inject(bugs::keeps_outdated_grains)) {
+        grains_ = Grains::outdated;
+        context_.store.allow(FencedStore::Access::none);
+    }
+}
+
 void Failover::on_heartbeat()
 {
-    if (table_.state().replication != Replication::none) {
-        context_.store.note_standby();
+    std::uint64_t const lossy_timeline = table_.view().settings.lossy_timeline;
+    if (lossy_timeline != context_.store.lossy_timeline) {
+        outdate_grains();
     }
-    if (table_.state().timeline == 0 || !is_recovered()) {
+    if (!has_verdict()) {
         return;
     }
+    context_.store.on_heartbeat();
+    if (table_.state().timeline == 0) {
+        return;
+    }
+    must_record_loss_ = must_record_loss_ && lossy_timeline != table_.state().timeline;
     bool const have_all_reported =
         std::ranges::all_of(table_.view().members, [this](Member const& member) {
             return !member.is_live() || has_reported(member.id);
         });
-    if (!have_all_reported && context_.now() < may_write_at_) {
+    if (!have_all_reported && context_.now() < awaits_members_until_) {
         return;
     }
-    may_write_at_ = BootTime::never();
-    context_.store.allow(is_adopted() && have_all_reported ? RecoveringStore::Access::all
-                                                           : RecoveringStore::Access::own_rows);
-    if (context_.now() - aged_at_ > RecentWrites::aging_period) {
-        aged_at_ = context_.now();
-        context_.store.age();
+    awaits_members_until_ = BootTime::never();
+    if (!must_drop_grains()) {
+        context_.store.allow(is_adopted() && have_all_reported ? FencedStore::Access::all
+                                                               : FencedStore::Access::own_rows);
     }
 }
 

@@ -8,7 +8,7 @@ namespace {
 
 // A primary that is isolated loses its standbys, so a standby still counts after it has vanished.
 constexpr Duration vanished_standby_counts = minutes(5);
-// A standby is assumed to lag by at most this time, for which nodes also remember their writes.
+// A standby is assumed to lag by at most this time.
 constexpr Duration max_standby_lag = minutes(1);
 
 } // namespace

@@ -18,8 +18,6 @@ public:
     {}
 
     NodeId id() const noexcept { return id_; }
-    // Returns the last id with which this node has served, or 0.
-    NodeId last_serving_id() const noexcept { return last_serving_id_; }
     // Returns whether this node was that member before it took a new id.
     bool has_been(NodeId member) const { return std::ranges::count(former_ids_, member) != 0; }
     // Returns whether the member had this node's socket, which proves that the member is gone.
@@ -35,7 +33,6 @@ public:
         }
         former_ids_.push_back(std::exchange(id_, id));
     }
-    void begin_serving() noexcept { last_serving_id_ = id_; }
 
     Member const description;
     bool const numbers_its_name;
@@ -45,7 +42,6 @@ private:
     static constexpr std::size_t max_former_ids = 8;
 
     NodeId id_ = 0;
-    NodeId last_serving_id_ = 0;
     std::vector<NodeId> former_ids_;
 };
 

@@ -73,7 +73,7 @@ std::string names_and_addresses(List<NodeId> const& members, MembershipView cons
 
 } // namespace
 
-Membership::Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock,
+Membership::Membership(Settings settings, FencedStore& store, Peers& peers, Clock& clock,
                        Lease& lease)
     : context_(store, peers, clock), lease_(lease), self_(std::move(settings.identity)),
       callbacks_(std::move(settings.callbacks)), grace_period_(settings.grace_period),
@@ -106,7 +106,9 @@ PolledTask<> Membership::run()
         if (goal_ == Goal::leave && is_view_valid_) {
             co_return;
         }
-        co_await step_down();
+        if (failover_.must_drop_grains()) {
+            co_await step_down();
+        }
     }
 }
 
@@ -119,7 +121,7 @@ void Membership::begin_as_new_member()
     }
     self_.renew(context_.store.owner());
     lease_.pass_to(self_.id());
-    failover_.forget_claims();
+    failover_.forget_grains();
     detector_.reset(new FailureDetector(*this, context_, self_.id()));
     publish(std::exchange(is_view_valid_, true) ? view_ : table_.view());
 }
@@ -188,50 +190,39 @@ PolledTask<> Membership::withdraw()
 PolledTask<> Membership::serve()
 {
     phase_ = Serving{};
-    self_.begin_serving();
+    failover_.begin_serving();
     auto const has_ended = [this] {
-        return is_over() || failover_.has_lost_claims() || goal_ == Goal::leave;
+        return is_over() || failover_.must_drop_grains() || goal_ == Goal::leave;
     };
-    co_await until([&] {
-        return has_ended() || (std::get<Serving>(phase_).gives_up_rows && failover_.is_recovered());
-    });
+    co_await until([&] { return has_ended() || std::get<Serving>(phase_).gives_up_rows; });
     if (!has_ended()) {
         co_await leave(Member::cut_off);
     }
 }
 
-// Prepares to rejoin. The grains end at once, but the member may still have duties.
+// Drops the grains after a failover, but keeps the vote for a while. A joining node has no vote and
+// must reach every member on its own timeline. If all survivors rejoined at once, a member that
+// died with the former primary would therefore block them for its grace period.
 PolledTask<> Membership::step_down()
 {
-    if (failover_.has_lost_claims() || !failover_.is_recovered()) {
-        lease_.pass_to(0);
-        notify_listeners([](MembershipListener& listener) { listener.on_grains_lost(); });
+    lease_.pass_to(0);
+    notify_listeners([](MembershipListener& listener) { listener.on_grains_lost(); });
+    if (is_over()) {
+        co_return;
     }
-    if (!is_over() && failover_.has_lost_claims()) {
-        // A joining node has no vote and must reach every member. If all survivors rejoined at
-        // once, a member that died with the former primary would block them for its grace period.
-        // The others must also be on this timeline. If they are on a later one, this node has yet
-        // to write back there, and they would vote out the member id that it has given up.
-        context_.metrics().store_rollbacks.increment();
-        context_.log_once(
-            LogLevel::error,
-            fmt::format("{}; this node drops its grains and joins again", lost_writes));
-        phase_ = Voting{};
-        BootTime const start = context_.now();
-        auto const can_rejoin = [&] {
-            return failover_.is_recovered() && failover_.is_adopted() &&
-                   detector_->have_all_replied_since(start);
-        };
-        auto const has_timed_out = [&] {
-            return context_.now() - start > grace_period_.to_record();
-        };
-        co_await until(
-            [&] { return can_rejoin() || has_timed_out() || is_over() || goal_ == Goal::leave; });
-    }
-    if (!failover_.is_recovered()) {
-        phase_ = WritingBack{};
-        co_await until([this] { return failover_.is_recovered(); });
-    }
+    context_.metrics().store_rollbacks.increment();
+    context_.log_once(LogLevel::error,
+                      "the store has failed over, and may have lost its last writes; this node "
+                      "drops its grains, joins again, and continues from what the store has");
+    phase_ = Voting{};
+    BootTime const start = context_.now();
+    auto const can_rejoin = [&] {
+        return failover_.has_verdict() && failover_.is_adopted() &&
+               detector_->have_all_replied_since(start);
+    };
+    auto const has_timed_out = [&] { return context_.now() - start > grace_period_.to_record(); };
+    co_await until(
+        [&] { return can_rejoin() || has_timed_out() || is_over() || goal_ == Goal::leave; });
 }
 
 PolledTask<> Membership::leave(Member::Reason reason)
@@ -290,8 +281,8 @@ void Membership::tick()
                                [this] { tick(); });
 }
 
-// The order matters: the grains whose claims were lost must be dropped before a heartbeat reports
-// the write-back, and the phase must be current before the lease is extended.
+// The order matters: outdated grains must be dropped before a heartbeat reports the new timeline,
+// and the phase must be current before the lease is extended.
 void Membership::poll()
 {
     failover_.poll();
@@ -303,7 +294,8 @@ void Membership::poll()
 
 void Membership::update_lease()
 {
-    if (!std::holds_alternative<Serving>(phase_) || is_over()) {
+    if (!std::holds_alternative<Serving>(phase_) || is_over() || failover_.is_awaiting_members() ||
+        failover_.must_drop_grains()) {
         lease_.revoke();
         return;
     }
@@ -324,7 +316,7 @@ void Membership::send_heartbeat()
     }
     bool const is_behind = is_view_valid_ && table_.view().view < view_.view;
     bool const can_propose =
-        table_.has_read() && is_view_valid_ && !is_behind && failover_.is_recovered();
+        table_.has_read() && is_view_valid_ && !is_behind && failover_.has_verdict();
     TableRequest request;
     RequestedChanges requested;
     if (can_propose) {
@@ -340,12 +332,12 @@ void Membership::send_heartbeat()
     NodeReport report = callbacks_.report();
     report.requested = std::move(requested);
     report.unreachable = detector_->missing_grants();
-    report.timeline = failover_.recovered_timeline();
+    report.timeline = failover_.timeline_to_report();
     request.heartbeat_node = self_.id();
     request.report = report.bytes();
     // Two members that report their ballots at the same moment may each miss that of the other.
     bool const is_settled =
-        view_.is_active(self_.id()) && !failover_.is_delaying_writes() && !has_new_ballot;
+        view_.is_active(self_.id()) && !failover_.is_awaiting_members() && !has_new_ballot;
     table_.send(std::move(request), is_settled ? heartbeat_interval : joining_heartbeat_interval,
                 [this, known_version = view_.view](TableClient::Outcome const& outcome) {
                     on_heartbeat(outcome, known_version);
@@ -356,6 +348,7 @@ void Membership::send_heartbeat()
 Proposal Membership::propose()
 {
     Proposal proposal(context_, self_, table_, failover_);
+    proposal.record_loss();
     bool const is_adopted = proposal.adopt_timeline();
     // Any other change was decided for the stored view, so it must not be combined with a removal.
     if (proposal.remove_the_dead()) {
@@ -462,6 +455,9 @@ void Membership::on_new_timeline(TableState const& previous)
     bool const knows_all_members =
         is_view_valid_ && has_known_view && (has_held_lease || was_synchronous);
 
+    if (stored.view < view_.view && view_.is_active(self_.id())) {
+        failover_.on_possible_loss();
+    }
     if (!has_known_view) {
         invalidate_view(LogLevel::error, lost_writes);
     } else if (!knows_all_members && view_.is_active(self_.id()) && stored.is_active(self_.id())) {
@@ -469,7 +465,7 @@ void Membership::on_new_timeline(TableState const& previous)
         invalidate_view(LogLevel::warning, "a standby has taken over while this node had no lease");
     }
     Duration const wait = Heartbeats::time_to_outlast(max_grace_period(stored, grace_period_));
-    failover_.begin_timeline(knows_all_members ? Duration() : wait, self_.last_serving_id());
+    failover_.begin_timeline(knows_all_members ? Duration() : wait);
 }
 
 // -- The view

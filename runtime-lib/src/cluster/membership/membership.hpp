@@ -30,7 +30,7 @@ public:
 
     // The references must outlive this object. It may be constructed on any thread. Throws
     // StoreError.
-    Membership(Settings settings, RecoveringStore& store, Peers& peers, Clock& clock, Lease& lease);
+    Membership(Settings settings, FencedStore& store, Peers& peers, Clock& clock, Lease& lease);
 
     // Adds a listener before `start`. Listeners are notified in the order in which they were added.
     void add_listener(MembershipListener& listener) { listeners_.push_back(&listener); }
@@ -64,13 +64,11 @@ private:
     };
     // The node is active and votes, but has dropped its grains.
     struct Voting {};
-    // The node only replies to probes, so that it is not evicted before it has written back.
-    struct WritingBack {};
     // The node removes itself from the view.
     struct Leaving {
         Member::Reason reason;
     };
-    using Phase = std::variant<Applying, Joining, Serving, Voting, WritingBack, Leaving>;
+    using Phase = std::variant<Applying, Joining, Serving, Voting, Leaving>;
     // What the node has been asked to do.
     enum class Goal : std::uint8_t { serve, drain, leave };
 

@@ -7,13 +7,13 @@
 #include "membership/boot_time.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peers.hpp"
-#include "store/recovering_store.hpp"
+#include "store/fenced_store.hpp"
 
 namespace janus::detail {
 
 class MembershipContext {
 public:
-    MembershipContext(RecoveringStore& its_store, Peers& its_peers, Clock& clock)
+    MembershipContext(FencedStore& its_store, Peers& its_peers, Clock& clock)
         : store(its_store), peers(its_peers), clock_(clock)
     {}
 
@@ -33,7 +33,7 @@ public:
         }
     }
 
-    RecoveringStore& store;
+    FencedStore& store;
     Peers& peers;
 
 private:

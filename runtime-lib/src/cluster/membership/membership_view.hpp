@@ -103,6 +103,9 @@ struct ClusterSettings {
     std::uint64_t timeline = 1;
     bool is_rebalancing_paused = false;
     OperatorRequest request;
+    // The last timeline that may have begun without some commits, or 0. When it changes, all
+    // members drop their grains.
+    std::uint64_t lossy_timeline = 0;
     NewerFields newer = {};
 
     friend bool operator==(ClusterSettings const&, ClusterSettings const&) = default;
@@ -112,6 +115,7 @@ struct ClusterSettings {
         archive& stored_field("timeline", timeline, "#2");
         archive& stored_field("is_rebalancing_paused", is_rebalancing_paused, "#3");
         archive& stored_field("request", request, "#4");
+        archive& stored_field("lossy_timeline", lossy_timeline, "#5");
         newer.serialize_with(archive);
     }
 };
@@ -119,7 +123,7 @@ struct ClusterSettings {
 struct MembershipView {
     static constexpr std::size_t max_members = 256;
 
-    // The version. Votes, grace periods and the adopted timeline change without incrementing it.
+    // The version. Votes, grace periods and the timelines change without incrementing it.
     std::uint64_t view = 0;
     ClusterSettings settings;
     std::vector<Member> members; // the oldest first
@@ -197,7 +201,7 @@ struct NodeReport {
     List<String> warnings;                         // for `janusc cluster doctor`
     List<NodeId> unreachable;
     List<NodeId> disconnected;  // the members to which it has no working data connection
-    std::uint64_t timeline = 0; // the store timeline that has all of this node's writes
+    std::uint64_t timeline = 0; // the store timeline to which this node has followed
     RequestedChanges requested; // valid only on that timeline
     ReachReport reach;
 

@@ -71,6 +71,14 @@ void Proposal::carry_drains()
     }
 }
 
+void Proposal::record_loss()
+{
+    if (failover_.must_record_loss()) {
+        next_.settings.lossy_timeline = table_.state().timeline;
+        must_write_ = true;
+    }
+}
+
 // The votes of the former timeline are dropped, because their retraction may have been lost.
 bool Proposal::adopt_timeline()
 {
@@ -236,7 +244,7 @@ void Proposal::update_own_entry(Duration grace_period, bool is_draining)
     }
 }
 
-// A member that has not reported the present timeline must write back before it leaves.
+// A member that has not reported the present timeline may still have a loss to record.
 void Proposal::leave(Member::Reason reason)
 {
     if (!next_.is_live(self_.id())) {

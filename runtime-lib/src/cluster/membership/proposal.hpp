@@ -16,6 +16,8 @@ public:
     Proposal(MembershipContext& context, Identity const& self, TableClient const& table,
              Failover const& failover);
 
+    // Makes all members drop their grains, if this node knows that commits may be lost.
+    void record_loss();
     // Adopts the present timeline if that is needed and allowed. Returns whether the proposed view
     // has adopted it.
     bool adopt_timeline();

@@ -14,7 +14,7 @@ inline constexpr PlantedBug sends_no_heartbeats{"sends_no_heartbeats", PlantedBu
 
 // -- membership
 inline constexpr PlantedBug serves_alone{"serves_alone", PlantedBug::always};
-inline constexpr PlantedBug writes_nothing_back{"writes_nothing_back"};
+inline constexpr PlantedBug keeps_outdated_grains{"keeps_outdated_grains", PlantedBug::always};
 inline constexpr PlantedBug votes_during_lease_grant{"votes_during_lease_grant",
                                                      PlantedBug::always};
 inline constexpr PlantedBug trusts_server_clock{"trusts_server_clock", PlantedBug::always};

@@ -16,7 +16,7 @@ ClusterMetrics::ClusterMetrics(MetricFamily::Registry& registry)
       store_contact_age(registry, "janus_store_contact_age_seconds",
                         "Time since this node last reached the table of members in the store."),
       store_rollbacks(registry, "janus_store_rollbacks_total",
-                      "Times that the store was found to have lost acknowledged writes."),
+                      "Times that the store has lost acknowledged writes, or may have."),
       migrations(registry, "janus_migrations_total",
                  "Attempts to migrate a grain away from this node.",
                  {MetricLabel{"reason", {"drain", "rebalance", "requested"}},

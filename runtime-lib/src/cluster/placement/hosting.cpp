@@ -9,7 +9,6 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/turn_sample.hpp"
 #include "placement/activation_trials.hpp"
-#include "store/recovering_store.hpp"
 #include "task/task_group.hpp"
 
 namespace janus::detail {
@@ -341,12 +340,10 @@ void Hosting::request_probe(NodeId target)
     }
 }
 
-// A migration makes the target remember a recent write, which would otherwise leave with this node.
 bool Hosting::may_unload() const
 {
     return !migration_ && !context_.state && !context_.is_watched() && !has_watchers() &&
-           context_.grain.listeners.is_empty() &&
-           !context_.placement.host.shared_store().protects(type_.name, context_.grain.key());
+           context_.grain.listeners.is_empty();
 }
 
 void Hosting::request_unloading(WorkCounter::Token const& token, bool was_idle)

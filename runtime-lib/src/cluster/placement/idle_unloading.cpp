@@ -1,7 +1,6 @@
 #include "placement/idle_unloading.hpp"
 #include "peer/cluster_thresholds.hpp"
 #include "placement/route.hpp"
-#include "store/recovering_store.hpp"
 #include <algorithm>
 
 namespace janus::detail {
@@ -85,12 +84,10 @@ void IdleUnloading::unload_shard(std::uint32_t shard, bool includes_cells)
     std::erase_if(types, [&](GrainType const* type) {
         return !placement_.chooser.has_successor(*membership, *type);
     });
-    RecoveringStore& store = placement_.host.shared_store();
     placement_.host.forget_if(shard, [&](NameRecord const& name) {
         bool const is_idle = name.idle_grain() != nullptr;
         if ((!is_idle && !(includes_cells && name.state_as<GrainActivation>() != nullptr)) ||
-            std::ranges::count(types, name.type) == 0 ||
-            store.protects(name.type->name, name.key)) {
+            std::ranges::count(types, name.type) == 0) {
             return false;
         }
         if (needs_migration(*name.type)) {

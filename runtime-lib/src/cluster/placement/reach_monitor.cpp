@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "peer/cluster_bugs.hpp"
+#include "store/fenced_store.hpp"
 #include "store/key_hash.hpp"
-#include "store/recovering_store.hpp"
 
 namespace janus::detail {
 

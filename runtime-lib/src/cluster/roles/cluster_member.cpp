@@ -35,7 +35,7 @@ void ClusterMember::start()
         }
     };
     runtime_.get<Groups>().connect(peers_);
-    RecoveringStore& store = placement_.host.shared_store();
+    FencedStore& store = placement_.host.shared_store();
     Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
     reach_.monitor.start(identity.description.program);
     membership_ = std::make_unique<Membership>(

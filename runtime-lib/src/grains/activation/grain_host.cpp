@@ -24,10 +24,10 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/faulty_store.hpp"
+#include "store/fenced_store.hpp"
 #include "store/grain_thresholds.hpp"
 #include "store/key_hash.hpp"
 #include "store/purge_period.hpp"
-#include "store/recovering_store.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -326,8 +326,7 @@ Store& GrainHost::store()
         store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);
         if (routes != nullptr) {
-            store_.reset(recovering_ =
-                             new RecoveringStore(std::move(store_), runtime_.find<PurgePeriod>()));
+            store_.reset(fenced_ = new FencedStore(std::move(store_)));
         }
         if (Faults* const faults = runtime_.faults()) {
             store_ = make_faulty(std::move(store_), *faults);
@@ -348,10 +347,15 @@ Store& GrainHost::store()
     return *store_;
 }
 
-RecoveringStore& GrainHost::shared_store()
+FencedStore& GrainHost::shared_store()
 {
     store();
-    return *recovering_;
+    return *fenced_;
+}
+
+std::uint64_t GrainHost::lossy_timeline() const noexcept
+{
+    return fenced_ != nullptr ? fenced_->lossy_timeline.load() : 0;
 }
 
 void GrainHost::report_once(LogLevel level, std::string line)

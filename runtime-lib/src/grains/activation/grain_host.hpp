@@ -27,7 +27,7 @@
 
 namespace janus::detail {
 
-class RecoveringStore;
+class FencedStore;
 
 using NameFilter = std::function<bool(NameRecord const&)>;
 
@@ -70,7 +70,9 @@ public:
     bool is_under_memory_pressure() noexcept;
     Store& store() override;
     // Returns the store of a node in a cluster. Throws StoreError.
-    RecoveringStore& shared_store();
+    FencedStore& shared_store();
+    // See `FencedStore::lossy_timeline`. It is 0 outside a cluster.
+    std::uint64_t lossy_timeline() const noexcept;
     // Calls `Store::release`, if the store is open.
     void release(StoreKey key);
     StoreOutage& outage() noexcept override { return outage_; }
@@ -160,7 +162,7 @@ private:
     Lock store_lock_;
     CompletionQueue completions_{runtime_};
     std::unique_ptr<Store> store_;
-    RecoveringStore* recovering_ = nullptr; // points into store_
+    FencedStore* fenced_ = nullptr; // points into store_
 };
 
 GrainHost& host_of(Runtime& runtime) noexcept;

@@ -16,6 +16,8 @@ inline constexpr PlantedBug keeps_panicked_segment{"keeps_panicked_segment", Pla
 
 // -- posts
 inline constexpr PlantedBug ignores_post_mark{"ignores_post_mark"};
+inline constexpr PlantedBug accepts_outdated_delivery{"accepts_outdated_delivery",
+                                                      PlantedBug::always};
 inline constexpr PlantedBug ignores_post_floor{"ignores_post_floor"};
 inline constexpr PlantedBug prunes_needed_mark{"prunes_needed_mark"};
 inline constexpr PlantedBug delivers_unstored_clock{"delivers_unstored_clock"};

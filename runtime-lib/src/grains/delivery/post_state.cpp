@@ -14,7 +14,7 @@ namespace janus::detail {
 
 namespace {
 
-// A row must stay well below 16 MiB, because larger writes are not repeated after a failover.
+// The limit keeps rows small, because each snapshot writes the whole row.
 constexpr std::size_t max_outbox_bytes = std::size_t{4} << 20;
 constexpr std::size_t max_dead_letter_bytes = std::size_t{4} << 20;
 constexpr std::int64_t max_dead_letters = 10'000;

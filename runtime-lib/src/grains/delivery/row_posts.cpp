@@ -13,8 +13,8 @@ namespace janus::detail {
 
 namespace {
 
-// A clock below the mark has started again after a deletion, or comes from a row that a failover
-// has set back. The second cause is impossible for an old mark.
+// A clock below the mark has started again after a deletion, and only the sender of an old mark can
+// have been deleted.
 bool has_settled(StoredPosts const& sender, MarkToCheck const& mark, PurgePeriod const& period)
 {
     if (sender.clock < mark.number) {

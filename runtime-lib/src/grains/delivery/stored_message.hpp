@@ -15,7 +15,7 @@ class Runtime;
 struct SpanContext;
 struct WireType;
 
-/// A larger message could make its sender's row too large to be written back after a failover.
+/// A message must fit into the outbox in its sender's row.
 constexpr std::size_t max_stored_message_bytes = std::size_t{4} << 20;
 
 /// Panics if the message cannot be stored, or has more than `max_bytes`.

@@ -18,9 +18,7 @@ inline bool is_vacant(StoreRow const& row, FormerOwners const& former)
 
 inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
 {
-    bool const is_behind =
-        row.etag <= write.expect_etag && (row.etag == 0 || row.epoch <= write.epoch);
-    if (write.restores ? !is_behind : row.etag != write.expect_etag || row.epoch != write.epoch) {
+    if (row.etag != write.expect_etag || row.epoch != write.epoch) {
         return {StoreStatus::conflict, row.etag};
     }
     row.has_state = !write.erase;

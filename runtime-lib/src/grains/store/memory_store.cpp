@@ -126,7 +126,7 @@ public:
         std::function<void()> notify;
         CommitResult result = locked([&] {
             StoreRow& row = rows_[write.key];
-            CommitResult outcome = row.owner == owner_ || write.restores
+            CommitResult outcome = row.owner == owner_
                                        ? commit_to(row, write)
                                        : CommitResult{StoreStatus::conflict, row.etag};
             if (leaves_candidate(write) || row.etag == 0) {

@@ -22,17 +22,15 @@ public:
     static constexpr Duration minimum = seconds(1);
 
     PurgePeriod(NodeClock& clock, Duration configured)
-        : clock_(clock), configured_(std::clamp(configured, minimum, max_timer_delay))
+        : clock_(clock), length_(std::clamp(configured, minimum, max_timer_delay))
     {}
 
     Timestamp now() const { return clock_.confirmed_time(); }
-    /// Returns the period that applies to this node's store.
-    Duration length() const { return has_standby_ ? length_with_standby() : configured_; }
-    Duration length_with_standby() const { return std::max(configured_, min_with_standby); }
+    Duration length() const { return length_; }
     /// Returns a time that no logical clock in a deleted row had passed.
     Timestamp horizon() const
     {
-        return std::max(clock_.wall_time() - milliseconds(configured_.millis() / 2),
+        return std::max(clock_.wall_time() - milliseconds(length_.millis() / 2),
                         deleted_logical_time());
     }
     /// See `StorePurging::deleted_logical_time`. It is ahead of the clock only after a jump back.
@@ -45,20 +43,12 @@ public:
     void use_store(StorePurging const* purging) { purging_ = purging; }
     /// Returns how long a row keeps obsolete data before the purge examines it. The rest of the
     /// period allows for the pauses of the scan, and for a second attempt at an active grain.
-    Duration cleanup_interval() const { return milliseconds(configured_.millis() / 4); }
-    /// Reports that the store of this node's cluster can fail over.
-    void note_standby() { has_standby_ = true; }
-    bool has_standby() const { return has_standby_; }
+    Duration cleanup_interval() const { return milliseconds(length_.millis() / 4); }
 
 private:
-    // Nodes write their commits of up to two minutes back after a failover, and must not bring back
-    // a deleted row. Half of the period is reserved for the differences between clocks.
-    static constexpr Duration min_with_standby = minutes(10);
-
     NodeClock& clock_;
-    Duration const configured_;
+    Duration const length_;
     std::atomic<StorePurging const*> purging_{nullptr};
-    std::atomic<bool> has_standby_{false};
 };
 
 } // namespace janus::detail

@@ -38,7 +38,7 @@ std::vector<std::string> ServerAccess::warnings() const
     if (!sees_timeline) {
         lines.emplace_back(
             "without pg_current_wal_lsn and pg_walfile_name, Janus cannot check whether a failover "
-            "has happened, and cannot write back what a failover loses. Allow these functions, or "
+            "has happened, so grains may keep states that it has lost. Allow these functions, or "
             "make sure that the server replicates synchronously");
     }
     if (!sees_standbys) {

@@ -146,8 +146,7 @@ void Batch::queue_gathered()
             if (tables_.has_buckets()) {
                 new_rows.push_back(request);
             }
-        } else if (request->committed && !write.restores &&
-                   write.bytes.size() <= max_grouped_bytes) {
+        } else if (request->committed && write.bytes.size() <= max_grouped_bytes) {
             (write.appends ? changes : snapshots).push_back(request);
         } else if (!request->loaded) {
             queue_alone(*request);
@@ -317,9 +316,7 @@ void Batch::queue_alone(Request& request)
     auto const reminder = static_cast<std::uint64_t>(write.next_reminder.millis());
     auto const take_keys = [&request](Rows const& found) { request.list_result = keys_in(found); };
     if (request.call == Call::commit) {
-        queue(write.restores  ? "restore"
-              : write.appends ? "append"
-                              : "replace",
+        queue(write.appends ? "append" : "replace",
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
                static_cast<std::uint64_t>(write.stored_at.millis()), stored_checksum(write),
                write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,

@@ -5,6 +5,7 @@
 #include "roles/cluster_member.hpp"
 #include "session/session_service.hpp"
 #include "sim/world.hpp"
+#include "store/runtime_rows.hpp"
 
 namespace janus::detail {
 

@@ -5,23 +5,24 @@
 
 namespace janus::detail {
 
-// An asynchronous failover may lose a write only if its writer is no longer a member, because a
-// live member writes back what the standby lacks.
+// An asynchronous failover may lose any write, so no member may write on both sides of it.
 void StoreCheck::on_write(ModelServer const& server, StoreWrite const& write, NodeId writer,
                           Replication replication)
 {
-    LastWrite const last =
-        std::exchange(last_writes_[write.key], {write.expect_etag + 1, write.epoch, writer,
-                                                server.timeline, write.write_id});
-    bool const cannot_be_lost =
-        last.timeline == server.timeline || replication == Replication::synchronous;
-    if (cannot_be_lost && write.epoch < last.epoch) {
+    LastWrite const last = std::exchange(last_writes_[write.key],
+                                         {write.expect_etag + 1, write.epoch, server.timeline});
+    bool const is_synchronous = replication == Replication::synchronous;
+    if (!is_synchronous && server.table.membership.is_active(writer) &&
+        timelines_.try_emplace(writer, server.timeline).first->second != server.timeline) {
+        violated_("a member has kept its grains across an asynchronous failover");
+    }
+    if (last.timeline != server.timeline && !is_synchronous) {
+        return;
+    }
+    if (write.epoch < last.epoch) {
         violated_("the epoch of a row has decreased");
     }
-    // A writer that has never learned the outcome of a lost write sends that write again.
-    bool const is_repeated = !cannot_be_lost && write.write_id == last.write_id;
-    if (write.expect_etag < last.etag && !is_repeated &&
-        (cannot_be_lost || server.table.membership.is_live(last.writer))) {
+    if (write.expect_etag < last.etag) {
         violated_("an acknowledged write is overwritten");
     }
 }

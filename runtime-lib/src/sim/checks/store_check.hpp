@@ -25,13 +25,12 @@ private:
     struct LastWrite {
         std::uint64_t etag = 0;
         std::uint64_t epoch = 0;
-        NodeId writer = 0;
         std::uint64_t timeline = 0;
-        std::uint64_t write_id = 0;
     };
 
     std::function<void(std::string)> const& violated_;
     std::map<StoreKey, LastWrite> last_writes_; // not rolled back by a failover
+    std::map<NodeId, std::uint64_t> timelines_; // on which each member has first written
 };
 
 } // namespace janus::detail

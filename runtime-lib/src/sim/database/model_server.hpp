@@ -23,6 +23,7 @@ public:
         std::string document;
         std::uint64_t version = 0;
         std::map<NodeId, Row> heartbeats;
+        std::map<std::size_t, std::uint64_t> counters; ///< of the processes, by node
         bool was_emptied = false;
     };
     /// Holds what a standby has received.

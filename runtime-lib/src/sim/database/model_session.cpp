@@ -197,7 +197,7 @@ void ModelSession::commit(StoreWrite write, Committed done)
                    if (result.status == StoreStatus::conflict) {
                        result.failure = {"another process has written a grain that is active here.",
                                          true};
-                   } else if (!write.restores) {
+                   } else {
                        model_.written(model_.server_of(node_), write, owner_);
                    }
                    if (notify_ && leaves_candidate(write)) {

@@ -64,6 +64,10 @@ public:
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
     void stay_on(std::uint64_t timeline) override { wanted_timeline_ = timeline; }
     bool can_lose_commits() const override { return model_.shards_.count() == 0; }
+    bool take_possible_loss() override
+    {
+        return std::exchange(model_.watches_[node_].may_have_lost, false);
+    }
     void watch_clock(NodeClock& clock) override;
     std::unique_ptr<MemberTable> open_members() override;
 

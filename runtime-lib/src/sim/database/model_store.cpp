@@ -239,8 +239,23 @@ void ModelStore::written(ModelServer const& server, StoreWrite const& write, Nod
     observers_.stored(write);
 }
 
+void ModelStore::check_for_loss(std::size_t node)
+{
+    ModelServer& server = server_of(node);
+    std::uint64_t& counter = server.table.counters[node];
+    Watch& watch = watches_[node];
+    if (std::exchange(watch.timeline, server.timeline) != server.timeline) {
+        watch.may_have_lost |= !watch.was_synchronous || counter < watch.counter;
+    }
+    watch.was_synchronous = replication == Replication::synchronous;
+    if (!missing_standbys_.back()) { // otherwise the commit is not acknowledged
+        watch.counter = ++counter;
+    }
+}
+
 TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)
 {
+    check_for_loss(node);
     ModelServer& server = server_of(node);
     MembershipView const before =
         request.document.empty() ? MembershipView() : server.table.membership;

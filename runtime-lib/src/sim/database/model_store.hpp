@@ -140,7 +140,16 @@ private:
         std::set<NodeId> split; // those that did so as part of half of the members or more
     };
 
+    // What a node's store knew at its last check, as in the DatabaseWatch of the PostgreSQL store.
+    struct Watch {
+        std::uint64_t timeline = 0;
+        std::uint64_t counter = 0;
+        bool was_synchronous = true;
+        bool may_have_lost = false;
+    };
+
     ModelServer& server_of(std::size_t node);
+    void check_for_loss(std::size_t node);
     void written(ModelServer const& server, StoreWrite const& write, NodeId writer);
     TableResult exchange(std::size_t node, TableRequest const& request);
     void note_isolated_heartbeat(NodeId member);
@@ -163,6 +172,7 @@ private:
     ExpiringSet<std::size_t> isolated_{timeline_}; // the nodes that use `old_primary_`
     IsolatedMembers members_of_old_primary_;
     std::map<std::size_t, ModelSession*> sessions_;
+    std::map<std::size_t, Watch> watches_;
     std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
     std::size_t failovers_ = 0;
     Duration clock_offset_;

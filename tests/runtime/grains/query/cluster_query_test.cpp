@@ -61,7 +61,7 @@ TEST_CASE("a node without a lease answers no query, because it may miss a failov
     CHECK(scores_on(2) == "StorageFailed");
 }
 
-TEST_CASE("a query waits until every node has written back after a failover", "[query][cluster]")
+TEST_CASE("a query after an asynchronous failover shows what the standby has", "[query][cluster]")
 {
     auto settings = Cluster::settings(3, "none");
     settings.types = program<1>();
@@ -77,11 +77,11 @@ TEST_CASE("a query waits until every node has written back after a failover", "[
     write_all(1);
     auto const fail_over = sim.world.store().copy_to_standby();
     write_all(2);
-    // The other two nodes recover meanwhile, but do not yet declare this one dead.
+    // The other two nodes follow meanwhile, but do not yet declare this one dead.
     sim.world.freeze(2, janus::seconds(2));
     fail_over();
     CHECK(sim.world.node(0).run([] { return find_players<1>(by_score); }) ==
-          "0=2 1=2 2=2 3=2 4=2 5=2");
+          "0=1 1=1 2=1 3=1 4=1 5=1");
     CHECK(sim.finish() == "");
 }
 

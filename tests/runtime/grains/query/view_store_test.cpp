@@ -222,8 +222,6 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
         janus::StoreWrite write = next_write(*store, "a", columns_with("a", {{changed, ++step}}));
         write.bytes = bytes;
         write.appends = appends;
-        write.restores = bytes == "restored" && !std::is_same_v<TestType, SqliteProvider> &&
-                         !std::is_same_v<TestType, PostgresqlBuckets>;
         put(*store, write);
         CAPTURE(step);
         CHECK(keys_from(*store, {accounts, SelectPage{balance, step, {}, {}, false, 5}}) ==
@@ -231,8 +229,7 @@ TEMPLATE_TEST_CASE("every kind of write sets the columns", "[store][query]", Mem
         CHECK(decode_columns(accounts, store_calls::load(*store, row_key("a")).row.columns) ==
               decode_columns(accounts, write.columns));
     };
-    for (std::string const& bytes :
-         {std::string("small"), std::string(5'000, 'x'), std::string("restored")}) {
+    for (std::string const& bytes : {std::string("small"), std::string(5'000, 'x')}) {
         for (Column const changed : {balance, balance, visits, visits}) {
             check_write(changed, bytes, false);
         }

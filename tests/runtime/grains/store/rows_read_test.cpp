@@ -330,10 +330,6 @@ private:
         each_write("append little", [](StoreWrite& w) { w.appends = true; });
         each_write("schedule a purge",
                    [](StoreWrite& w) { w.purge_at = RowTime(first_purge + middle); });
-        if (auto const* const timelines = store_->features().timelines;
-            timelines != nullptr && timelines->can_lose_commits()) {
-            each_write("write back", [](StoreWrite& w) { w.restores = true; });
-        }
         each("postpone", [&] { edit(*store_, keys, RowEdit::Kind::postpone); });
         each("rewrite", [&] { edit(*store_, keys, RowEdit::Kind::rewrite); });
         each("take over from a dead process", [&] {

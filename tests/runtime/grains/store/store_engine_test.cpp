@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "providers.hpp"
+#include "store/fenced_store.hpp"
 #include "store/forwarding_store.hpp"
-#include "store/recovering_store.hpp"
 #include "store/store_address.hpp"
 
 namespace store_engine_test {
@@ -65,7 +65,7 @@ TEST_CASE("an engine from outside the runtime interprets its own addresses", "[s
 TEST_CASE("wrappers work on a store without the optional interfaces", "[store]")
 {
     ToyProvider provider;
-    RecoveringStore store(provider.open());
+    FencedStore store(provider.open());
     store.stay_on(0);
     CHECK(store.features().views == nullptr);
     CHECK(store.features().diagnosis == nullptr);

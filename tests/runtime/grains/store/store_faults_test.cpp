@@ -3,7 +3,6 @@
 #include <catch2.hpp>
 
 #include "providers.hpp"
-#include "store/recent_writes.hpp"
 #include "store_calls.hpp"
 
 namespace store_faults_test {
@@ -47,20 +46,6 @@ TEMPLATE_TEST_CASE("the write_id of a row resolves a commit with an unknown outc
     CHECK(commit(*store, write).status == (is_written ? StoreStatus::conflict : StoreStatus::done));
     CHECK(row_of(*store).etag == 1);
     CHECK(row_of(*store).write_id == write.write_id);
-}
-
-TEST_CASE("a change that was repeated is written back only once after a failover", "[store]")
-{
-    janus::detail::RecentWrites recent;
-    recent.written(write_of(account, 0, 1, "a"), 7);
-    janus::StoreWrite change = write_of(account, 1, 1, "b");
-    change.appends = true;
-    // The first attempt is known only from reading the row. A failover then makes the second
-    // succeed.
-    recent.found(account, {.has_state = true, .bytes = "ab", .etag = 2, .epoch = 1, .owner = 7});
-    recent.written(change, 7);
-    auto const missing = recent.all().at(account).missing_in({});
-    CHECK((missing.value().bytes == "ab" && missing->expect_etag == 1));
 }
 
 struct Outcome {

@@ -153,7 +153,6 @@ void creation_waits_alone(PostgresqlServer const& server, Person& admin)
     CHECK(wait_for(std::move(written)).status == StoreStatus::done);
 }
 
-// Dropping the table together with its rows in the other tables is what a lossy failover does.
 void missing_table_is_not_taken_for_an_empty_one(PostgresqlServer const& server, Person& admin)
 {
     auto const store = server.open();
@@ -165,12 +164,6 @@ void missing_table_is_not_taken_for_an_empty_one(PostgresqlServer const& server,
     CHECK_THAT(read_row(*store, key).failure.text, ContainsSubstring("is missing"));
     write_row(*store, {"named by a caller", "k"});
     CHECK_THROWS_WITH(server.open(), ContainsSubstring("grains of dropped is missing"));
-
-    admin.sql("DELETE FROM janus_types WHERE type = 'dropped'");
-    janus::StoreWrite write_back = write_of(key, 0, 1, "b");
-    write_back.restores = true;
-    CHECK(commit(*store, write_back).status == StoreStatus::done);
-    CHECK(read_row(*store, key).row.bytes == "b");
 }
 
 TEST_CASE("PostgreSQL gets a table for a type when a grain needs it", "[store]")

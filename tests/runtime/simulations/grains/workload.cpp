@@ -457,10 +457,8 @@ private:
         if (ledger_.dead_posts != 0 || !quarantined_.empty()) {
             return;
         }
-        // A row without fields stays for ten minutes if the store has a standby, and for the half
-        // hour of its session in a cluster.
-        bool const keeps_remains =
-            plan_.faults.has("failover") || (plan_.nodes > 1 && plan_.has(Feature::sessions));
+        // In a cluster, a row without fields stays for the half hour of its session.
+        bool const keeps_remains = plan_.nodes > 1 && plan_.has(Feature::sessions);
         auto const is_left_over = [&](std::int64_t grain, janus::StoreRow const& row) {
             return row.has_fields() ? plan_.expires(grain) : !keeps_remains && row.etag != 0;
         };

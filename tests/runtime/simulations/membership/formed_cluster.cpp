@@ -112,7 +112,7 @@ public:
     NodeClock clock;
     Lease lease{clock};
     std::unique_ptr<Net> const net;
-    RecoveringStore store;
+    FencedStore store;
     Peers peers;
     Membership membership;
 

@@ -34,26 +34,33 @@ def unreachable_new_primary(lab):
     lab.expect_recovery("a node cannot reach the new primary", within=20, through="ac")
 
 
-@scenario(standby="asynchronous")
-def asynchronous_failover(lab):
-    """A standby that lacks the last 5 s is promoted, so the nodes must write those back."""
+def fail_over_with_loss(lab, lag, *dying_nodes):
+    """Transfers continue throughout, and their total must stay exact."""
+    # The other workload starts late, because its histories allow no lost write.
+    lab.place_grains()
+    sleep(1)
     lab.network.cut(["primary"], ["standby"])
-    sleep(5)
-    fail_over(lab)
+    sleep(lag)
+    fail_over(lab, *dying_nodes)
+    lab.transfers.allow_loss_of_earlier_transfers()
+    for node in set("abc") - set(dying_nodes):
+        lab.processes[node].await_log("lost its last writes; this node drops its grains")
+    lab.start_workload(places_grains=False)
+
+
+@scenario(standby="asynchronous", starts_workload=False, loses_node=True)
+def asynchronous_failover(lab):
+    """A standby that lacks the last 5 s is promoted, and the cluster continues from there."""
+    lab.expect("has standbys, but no synchronous one" in lab.doctor("a"), "doctor does not warn")
+    lab.processes["a"].await_log("has standbys, but no synchronous one")
+    fail_over_with_loss(lab, 5)
     lab.expect_recovery("an asynchronous standby is promoted", within=9)
 
 
 @scenario(standby="asynchronous", starts_workload=False, loses_node=True)
 def asynchronous_failover_with_node(lab):
-    """The primary and a node lose their power, and the standby lacks their last heartbeats."""
-    # The workload starts late, because the dead node could not write its lost writes back.
-    lab.place_grains()
-    sleep(1)
-    lab.network.cut(["primary"], ["standby"])
-    sleep(1.5)
-    fail_over(lab, "b")
-    lab.transfers.exempt_earlier_transfers()
-    lab.start_workload(places_grains=False)
+    """The primary and a node lose their power, and the standby lacks their last writes."""
+    fail_over_with_loss(lab, 1.5, "b")
     lab.expect_recovery("it is promoted, and a node is dead", within=9, through="ac")
 
 

@@ -72,7 +72,8 @@ struct PostDelivery {
     PostNumber clock = {}; ///< The sender's clock.
     List<DeliveredPost> posts = {};
     Reply<PostReceipt> reply = {};
-    bool is_sender_stalled = false; ///< The receiver must not pause; see OutboxBackpressure.
+    bool is_sender_stalled = false;   ///< The receiver must not pause; see OutboxBackpressure.
+    std::uint64_t lossy_timeline = 0; ///< The sender's `GrainHost::lossy_timeline`.
 
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -81,6 +82,7 @@ struct PostDelivery {
         archive& stored_field("posts", posts, "#3");
         archive& stored_field("reply", reply, "#4");
         archive& stored_field("is_sender_stalled", is_sender_stalled, "#5");
+        archive& stored_field("lossy_timeline", lossy_timeline, "#6");
     }
 };
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "activation/grain_activation.hpp"
+#include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
@@ -86,6 +87,12 @@ std::optional<PostReceipt> PostReceiver::examine(PostDelivery const& delivery)
     if (grain_.type().persist != Persist::turn) {
         return PostReceipt{.kind = PostReceipt::blocked,
                            .reason = String("that grain lacks `@persist(.turn)`")};
+    }
+    // The commit that has made these posts may be lost. If it is not, the sender delivers again.
+    if (delivery.lossy_timeline != grain_.host().lossy_timeline() &&
+        !runtime.should_inject(bugs::accepts_outdated_delivery)) {
+        return PostReceipt{.kind = PostReceipt::blocked,
+                           .reason = String("the store has failed over")};
     }
     Option<PostMark> mark = state_.stored().marks.get(delivery.sender);
     if (mark.is_none() && delivery.clock <= state_.stored().floor &&

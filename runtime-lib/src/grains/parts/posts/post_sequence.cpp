@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "activation/grain_activation.hpp"
+#include "activation/grain_host.hpp"
 #include "commit/grain_bugs.hpp"
 #include "commit/grain_metrics.hpp"
 #include "delivery/durable_call.hpp"
@@ -129,6 +130,7 @@ PostDelivery PostSequence::next_delivery(bool follows_failure) const
     StoredPosts const& stored = state_.stored();
     PostDelivery delivery{id_of(grain_), stored.clock};
     delivery.is_sender_stalled = progress_.is_stalled;
+    delivery.lossy_timeline = grain_.host().lossy_timeline();
     if (grain_.runtime().should_inject(bugs::delivers_unstored_clock)) {
         delivery.clock = std::max(delivery.clock, lowest_number_at(wall_time(grain_)));
     }

@@ -287,11 +287,11 @@ PolledTask<> RowPurge::remove_settled_marks(StoredPosts& posts, bool only_with_o
     }
 }
 
-// Outside a cluster nothing is written back, so a row that never had a post protects nothing.
+// A row that never had a post protects nothing.
 RowTime RowPurge::deletion_time(StoredPosts const& posts) const
 {
     PostNumber const last_number = std::max(posts.clock, posts.floor);
-    if (last_number == PostNumber::none && context_.host.routes == nullptr) {
+    if (last_number == PostNumber::none) {
         return plan_.row.stored_at + min_row_lifetime;
     }
     return std::max(plan_.row.stored_at, RowTime(time_that_passes(last_number)) + milliseconds(1)) +

@@ -1,0 +1,228 @@
+#include "store/fenced_store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "store/view/view_request.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr char const* failing_over =
+    "a standby has taken over, and not all nodes have followed it yet.";
+constexpr char const* unconfirmed_primary =
+    "this node cannot confirm that its database server is still the primary.";
+
+} // namespace
+
+// The inner store runs its last callbacks while it is destroyed. They use this object's members and
+// `store_`, so both must stay valid until then.
+FencedStore::~FencedStore()
+{
+    delete store_.get();
+    static_cast<void>(store_.release());
+}
+
+bool FencedStore::refuses(Access needed, Loaded const& done) const
+{
+    bool const is_refused = access_ < needed;
+    if (is_refused) {
+        done({.row = {}, .failure = {failing_over}});
+    }
+    return is_refused;
+}
+
+// Another node's claim for this one can be visible although the synchronous standby lacks it, if
+// that node has stopped waiting for its commit. A failover then undoes a claim that this node uses.
+Store::Loaded FencedStore::recording_owner(StoreKey const& key, Loaded done)
+{
+    return [this, key, done = std::move(done)](LoadResult found) {
+        if (found.status == StoreStatus::done && found.row.owner == owner()) {
+            LockGuard const guard(lock_);
+            own_rows_[key] = found.row.epoch;
+        } else if (found.status == StoreStatus::done) {
+            forget_row(key);
+        }
+        done(std::move(found));
+    };
+}
+
+void FencedStore::forget_row(StoreKey const& key)
+{
+    LockGuard const guard(lock_);
+    own_rows_.erase(key);
+    earlier_own_rows_.erase(key);
+}
+
+// The standby that has confirmed a heartbeat has all that was read before the heartbeat was sent.
+void FencedStore::on_heartbeat()
+{
+    LockGuard const guard(lock_);
+    earlier_own_rows_ = std::exchange(own_rows_, {});
+}
+
+void FencedStore::read(StoreKey key, Loaded done)
+{
+    if (!refuses(Access::own_rows, done)) {
+        store_->read(key, recording_owner(key, std::move(done)));
+    }
+}
+
+void FencedStore::locate(StoreKey key, Loaded done)
+{
+    if (!refuses(Access::all, done)) {
+        store_->locate(key, recording_owner(key, std::move(done)));
+    }
+}
+
+void FencedStore::claim(StoreClaim claim, Loaded done)
+{
+    if (!refuses(Access::all, done)) {
+        store_->claim(claim, recording_owner(claim.key, std::move(done)));
+    }
+}
+
+void FencedStore::commit(StoreWrite write, Committed done)
+{
+    ++unqueued_commits_;
+    if (access_ == Access::none) {
+        --unqueued_commits_;
+        return done({.failure = {failing_over}});
+    }
+    store_->commit(std::move(write), std::move(done));
+    --unqueued_commits_;
+}
+
+void FencedStore::release(StoreKey key)
+{
+    if (access_ == Access::all) {
+        forget_row(key);
+        store_->release(std::move(key));
+    }
+}
+
+void FencedStore::trust_server_until(Clock& clock, Duration time_since_boot) noexcept
+{
+    trusted_until_ns_ = time_since_boot.nanoseconds();
+    clock_ = &clock;
+}
+
+bool FencedStore::may_be_former_primary() const
+{
+    Clock* const clock = clock_;
+    return clock != nullptr && clock->boot_nanoseconds() >= trusted_until_ns_;
+}
+
+void FencedStore::list(StoreKey from, std::size_t limit, Listed done)
+{
+    if (may_be_former_primary()) {
+        return done({.failure = {unconfirmed_primary}});
+    }
+    store_->list(std::move(from), limit, std::move(done));
+}
+
+void FencedStore::list_candidates(CandidateQuery query, CandidatesListed done)
+{
+    store_->features().purging->list_candidates(std::move(query), std::move(done));
+}
+
+void FencedStore::edit(RowEdit change, Committed done)
+{
+    if (access_ != Access::all || may_be_former_primary()) {
+        return done({.failure = {failing_over}});
+    }
+    forget_row(change.key);
+    store_->features().purging->edit(std::move(change), std::move(done));
+}
+
+StoreFeatures FencedStore::features()
+{
+    StoreFeatures offered = store_->features();
+    offered.views = offered.views != nullptr ? this : nullptr;
+    offered.purging = offered.purging != nullptr ? this : nullptr;
+    return offered;
+}
+
+// The request has its own connection, so it can reach the new server after a failover that this
+// node has noticed since the request was submitted.
+void FencedStore::use_view(ViewRequest const& request, ViewUsed done)
+{
+    std::uint64_t const failovers = failovers_;
+    if (access_ != Access::all) {
+        return done({.failure = {failing_over}});
+    }
+    if (may_be_former_primary()) {
+        return done({.failure = {unconfirmed_primary}});
+    }
+    StoreViews& views = *store_->features().views;
+    views.use_view(request, [this, failovers, done = std::move(done)](ViewResult result) {
+        done(failovers == failovers_ ? std::move(result) : ViewResult{.failure = {failing_over}});
+    });
+}
+
+void FencedStore::stay_on(std::uint64_t timeline)
+{
+    if (StoreTimelines* const timelines = store_->features().timelines) {
+        timelines->stay_on(timeline);
+    }
+}
+
+// A commit that was submitted before the failover may hold a post whose sender's commit is lost, so
+// it must fail before the fence moves.
+void FencedStore::follow_failover(std::uint64_t timeline, std::function<void(Verdict)> done)
+{
+    access_ = Access::none;
+    ++failovers_;
+    StoreTimelines& timelines = *store_->features().timelines;
+    if (!timelines.can_lose_commits()) { // so a silent worker need not be awaited
+        timelines.stay_on(timeline);
+        return done(Verdict::nothing_lost);
+    }
+    if (unqueued_commits_ != 0) {
+        return done(Verdict::unknown);
+    }
+    store_->flush([this, &timelines, timeline, done = std::move(done)](ListResult const&) {
+        timelines.stay_on(timeline);
+        store_->probe(0, [this, &timelines, done](ListResult const& result) {
+            if (result.status != StoreStatus::done) {
+                return done(Verdict::unknown);
+            }
+            if (timelines.take_possible_loss()) {
+                return done(Verdict::may_have_lost);
+            }
+            verify_own_rows(done);
+        });
+    });
+}
+
+void FencedStore::verify_own_rows(std::function<void(Verdict)> done)
+{
+    // The last read destroys this object. It needs no lock, because the store runs one callback at
+    // a time.
+    struct Verification {
+        ~Verification() { done(verdict); }
+
+        std::function<void(Verdict)> done;
+        Verdict verdict = Verdict::nothing_lost;
+    };
+    Epochs rows;
+    {
+        LockGuard const guard(lock_);
+        rows = own_rows_;
+        rows.insert(earlier_own_rows_.begin(), earlier_own_rows_.end());
+    }
+    auto const all = std::make_shared<Verification>();
+    all->done = std::move(done);
+    for (auto const& [key, known] : rows) {
+        store_->locate(key, [all, epoch = known](LoadResult const& found) {
+            if (found.status == StoreStatus::done && found.row.epoch < epoch) {
+                all->verdict = Verdict::may_have_lost;
+            } else if (found.status != StoreStatus::done && !found.failure.is_row_specific) {
+                all->verdict = std::max(all->verdict, Verdict::unknown);
+            }
+        });
+    }
+}
+
+} // namespace janus::detail
