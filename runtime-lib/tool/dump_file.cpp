@@ -13,14 +13,10 @@
 #include "schema/state_json.hpp"
 #include "store/checksum.hpp"
 #include "store/runtime_rows.hpp"
-#include "store/store_format.hpp"
 
 namespace janus::tool {
 
 namespace {
-
-// A dump has the number of its store's format, which also rises if only the tables change.
-constexpr std::int64_t oldest_dump_format = 4;
 
 // Returns false if a checksum is wrong.
 bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
@@ -110,10 +106,10 @@ DumpFile::DumpFile(std::string path) : path_(std::move(path)), file_(open_rewind
         read_rows([&](StoreKey const&, StoreRow const&) { ++size_; });
     identity_ = identity;
     is_rescued_ = is_rescued;
-    if (format < oldest_dump_format || format > detail::store_format) {
+    if (format != dump_format) {
         throw Problem(fmt::format("'{}' has format {}, but this janusc knows {}; use the janusc "
                                   "that has written it",
-                                  path_, format, detail::store_format));
+                                  path_, format, dump_format));
     }
 }
 

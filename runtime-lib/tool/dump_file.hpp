@@ -1,5 +1,5 @@
 #pragma once
-// A dump has one line of JSON for each row, and a last line with the store's format and the number
+// A dump has one line of JSON for each row, and a last line with the dump's format and the number
 // of rows. Bytes are hexadecimal.
 
 #include <cstdio>
@@ -8,6 +8,9 @@
 #include "open_store.hpp"
 
 namespace janus::tool {
+
+/// Does not rise with the format of the store, so that a dump can move grains between two of those.
+inline constexpr std::int64_t dump_format = 7;
 
 struct DumpPage {
     std::vector<StoreKey> keys;

@@ -14,7 +14,6 @@
 #include "row_survey.hpp"
 #include "schema/state_json.hpp"
 #include "schema_view.hpp"
-#include "store/store_format.hpp"
 
 namespace janus::tool {
 
@@ -83,7 +82,7 @@ int dump(Command const& command)
                                      {"state", hexadecimal(row.bytes)}}
                       << '\n';
         });
-    json::object last{{"janus_dump", detail::store_format}, {"rows", count}};
+    json::object last{{"janus_dump", dump_format}, {"rows", count}};
     if (damaged != 0) {
         last["damaged"] = damaged;
     }

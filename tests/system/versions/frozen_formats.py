@@ -89,7 +89,7 @@ def check_copy_through_sql(folder):
     store.execute(re.sub(r"(?m)^PRAGMA .*", "", (folder / "sqlite.sql").read_text()))
     expect_output("0 damaged", "janusc", "state", "verify")
     finish_all_work(store)
-    expect_equal(store.count("user_version = 7", "pragma_user_version"), 1)
+    expect_equal(store.count("user_version = 8", "pragma_user_version"), 1)
 
 
 program = build()

@@ -31,7 +31,7 @@ for engine in "sqlite", "postgresql":
     run(program, "first")
     good = dump()
     Path("good.dump").write_text(good)
-    own = json.loads(good.splitlines()[-1])["janus_dump"]
+    own = next(number for number in range(99) if store.count(f"version = {number}", "janus_format"))
     for other, reason in (own - 1, f"is older than {own}"), (own + 1, "written by a newer Janus"):
         store.execute(f"UPDATE janus_format SET version = {other};")
         if engine == "sqlite":
@@ -41,7 +41,8 @@ for engine in "sqlite", "postgresql":
 store = Store("sqlite", "empty")
 run(program)
 rows = store.count("true")
-for other in 1, own + 1:
+own = json.loads(good.splitlines()[-1])["janus_dump"]
+for other in own - 1, own + 1:
     Path("other.dump").write_text(good.replace(f'"janus_dump":{own}', f'"janus_dump":{other}'))
     expect_refusal(f"has format {other}", *RESTORE, "other.dump")
 expect_equal(store.count("true"), rows)
