@@ -127,7 +127,6 @@ void ModelStore::promote(ModelServer::Snapshot standby)
     ++failovers_;
     primary_.timeline = 1 + failovers_ + 100 * random_.below(2);
     missing_standbys_.back().reset();
-    recovered_.clear();
     locks_.clear();
 }
 
@@ -205,6 +204,11 @@ std::uint64_t ModelStore::changes() const noexcept
     return cut_.changes() + isolated_.changes() + failovers_;
 }
 
+bool ModelStore::is_behind(std::size_t node) const
+{
+    return (watches_.contains(node) ? watches_.at(node).followed_failovers : 0) != failovers_;
+}
+
 bool ModelStore::is_split_off(NodeId member) const
 {
     return members_of_old_primary_.split.contains(member) && !membership().is_active(member);
@@ -270,7 +274,7 @@ TableResult ModelStore::exchange(std::size_t node, TableRequest const& request)
     }
     observers_.exchanged();
     if (is_behind(node) && NodeReport::read(request.report).timeline == primary_.timeline) {
-        recovered_.insert(node);
+        watches_[node].followed_failovers = failovers_;
     }
     return result;
 }

@@ -110,7 +110,7 @@ public:
     std::uint64_t changes() const noexcept;
     /// Returns whether the node has yet to recover from a failover, in which case the rows and the
     /// membership view may lack what the node knows.
-    bool is_behind(std::size_t node) const { return failovers_ != 0 && !recovered_.contains(node); }
+    bool is_behind(std::size_t node) const;
     /// Returns whether the primary has removed a member whose heartbeats a former primary accepted,
     /// together with those of half of the members or more. Such a member may still be serving.
     bool is_split_off(NodeId member) const;
@@ -146,6 +146,7 @@ private:
         std::uint64_t counter = 0;
         bool was_synchronous = true;
         bool may_have_lost = false;
+        std::size_t followed_failovers = 0; // as of its last report of the primary's timeline
     };
 
     ModelServer& server_of(std::size_t node);
@@ -173,7 +174,6 @@ private:
     IsolatedMembers members_of_old_primary_;
     std::map<std::size_t, ModelSession*> sessions_;
     std::map<std::size_t, Watch> watches_;
-    std::set<std::size_t> recovered_; // the nodes that have recovered on the primary's timeline
     std::size_t failovers_ = 0;
     Duration clock_offset_;
 };
