@@ -43,9 +43,9 @@ def fail_over_with_loss(lab, lag, *dying_nodes):
     sleep(lag)
     fail_over(lab, *dying_nodes)
     lab.transfers.allow_loss_of_earlier_transfers()
+    lab.start_workload(places_grains=False)
     for node in set("abc") - set(dying_nodes):
         lab.processes[node].await_log("lost its last writes; this node drops its grains")
-    lab.start_workload(places_grains=False)
 
 
 @scenario(standby="asynchronous", starts_workload=False, loses_node=True)
