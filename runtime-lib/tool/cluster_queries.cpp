@@ -114,9 +114,6 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
     if (view.living.empty()) {
         found.emplace_back("no node is running");
     }
-    if (!view.table.warning.empty()) {
-        found.push_back(view.table.warning);
-    }
     return found;
 }
 

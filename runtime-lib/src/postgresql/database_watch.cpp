@@ -62,8 +62,7 @@ bool DatabaseWatch::try_raise(Session& session)
     Pipeline& server = session.server();
     Duration const asked_at = time_since_boot();
     auto const make_status_sql = [] {
-        return fmt::format("SELECT {}, current_setting('synchronous_standby_names') <> ''",
-                           server_time_sql);
+        return fmt::format("SELECT {}, {}", server_time_sql, is_synchronous_sql);
     };
     server.queue_cached("status", make_status_sql, {});
     if (count_ == 0) {

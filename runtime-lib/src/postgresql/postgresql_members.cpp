@@ -20,8 +20,6 @@ namespace {
 // A member must have time to find another host and send a heartbeat there within its grace period.
 constexpr Duration heartbeat_timeout = seconds(3);
 
-constexpr char const* is_synchronous_sql = "current_setting('synchronous_standby_names') <> ''";
-
 constexpr char const* heartbeat_sql = R"(
     INSERT INTO janus_heartbeats AS h (node, counter, at, report)
     SELECT $1::bigint, 1, now(), $2 WHERE $1::bigint <> 0
@@ -311,12 +309,6 @@ private:
             result.replication = Replication::synchronous;
         } else if (table.number(TableColumn::has_standby) != 0) {
             result.replication = Replication::asynchronous;
-        }
-        if (result.replication == Replication::asynchronous && session_.access().sees_standbys) {
-            result.warning =
-                "the PostgreSQL server has standbys, but no synchronous one: a failover would lose "
-                "the last acknowledged writes. Set synchronous_standby_names, and "
-                "synchronous_commit = on";
         }
         return result;
     }

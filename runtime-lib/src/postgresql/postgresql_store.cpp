@@ -54,7 +54,7 @@ class PostgresqlStore final : public BatchingStore,
 public:
     PostgresqlStore(std::string const& url, std::shared_ptr<SessionGroup> group)
         : BatchingStore(url_without_passwords(url), max_postgresql_value), group_(std::move(group)),
-          main_(MainLane::open(context_, group_)), warnings_(main_->access_at_start().warnings())
+          main_(MainLane::open(context_, group_)), warnings_(main_->warnings_at_start())
     {
         if (group_->has_buckets) {
             connect_to_workers();

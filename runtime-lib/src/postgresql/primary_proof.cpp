@@ -6,9 +6,7 @@ namespace janus::detail {
 
 void PrimaryProof::check_standbys(Session& session)
 {
-    session.server().queue("SELECT current_setting('synchronous_standby_names') <> ''");
-    has_synchronous_standby_ =
-        session.server().run().back().number(0) != 0 && session.waits_for_standby();
+    has_synchronous_standby_ = session.has_synchronous_standby();
 }
 
 // The types of the runtime's own rows begin with '@'.

@@ -129,6 +129,15 @@ void check_wraparound(Pipeline& server, std::vector<OldSnapshot> const& snapshot
 
 } // namespace
 
+void check_standbys(Session& session, std::vector<std::string>& problems)
+{
+    if (!session.has_synchronous_standby() && session.shows_standby()) {
+        problems.emplace_back(
+            "the PostgreSQL server has standbys, but no synchronous one: a failover would lose the "
+            "last acknowledged writes. Set synchronous_standby_names, and synchronous_commit = on");
+    }
+}
+
 StoreDiagnosis::Findings find_server_problems(std::shared_ptr<SessionGroup> group)
 {
     Session session(std::move(group), diagnosis_timeout);
@@ -148,11 +157,12 @@ StoreDiagnosis::Findings find_server_problems(std::shared_ptr<SessionGroup> grou
                 snapshot.age, snapshot.holder));
         }
     }
+    check_standbys(session, problems);
     StoreDiagnosis::Findings found{std::move(problems)};
     server.queue("SELECT current_setting('data_checksums') = 'on'");
     if (server.run().back().number(0) == 0) {
-        found.risks.emplace_back("data_checksums is off, so a damaged index can hide a reminder or "
-                                 "the result of a query. Turn it on with pg_checksums");
+        found.risks.emplace_back("data_checksums is off, so a damaged index can hide a grain or a "
+                                 "reminder. Turn it on with pg_checksums");
     }
     return found;
 }

@@ -1,4 +1,4 @@
-"""Restores or moves a PostgreSQL store under a running process, which must exit only after a loss."""
+"""Restores or moves a PostgreSQL store under a running process, which exits only after a loss."""
 
 import contextlib
 import shutil

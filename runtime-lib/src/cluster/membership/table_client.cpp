@@ -108,9 +108,6 @@ TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId sel
     if (std::exchange(has_failed_, false)) {
         context_.log_once(LogLevel::warning, "the store is reachable again");
     }
-    if (!has_read() && !result.warning.empty()) {
-        context_.log_once(LogLevel::warning, result.warning);
-    }
 
     // Versions and counters repeat on a new timeline, so they cannot be compared with earlier ones.
     bool const is_same_timeline = result.timeline == state_.timeline;

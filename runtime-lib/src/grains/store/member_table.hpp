@@ -61,7 +61,6 @@ struct TableResult {
     std::uint64_t version = 0;
     std::string document = {};
     std::vector<Heartbeat> heartbeats = {};
-    std::string warning = {};   // how this engine may lose acknowledged writes
     std::uint64_t timeline = 0; // changes when a standby takes over; 0 if there can be none
     Replication replication = Replication::none;
     // The timeline has begun with an operator's recovery to a point in time, not with a failover.

@@ -54,12 +54,8 @@ std::uint64_t group_of(Pipeline& server)
 
 void refuse_any_standby(Session& session)
 {
-    Pipeline& server = session.server();
-    if (session.access().sees_standbys) {
-        server.queue(fmt::format("SELECT {}", has_standby_sql).c_str());
-        if (server.run().back().number(0) == 0) {
-            return;
-        }
+    if (session.access().sees_standbys && !session.shows_standby()) {
+        return;
     }
     throw PostgresError(
         session.access().sees_standbys
@@ -166,9 +162,7 @@ bool verify_citus_server(Session& session, std::uint64_t group, Endpoint const* 
             "Name that coordinator in --store, because this one may be a copy. If the coordinator "
             "has just moved, wait until Citus has synced its metadata to this worker.");
     }
-    session.server().queue("SELECT current_setting('synchronous_standby_names') <> ''");
-    bool const is_synchronous =
-        session.server().run().back().number(0) != 0 && session.waits_for_standby();
+    bool const is_synchronous = session.has_synchronous_standby();
     if (!is_synchronous) {
         refuse_any_standby(session);
     }

@@ -25,6 +25,10 @@ inline constexpr char const* has_standby_sql = R"(
                WHERE activity.application_name NOT IN ('pg_basebackup', 'pg_receivewal')
                    AND activity.datid IS NULL))";
 
+/// An SQL condition that holds if the server is set up to wait for a standby.
+inline constexpr char const* is_synchronous_sql =
+    "current_setting('synchronous_standby_names') <> ''";
+
 /// Lists the internals that a session can use.
 struct ServerAccess {
     bool sees_timeline = false;

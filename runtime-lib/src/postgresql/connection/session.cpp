@@ -160,6 +160,21 @@ Pipeline& Session::server()
     return *primary_->connection;
 }
 
+bool Session::has_synchronous_standby()
+{
+    server().queue(fmt::format("SELECT {}", is_synchronous_sql).c_str());
+    return server().run().back().number(0) != 0 && waits_for_standby_;
+}
+
+bool Session::shows_standby()
+{
+    if (!access_.sees_standbys) {
+        return false;
+    }
+    server().queue(fmt::format("SELECT {}", has_standby_sql).c_str());
+    return server().run().back().number(0) != 0;
+}
+
 bool Session::end_stalled_sessions()
 {
     if (!access_.sees_locks) {

@@ -89,6 +89,11 @@ public:
     std::uint64_t timeline() const { return primary_.value().timeline; }
     /// Returns whether commits wait for the synchronous standbys, if the server has any.
     bool waits_for_standby() const { return waits_for_standby_; }
+    /// Asks the server whether the commits of this session wait for a standby. Throws
+    /// PostgresError.
+    bool has_synchronous_standby();
+    /// Asks the server whether it shows a standby of any kind. Throws PostgresError.
+    bool shows_standby();
     /// Returns whether an open session passes through a pooler.
     bool is_pooled() { return primary_.value().backend != server().announced_backend(); }
     /// Returns the server's internals that an open session can use.

@@ -6,6 +6,7 @@
 #include "postgresql/postgresql_restore_mark.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/server_clock.hpp"
+#include "postgresql/server_problems.hpp"
 
 namespace janus::detail {
 
@@ -68,6 +69,8 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         lane->session_.take_over(first);
         lane->encoding_ = lane->session_.server().announced("server_encoding");
         lane->access_at_start_ = lane->session_.access();
+        lane->warnings_at_start_ = lane->access_at_start_.warnings();
+        check_standbys(lane->session_, lane->warnings_at_start_);
         lane->clock_at_start_ = read_server_clock(lane->session_.server());
         lane->begin_session();
         return lane;

@@ -21,6 +21,7 @@ public:
     /// Returns the encoding of the database, such as UTF8.
     std::string const& encoding() const { return encoding_; }
     ServerAccess const& access_at_start() const { return access_at_start_; }
+    std::vector<std::string> const& warnings_at_start() const { return warnings_at_start_; }
     /// Implements `Store::watch_clock`.
     void watch_clock(NodeClock& clock);
     /// These two may be called by any thread.
@@ -43,6 +44,7 @@ private:
     Tables const tables_;
     std::string encoding_;
     ServerAccess access_at_start_;
+    std::vector<std::string> warnings_at_start_;
     ClockReading clock_at_start_;
     std::atomic<bool> is_pooled_{false};
     bool has_citus_ = false;

@@ -59,6 +59,11 @@ public:
         text_ += line;
         changed_.notify_all();
     }
+    bool contains(std::string const& part)
+    {
+        std::lock_guard const guard(mutex_);
+        return text_.find(part) != std::string::npos;
+    }
     bool await(std::string const& part)
     {
         std::unique_lock lock(mutex_);

@@ -54,7 +54,10 @@ Replication replication_at(std::string const& url)
     auto const store = janus::open_store(url, "test");
     TableResult const result = exchange_with(*store->open_members(), {.heartbeat_node = 1});
     REQUIRE(result.failure == "");
-    CHECK(result.warning.empty() == (result.replication != Replication::asynchronous));
+    postgresql_clients::AwaitedLog log;
+    auto const without_cluster = janus::open_store(url, "test");
+    without_cluster->features().diagnosis->set_log(log);
+    CHECK(log.contains("no synchronous one") == (result.replication == Replication::asynchronous));
     return result.replication;
 }
 
