@@ -55,6 +55,19 @@ void DatabaseWatch::check(Session& session, Tables const& tables, Log& log, bool
     seen_timelines_.insert(timeline);
 }
 
+// `to_regclass` would also find nothing if the role had merely lost its right to use the schema.
+void DatabaseWatch::require_table(Pipeline& server, Log& log)
+{
+    LockGuard const guard(lock_);
+    server.queue(R"(
+        SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE relname = $1::text::name AND quote_ident(nspname) = current_setting('search_path'))",
+                 {tables_.sql("janus_processes")});
+    if (server.run().back().count() == 0 && count_ != 0) {
+        exit_for_replaced_store(log, store_, "its tables were dropped");
+    }
+}
+
 // Returns false if the counter is missing or has gone back. The commit waits for the disk and for
 // a synchronous standby like any other, because the counter must survive whatever the rows survive.
 bool DatabaseWatch::try_raise(Session& session)

@@ -26,6 +26,8 @@ public:
     /// have lost commits, it sets `SessionGroup::lossy_timeline` if `can_rejoin`, and otherwise
     /// ends the process too. Throws PostgresError.
     void check(Session& session, Tables const& tables, Log& log, bool can_rejoin);
+    /// Ends the process if the table of its counter was dropped. Throws PostgresError.
+    void require_table(Pipeline& server, Log& log);
     /// Queues the deletion of the counter, for a process that ends.
     void queue_removal(Pipeline& server);
     /// Makes each check pass the server's time to `clock`.

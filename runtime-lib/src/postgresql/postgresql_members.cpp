@@ -218,6 +218,10 @@ private:
                 has_tables_ = false;
                 return;
             }
+            // New tables would be in the way of a restore into the emptied database.
+            if (!has_store(server)) {
+                throw PostgresError("its tables were dropped", PostgresError::Kind::refused);
+            }
             queue_creation_lock(server);
             server.queue(R"(
                 CREATE TABLE IF NOT EXISTS janus_heartbeats (

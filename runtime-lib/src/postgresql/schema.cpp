@@ -111,8 +111,8 @@ void require_tables(Pipeline& server, std::string_view name)
     Pipeline::Rows const format = server.run().back();
     if (format.is_null(0)) {
         throw PostgresError("its table janus_format is empty", PostgresError::Kind::refused,
-                            "Restore all tables of the store from one backup. To begin again "
-                            "instead, empty all of them, and start the program.");
+                            "Restore all tables of the store from one backup. A program can also "
+                            "begin again, if all tables are empty when it starts.");
     }
     require_store_format(name, static_cast<std::int64_t>(format.number(0)));
     // This fails if one of the tables was dropped.

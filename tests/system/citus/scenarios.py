@@ -215,7 +215,9 @@ def dead_worker(lab):
                 expect(knock()[0] != 200, "a grain of the worker has replied")
                 service.expect_no_eviction()
                 resume()
-                wait_until(lambda: knock()[0] == 200, "the worker's grains are back")
+                # Each node reconnects in its own time.
+                are_back = lambda: all(knock()[0] == 200 for _ in range(30))
+                wait_until(are_back, "the worker's grains are back")
             everyone.added += adder.added
             print(f"  {name}: the slowest of {load.steps} other calls took {adder.slowest:.2f} s")
             expect(adder.slowest < 2.5, "a call has waited for the dead worker's timeout")

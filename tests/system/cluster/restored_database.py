@@ -6,7 +6,7 @@ from pathlib import Path
 
 from nodes import ANY_PORT, configure
 from postgresql import Server, find_programs
-from processes import Process, expect, expect_output, run, wait_until
+from processes import Process, expect, expect_equal, expect_output, run, wait_until
 
 IN_CLUSTER = ["--cluster", "shop", "--listen", ANY_PORT]
 WITHOUT_SYNC = "fsync = off\n"  # makes each restart quick
@@ -68,6 +68,14 @@ for name, options in ("alone", []), ("member", IN_CLUSTER):
     outdate_backup(shop, name)
     sql(name, backup)
     expect_noticed(shop)
+
+# The database is created again for a restore, which must find it empty.
+shop = start("dropped", *IN_CLUSTER)
+server.sql("DROP DATABASE dropped WITH (FORCE)")
+server.sql("CREATE DATABASE dropped")
+shop.await_log("its tables were dropped.*The process ends")
+shop.expect_exit(1)
+expect_equal(sql("dropped", "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"), "0")
 
 # Another process continues from the backup while the first one is frozen.
 shop = start("overtaken")

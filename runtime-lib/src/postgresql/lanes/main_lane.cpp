@@ -119,6 +119,9 @@ bool MainLane::needs_proof() const
 void MainLane::on_opened()
 {
     Pipeline& server = session_.server();
+    if (Log* const log = context_.watch_log) {
+        server_->watch.require_table(server, *log);
+    }
     has_citus_ = has_citus(server);
     check_server();
     session_.queue_takeover(owner());

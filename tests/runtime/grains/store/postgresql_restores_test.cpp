@@ -77,7 +77,7 @@ TEST_CASE("a store without its format is used only if it has no grains", "[store
     Person admin(server.url());
     load(*server.open(), {"t", "k"});
     admin.sql("TRUNCATE janus_format");
-    CHECK_THROWS_WITH(server.open(), ContainsSubstring("To begin again"));
+    CHECK_THROWS_WITH(server.open(), ContainsSubstring("begin again"));
     admin.sql("TRUNCATE janus_grains, janus_changes, janus_processes, janus_types");
     CHECK(load(*server.open(), {"t", "k"}).status == StoreStatus::done);
 }
