@@ -78,8 +78,8 @@ public:
 
     /// Installs signal handlers. SIGINT and SIGTERM then complete `cluster::run()`. A function
     /// under `run` that is waiting for anything else is cancelled, and `run` throws an
-    /// `EscapedError` with `Cancelled`. A second signal ends the process. SIGUSR1 prints the tree,
-    /// and a stack overflow is reported before the process dies.
+    /// `EscapedError` with `Cancelled`. Repeating the signal after a second or more ends the
+    /// process. SIGUSR1 prints the tree, and a stack overflow is reported before the process dies.
     void end_on_signals();
     /// Stops all actors in the reverse order of their starts, and blocks until they have ended.
     /// Each has `Options::shutdown` for its queued messages and its `on_stop`. A member of a

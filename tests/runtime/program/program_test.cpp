@@ -1,5 +1,6 @@
 #include <catch2.hpp>
 
+#include <csignal>
 #include <string>
 #include <vector>
 
@@ -140,4 +141,21 @@ TEST_CASE("state outlives the program in the store that --store names", "[progra
     std::vector<std::string> const options{"--store", folder.file("store.db")};
     CHECK(run(options, &deposits).out == "Ok(1)\n");
     CHECK(run(options, &deposits).out == "Ok(2)\n");
+}
+
+TEST_CASE("a signal that arrives twice at once counts as one, and later ends the process",
+          "[program]")
+{
+    Finished const finished = run(
+        {}, +[] {
+            std::raise(SIGTERM);
+            std::raise(SIGTERM);
+            janus::println("survived");
+            janus::output().flush();
+            for (;;) {
+                std::raise(SIGTERM);
+            }
+        });
+    CHECK(finished.out == "survived\n");
+    CHECK(finished.code == -1);
 }

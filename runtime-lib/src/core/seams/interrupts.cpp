@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cerrno>
 #include <csignal>
+#include <ctime>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -19,6 +20,11 @@ namespace {
 
 // The writing end of the pipe to the thread. It is global so that the signal handler can reach it.
 std::atomic<int> event_fd{-1};
+
+// A wrapper such as `timeout` passes on a signal that its whole process group has got as well. A
+// person who wants to end the process takes longer than this to repeat the signal.
+constexpr std::int64_t duplicate_signal_ms = 1'000;
+std::atomic<std::int64_t> first_end_signal_ms{0}; // 0 until SIGINT or SIGTERM has arrived
 
 // Each event is one byte in the pipe.
 constexpr char to_end = 'e';
@@ -36,17 +42,28 @@ void tell(char event) noexcept
 extern "C" void janus_on_signal(int signal)
 {
     int const kept = errno;
-    tell(signal == SIGUSR1 ? to_show : to_end);
+    timespec time{};
+    ::clock_gettime(CLOCK_MONOTONIC, &time);
+    std::int64_t const now_ms = time.tv_sec * 1'000 + time.tv_nsec / 1'000'000;
+    std::int64_t first_ms = 0;
+    if (signal == SIGUSR1) {
+        tell(to_show);
+    } else if (first_end_signal_ms.compare_exchange_strong(first_ms, now_ms)) {
+        tell(to_end);
+    } else if (now_ms - first_ms >= duplicate_signal_ms) {
+        ::signal(signal, SIG_DFL);
+        ::raise(signal);
+    }
     errno = kept;
 }
 
 extern "C" void janus_on_file_size_limit(int) {}
 
-void listen_to(int signal, int flags)
+void listen_to(int signal)
 {
     struct sigaction action = {};
     action.sa_handler = &janus_on_signal;
-    action.sa_flags = flags | SA_RESTART;
+    action.sa_flags = SA_RESTART;
     ::sigaction(signal, &action, nullptr);
 }
 
@@ -79,11 +96,10 @@ Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> 
         }
         ::close(fd);
     });
-    // Handle these signals once, so that a repeated signal has its default effect.
-    constexpr int once = static_cast<int>(SA_RESETHAND);
-    listen_to(SIGINT, once);
-    listen_to(SIGTERM, once);
-    listen_to(SIGUSR1, 0);
+    first_end_signal_ms = 0;
+    listen_to(SIGINT);
+    listen_to(SIGTERM);
+    listen_to(SIGUSR1);
 }
 
 Interrupts::~Interrupts()

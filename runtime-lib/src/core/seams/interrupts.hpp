@@ -1,7 +1,7 @@
 #pragma once
-// Interrupts turns SIGINT and SIGTERM into one callback, and SIGUSR1 into another. A repeated
-// SIGINT or SIGTERM has its default effect and ends the process. At most one object may exist at a
-// time.
+// Interrupts turns SIGINT and SIGTERM into one callback, and SIGUSR1 into another. If another
+// SIGINT or SIGTERM follows after a second or more, it has its default effect and ends the process.
+// At most one object may exist at a time.
 
 #include <functional>
 #include <thread>
