@@ -49,8 +49,8 @@ struct ClusterOptions {
     bool serve = false;
     /// The capabilities for `@requires`, in addition to those that the node detects by itself.
     List<String> offers;
-    /// The time limit for migrating grains away at shutdown, including `drain_delay`. It also
-    /// limits the wait for a store that is away, even outside a cluster.
+    /// The time limit for the whole shutdown, even outside a cluster. It includes `drain_delay`,
+    /// migrating grains away, and the wait for a store that is away.
     Duration drain = seconds(25);
     /// How long the node keeps running normally after a signal has made `/readyz` fail.
     Duration drain_delay;

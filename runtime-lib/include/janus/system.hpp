@@ -81,9 +81,10 @@ public:
     /// `EscapedError` with `Cancelled`. Repeating the signal after a second or more ends the
     /// process. SIGUSR1 prints the tree, and a stack overflow is reported before the process dies.
     void end_on_signals();
-    /// Stops all actors in the reverse order of their starts, and blocks until they have ended.
-    /// Each has `Options::shutdown` for its queued messages and its `on_stop`. A member of a
-    /// cluster first migrates its grains away. Further calls do nothing.
+    /// Stops all actors, newest first, and blocks until they have ended or `ClusterOptions::drain`
+    /// is over. If that takes long, the actors of one type stop together. Each has
+    /// `Options::shutdown` for its queued messages and its `on_stop`. A member of a cluster first
+    /// migrates its grains away. Further calls do nothing.
     void stop();
     /// Returns a description of all actors and their states, one per line: first the supervisors
     /// with their children, then the other actors.

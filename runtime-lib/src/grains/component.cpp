@@ -55,7 +55,8 @@ public:
     void stop(NodeStage stage) override
     {
         if (stage == NodeStage::ready) {
-            save_lazy_grains(*host_);
+            save_lazy_grains(*host_,
+                             std::min(node_.options().shutdown, node_.time_for_stop_step()));
         } else if (stage == NodeStage::services) {
             stop_grains();
             if (quarantine() != nullptr) {
@@ -195,7 +196,7 @@ std::vector<OptionSpec> grain_options(Options& options)
          .target = &options.purge_after},
         {.position = 70,
          .name = "--drain",
-         .help = "time limit at shutdown for migrations and the store",
+         .help = "time limit for the whole shutdown",
          .target = &options.cluster.drain,
          .group = "Cluster"},
     };

@@ -68,7 +68,7 @@ public:
             // The actors' last messages may still be waiting for a lookup.
             node_.wait_until(
                 [this] { return runtime_.is_idle() && (member_.has_drained() || !was_empty_); },
-                node_.options().shutdown);
+                std::min(node_.options().shutdown, node_.time_for_stop_step()));
         } else if (stage == NodeStage::services && draining_id_) {
             stop_grains();
         } else if (stage == NodeStage::links) {
@@ -205,7 +205,8 @@ public:
         }
         // The runtime is idle once the nodes have acknowledged all messages.
         bool is_idle = false;
-        node_.wait_until([&] { return is_idle = runtime_.is_idle(); }, node_.options().shutdown);
+        node_.wait_until([&] { return is_idle = runtime_.is_idle(); },
+                         std::min(node_.options().shutdown, node_.time_for_stop_step()));
         if (!is_idle) {
             node_.record_lost_work();
             runtime_.log().write(LogLevel::error,
@@ -300,7 +301,7 @@ public:
         if (listener_) {
             listener_->gateway().begin_draining();
         }
-        return node_.options().shutdown;
+        return std::min(node_.options().shutdown, node_.time_for_stop_step());
     }
 
     bool has_drained() override { return !listener_ || listener_->gateway().has_drained(); }

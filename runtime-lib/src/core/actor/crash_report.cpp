@@ -83,11 +83,13 @@ std::string_view name_of_stop_hook(Cell const& cell)
     return is_grain ? "on_deactivate" : "on_stop";
 }
 
-void report_unfinished_hook(Cell& cell)
+void report_unfinished_stop(Cell& cell)
 {
-    cell.runtime->warn(fmt::format(
-        "{}: {} has not finished within --shutdown ({} ms), and was ended", name_of_stop_hook(cell),
-        own_name_for_log(cell), cell.runtime->shutdown_milliseconds()));
+    bool const is_in_hook = cell.phase.load(std::memory_order_relaxed) == Phase::stopping;
+    cell.runtime->warn(
+        fmt::format("{}: {} has not finished within --shutdown ({} ms), and was ended",
+                    is_in_hook ? name_of_stop_hook(cell) : "stop", own_name_for_log(cell),
+                    cell.runtime->shutdown_milliseconds()));
 }
 
 void report_crash(Cell& cell, FailureText const& failure)

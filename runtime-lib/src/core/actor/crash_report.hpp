@@ -24,8 +24,8 @@ void report_crash(Cell& cell, FailureText const& failure);
 void report_failed_hook(Cell& cell, std::string_view hook, std::exception_ptr const& failure);
 /// Returns `on_stop`, or for a grain `on_deactivate`, which stands for all its last hooks.
 std::string_view name_of_stop_hook(Cell const& cell);
-/// Logs that the time for stopping has ended a hook.
-void report_unfinished_hook(Cell& cell);
+/// Logs that the time for stopping has ended a handler or a hook.
+void report_unfinished_stop(Cell& cell);
 /// Returns the name of the running actor, grain or task; see `name_for_log`.
 std::string own_name_for_log(Cell const& cell);
 

@@ -234,6 +234,7 @@ Turn yield_turn(Cell& cell)
     Phase const phase = cell.phase.load(std::memory_order_relaxed);
     if (cell.cold_state != nullptr && (phase == Phase::draining || phase == Phase::stopping) &&
         cell.cold_state->stop_limit.fired.load(std::memory_order_acquire)) [[unlikely]] {
+        report_unfinished_stop(cell);
         return end_incarnation(cell, cell.cold_state->exit_reason);
     }
     if (now.worker != nullptr) { // no time passes in a simulated turn
@@ -318,9 +319,7 @@ Turn wait_step(Cell& cell)
             return begin_stop(cell);
         }
         if (late && phase != Phase::running && phase != Phase::halting) {
-            if (phase == Phase::stopping) {
-                report_unfinished_hook(cell);
-            }
+            report_unfinished_stop(cell);
             return end_incarnation(cell, cold_state.exit_reason);
         }
         if (waiter.receives && phase == Phase::running && !cold_state.postponed.empty()) {

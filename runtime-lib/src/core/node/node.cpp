@@ -1,5 +1,6 @@
 #include "node/node.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actor/describe_turn.hpp"
@@ -186,8 +187,9 @@ void Node::stop_stage(NodeStage stage)
     if (stage == NodeStage::ready) {
         runtime_->begin_stopping();
     } else if (stage == NodeStage::actors) {
-        stop_actors(*runtime_);
+        stop_actors(*this);
     } else if (stage == NodeStage::workers) {
+        report_unfinished(*runtime_, {Owner::grain});
         runtime_->stop_threads();
         runtime_->get<TaskFailures>().close();
         finish_backtraces();
@@ -211,6 +213,11 @@ Duration Node::end_of_drain() const
 Duration Node::drain_time_left() const
 {
     return end_of_drain() - milliseconds(runtime_->elapsed_milliseconds());
+}
+
+Duration Node::time_for_stop_step() const
+{
+    return std::max(milliseconds(drain_time_left().millis() * 4 / 5), seconds(1));
 }
 
 void Node::end_on_signals()

@@ -69,6 +69,9 @@ public:
     Duration end_of_drain() const;
     /// Returns the time until `end_of_drain`, which may be negative.
     Duration drain_time_left() const;
+    /// Returns how long the next step of the shutdown may wait. That leaves a fifth of
+    /// `drain_time_left` to the later steps, but is at least a second.
+    Duration time_for_stop_step() const;
     /// Blocks until `holds` returns true or `timeout` has passed.
     void wait_until(std::function<bool()> const& holds, Duration timeout);
 

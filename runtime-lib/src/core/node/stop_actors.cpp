@@ -1,9 +1,14 @@
 #include "node/stop_actors.hpp"
 
 #include <algorithm>
+#include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
+#include <fmt/format.h>
+
+#include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/suspend.hpp>
 #include <janus/registry.hpp>
 #include <janus/system.hpp>
@@ -13,7 +18,10 @@
 #include "actor/condition_wait.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/countdown.hpp"
+#include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
+#include "node/node.hpp"
+#include "supervision/root_supervisors.hpp"
 
 namespace janus::detail {
 
@@ -21,10 +29,9 @@ namespace {
 
 // An actor that does not end is checked this often for a stuck turn.
 constexpr Duration end_check_interval = seconds(1);
-// Any number of actors may wait for stuck turns. After the second timeout, each further actor
-// therefore gets only this head start on the next one, and they all share one last timeout.
-constexpr Duration head_start = milliseconds(20);
-constexpr int max_full_timeouts = 2;
+// Most programs stop within this time, and thus in the exact reverse of their start order.
+constexpr Duration max_time_one_by_one = seconds(1);
+constexpr std::size_t max_named_actors = 10;
 
 // Checks whether the monitor has fired, which happens before the actor's reference is dead.
 bool has_monitor_fired(Address actor) noexcept
@@ -34,55 +41,114 @@ bool has_monitor_fired(Address actor) noexcept
                         [actor](auto const& watched) { return watched.second.target == actor; });
 }
 
-bool is_ours_to_end(Cell const& cell) noexcept
-{
-    Owner const owner = cell.owner.load(std::memory_order_relaxed);
-    return cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
-           (owner == Owner::none || owner == Owner::function);
-}
+// An actor or task that no supervisor or grain host will stop.
+struct Unowned {
+    Address address;
+    std::string_view type;
+};
 
-// Returns the live actors that no supervisor or grain host will stop, newest first.
-std::vector<Address> actors_to_end(Runtime& runtime)
+// Returns the live ones, newest first. An actor whose turn is stuck could not be stopped.
+std::vector<Unowned> find_unowned(Runtime& runtime)
 {
-    std::vector<Address> all;
-    Cell const* const own = &current_cell();
+    std::map<Cell const*, std::string_view> supervisors; // they all have the same ActorKind
+    for (RootSupervisors::Root const& root : runtime.get<RootSupervisors>().alive()) {
+        supervisors[root.address.cell] = root.name;
+    }
+    std::vector<Unowned> all;
     runtime.for_each_cell([&](Cell& cell) {
-        if (&cell != own && is_ours_to_end(cell)) {
-            all.push_back(address_of(cell));
+        Owner const owner = cell.owner.load(std::memory_order_relaxed);
+        if (&cell != &current_cell() && cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
+            (owner == Owner::none || owner == Owner::function) && !runtime.is_stuck(cell)) {
+            ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
+            std::string_view const type = kind != nullptr ? kind->name : "";
+            all.push_back(
+                {address_of(cell), supervisors.contains(&cell) ? supervisors[&cell] : type});
         }
     });
-    std::sort(all.begin(), all.end(), [](Address a, Address b) { return a.number > b.number; });
+    std::ranges::sort(all, std::greater(), [](Unowned const& one) { return one.address.number; });
     return all;
 }
 
-// Returns false if the actor's turn is stuck, or after `timeout` if any turn is stuck.
-Task<bool> wait_for_end(Address actor, Duration timeout)
+// The runtime cannot know which actors use each other, so it keeps the reverse order of their
+// starts as far as the time allows. The steps say which actors stop together.
+enum class Step : std::uint8_t { one_by_one, by_type, all };
+
+Duration time_left(Runtime& runtime, Step step, Duration start, Duration time)
 {
-    Runtime& runtime = *actor.cell->runtime;
-    Duration const interval = std::min(timeout, end_check_interval);
-    monitor_address(actor);
-    for (Duration waited = interval; !runtime.is_stuck(*actor.cell); waited = waited + interval) {
-        Countdown const next_check(current_cell(), interval);
-        ConditionWait ending(current_cell(), plain_wait,
-                             [&] { return has_monitor_fired(actor) || next_check.has_ended(); });
-        co_await ending;
-        if (has_monitor_fired(actor)) {
-            // Discard the monitor notification, because nothing receives it and they would pile up.
-            cold_state_of(current_cell()).postponed.clear();
-            co_return true;
-        }
-        if (runtime.has_stuck_turn() && waited >= timeout) {
-            break;
+    // Any number of actors may wait for a stuck turn, and the others need no more than this.
+    if (runtime.has_stuck_turn()) {
+        time =
+            std::min(time, milliseconds(2 * runtime.shutdown_milliseconds()) + end_check_interval);
+    }
+    if (step == Step::one_by_one) {
+        time = std::min(milliseconds(time.millis() / 10), max_time_one_by_one);
+    } else if (step == Step::by_type) {
+        time = milliseconds(time.millis() / 2);
+    }
+    return start + time - milliseconds(runtime.elapsed_milliseconds());
+}
+
+// Returns false if the time is over before each actor has ended or is stuck.
+Task<bool> stop_together(std::span<Unowned const> actors, std::function<Duration()> time_left)
+{
+    for (auto const& [actor, type] : actors) {
+        if (actor.cell->owner.load(std::memory_order_relaxed) == Owner::function) {
+            request_kill(actor);
+        } else {
+            request_stop(actor, ExitReason{ExitReason::shutdown{}});
         }
     }
-    co_return false;
+    for (Unowned const& one : actors) {
+        Address const actor = one.address;
+        monitor_address(actor);
+        while (!has_monitor_fired(actor) && !actor.cell->runtime->is_stuck(*actor.cell)) {
+            if (time_left() <= Duration()) {
+                co_return false;
+            }
+            Countdown const next_check(current_cell(), std::min(time_left(), end_check_interval));
+            ConditionWait ending(current_cell(), plain_wait, [&] {
+                return has_monitor_fired(actor) || next_check.has_ended();
+            });
+            co_await ending;
+        }
+        // Discard the monitor notification, because nothing receives it and they would pile up.
+        cold_state_of(current_cell()).postponed.clear();
+    }
+    co_return true;
+}
+
+// Returns the actors that have not ended when the time of the step is over.
+Task<std::span<Unowned>> stop_in_order(std::span<Unowned> actors, Step step,
+                                       std::function<Duration()> time_left)
+{
+    if (step == Step::by_type) {
+        // The type whose first actor is the oldest comes last, because later actors may use it.
+        std::map<std::string_view, std::uint32_t> oldest;
+        for (Unowned const& actor : actors) {
+            oldest[actor.type] = actor.address.number;
+        }
+        std::ranges::stable_sort(actors, std::greater(),
+                                 [&](Unowned const& actor) { return oldest[actor.type]; });
+    }
+    while (!actors.empty()) {
+        auto const end = std::find_if(actors.begin() + 1, actors.end(), [&](Unowned const& next) {
+            return step == Step::one_by_one ||
+                   (step == Step::by_type && next.type != actors[0].type);
+        });
+        Task<bool> stopping = stop_together({actors.begin(), end}, time_left);
+        if (bool const have_ended = co_await stopping; !have_ended) {
+            break;
+        }
+        actors = {end, actors.end()};
+    }
+    co_return actors;
 }
 
 // Gives all active grains the same shutdown deadline, because the GrainHost deactivates them
 // together after the actors have ended.
-void hurry_grains(Runtime& runtime)
+void hurry_grains(Runtime& runtime, Duration time)
 {
-    std::int64_t const limit = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();
+    std::int64_t const limit = runtime.elapsed_milliseconds() + time.millis();
     runtime.for_each_cell([limit](Cell& cell) {
         if (cell.owner.load(std::memory_order_relaxed) == Owner::grain &&
             cell.phase.load(std::memory_order_relaxed) != Phase::inactive) {
@@ -91,45 +157,61 @@ void hurry_grains(Runtime& runtime)
     });
 }
 
-Task<> stop_all(Runtime& runtime)
+Task<> stop_all(Node& node)
 {
+    Runtime& runtime = node.runtime();
     runtime.for_each_cell([](Cell& cell) { announce_stop(address_of(cell)); });
-    Duration const timeout = milliseconds(2 * runtime.shutdown_milliseconds()) + end_check_interval;
-    int timeouts = 0;
-    bool all_ended = true;
-    while (all_ended) {
-        std::vector<Address> const actors = actors_to_end(runtime);
-        if (actors.empty()) {
-            break;
-        }
-        for (Address const actor : actors) {
-            if (actor.cell->owner.load(std::memory_order_relaxed) == Owner::function) {
-                request_kill(actor);
-            } else {
-                request_stop(actor, ExitReason{ExitReason::shutdown{}});
-            }
-            Task<bool> waiting =
-                wait_for_end(actor, timeouts < max_full_timeouts ? timeout : head_start);
-            bool const ended = co_await waiting;
-            all_ended = all_ended && ended;
-            timeouts += ended || runtime.is_stuck(*actor.cell) ? 0 : 1;
+    Duration const start = milliseconds(runtime.elapsed_milliseconds());
+    Duration const time = node.time_for_stop_step();
+    std::span<Unowned> rest;
+    // A stopping actor may spawn further ones.
+    for (auto all = find_unowned(runtime); !all.empty() && rest.empty();
+         all = find_unowned(runtime)) {
+        rest = all;
+        for (Step const step : {Step::one_by_one, Step::by_type, Step::all}) {
+            auto stopping =
+                stop_in_order(rest, step, [&] { return time_left(runtime, step, start, time); });
+            rest = co_await stopping;
         }
     }
-    if (timeouts > max_full_timeouts) {
-        Countdown const last(current_cell(), timeout);
-        ConditionWait waiting(current_cell(), plain_wait, [&] { return last.has_ended(); });
-        co_await waiting;
+    report_unfinished(runtime, {Owner::none, Owner::supervisor});
+    for (Unowned const& actor : find_unowned(runtime)) {
+        request_kill(actor.address);
     }
-    hurry_grains(runtime);
+    hurry_grains(runtime, std::min(node.options().shutdown, node.time_for_stop_step()));
 }
 
 } // namespace
 
-void stop_actors(Runtime& runtime)
+void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
 {
+    std::size_t count = 0;
+    std::string names;
+    runtime.for_each_cell([&](Cell& cell) {
+        Phase const phase = cell.phase.load(std::memory_order_relaxed);
+        ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
+        // Only the program's own actors have protocols.
+        if (phase != Phase::dead && phase != Phase::down && phase != Phase::inactive &&
+            kind != nullptr && kind->protocols != nullptr &&
+            std::ranges::count(owners, cell.owner.load(std::memory_order_relaxed)) != 0 &&
+            ++count <= max_named_actors) {
+            names += (names.empty() ? "" : ", ") + name_for_log(address_of(cell));
+        }
+    });
+    if (count != 0) {
+        runtime.log().write(
+            LogLevel::warning,
+            fmt::format("shutdown: {}{} did not stop in time ({} in all). Shorten "
+                        "their handlers and hooks, or increase --drain and --shutdown",
+                        names, count > max_named_actors ? " and others" : "", count));
+    }
+}
+
+void stop_actors(Node& node)
+{
+    Runtime& runtime = node.runtime();
     auto const outcome = std::make_shared<Outcome<void>>();
-    start_function(runtime, run_function<void>([&runtime] { return stop_all(runtime); }, outcome),
-                   true);
+    start_function(runtime, run_function<void>([&node] { return stop_all(node); }, outcome), true);
     wait_until(runtime, outcome->done);
 }
 

@@ -197,14 +197,14 @@ std::size_t count_messages(Cell& cell)
 
 } // namespace
 
-void save_lazy_grains(GrainHost& host)
+void save_lazy_grains(GrainHost& host, Duration timeout)
 {
     if (std::ranges::count(program_grain_types(), Persist::interval, &GrainType::persist) == 0) {
         return;
     }
     host.commits_every_turn = true;
     Runtime& runtime = host.runtime();
-    std::int64_t const deadline = runtime.elapsed_milliseconds() + runtime.shutdown_milliseconds();
+    std::int64_t const deadline = runtime.elapsed_milliseconds() + timeout.millis();
     while (runtime.elapsed_milliseconds() < deadline) {
         auto const result = std::make_shared<RoundResult>();
         auto look = std::make_shared<LazyGrainSearch>(runtime, result);
@@ -222,7 +222,9 @@ void save_lazy_grains(GrainHost& host)
 void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at)
 {
     Runtime& runtime = hosts.front()->runtime();
-    ShutdownTimes times{time_since_start(runtime) + milliseconds(runtime.shutdown_milliseconds()),
+    Duration const now = time_since_start(runtime);
+    ShutdownTimes times{std::min(now + milliseconds(runtime.shutdown_milliseconds()),
+                                 std::max(give_up_at - last_round_time, now + last_round_time)),
                         give_up_at};
     for (GrainHost* const host : hosts) {
         host->begin_stopping();

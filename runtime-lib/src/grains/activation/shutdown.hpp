@@ -11,15 +11,15 @@ namespace janus::detail {
 class GrainHost;
 
 /// Makes the grains with `Persist::interval` commit after each message from now on, and waits up to
-/// `--shutdown` for their present messages. Call it before the actors stop, because a handler that
+/// `timeout` for their present messages. Call it before the actors stop, because a handler that
 /// crashes without them would lose the changes of all earlier messages.
-void save_lazy_grains(GrainHost& host);
+void save_lazy_grains(GrainHost& host, Duration timeout);
 
 /// Deactivates grains in rounds until none is active, `--shutdown` has passed, or the hooks seem
 /// to activate each other in a circle. Grains can still be activated afterwards. The calling thread
 /// blocks and must not be a worker. Only a simulation passes the hosts of several nodes.
 ///
-/// While grains wait for the store, `--shutdown` does not pass. The wait then ends at `give_up_at`,
+/// While grains wait for the store, `--shutdown` does not pass. Every wait ends at `give_up_at`,
 /// which is a time since the runtime started.
 void deactivate_grains(std::span<GrainHost* const> hosts, Duration give_up_at);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "probe.hpp"
 #include "virtual_world.hpp"
 
 using virtual_world::World;
@@ -45,8 +46,54 @@ private:
     std::vector<janus::Reply<std::int64_t>> waiting;
 };
 
+// Takes `time` to stop, and then asks `journal`. Each `variety` is another type.
+template <int variety> class Saver {
+public:
+    Saver(std::vector<std::string>* notes_, janus::Duration time_,
+          janus::ActorRef<probe::ProbeMsg> journal_ = {})
+        : notes(notes_), time(time_), journal(std::move(journal_))
+    {}
+
+    janus::Task<> on_stop(janus::ExitReason)
+    {
+        auto sleeping = janus::sleep(time);
+        co_await sleeping;
+        auto asking = journal.ask(probe::ProbeMsg::Take{});
+        janus::Result<std::int64_t> const reply = co_await asking;
+        notes->push_back(reply.is_ok() ? "saved" : "finished");
+    }
+    janus::Behaviour run(janus::Mailbox<PullMsg>& inbox)
+    {
+        for (;;) {
+            co_await inbox.next();
+        }
+    }
+
+private:
+    std::vector<std::string>* const notes;
+    janus::Duration const time;
+    janus::ActorRef<probe::ProbeMsg> const journal;
+};
+
+// A tree whose ten children take four seconds each to stop.
+class Savers final : public janus::Supervisor {
+public:
+    explicit Savers(std::vector<std::string>* notes_) : notes(notes_) {}
+    janus::List<janus::ChildSpec> children() const override;
+
+private:
+    std::vector<std::string>* const notes;
+};
+
 } // namespace stop_timeout_test
 
+template <int variety> struct janus::actor_traits<stop_timeout_test::Saver<variety>> {
+    using message = stop_timeout_test::PullMsg;
+    static constexpr std::string_view name = std::string_view("ABCDEFGH").substr(variety, 1);
+};
+template <> struct janus::actor_traits<stop_timeout_test::Savers> {
+    static constexpr std::string_view name = "stop_timeout_test.Savers";
+};
 template <> struct janus::type_info<stop_timeout_test::PullMsg> {
     static constexpr std::string_view name = "PullMsg";
     static constexpr std::array<std::string_view, 3> cases{"Pull", "Rest", "Take"};
@@ -58,6 +105,16 @@ template <> struct janus::actor_traits<stop_timeout_test::Puller> {
     using message = stop_timeout_test::PullMsg;
     static constexpr std::string_view name = "stop_timeout_test.Puller";
 };
+
+janus::List<janus::ChildSpec> stop_timeout_test::Savers::children() const
+{
+    janus::List<janus::ChildSpec> all;
+    for (int i = 0; i < 10; ++i) {
+        all.push(
+            janus::child<Saver<0>>(janus::String(std::to_string(i)), notes, janus::seconds(4)));
+    }
+    return all;
+}
 
 janus::Behaviour stop_timeout_test::Puller::run(janus::Mailbox<PullMsg>& inbox)
 {
@@ -86,6 +143,7 @@ namespace {
 
 using stop_timeout_test::Puller;
 using stop_timeout_test::PullMsg;
+using stop_timeout_test::Saver;
 using StopTimeoutNotes = std::vector<std::string>;
 
 template <class What> janus::Task<> keep_waiting(int actors, StopTimeoutNotes* notes)
@@ -130,4 +188,45 @@ TEST_CASE("many sleeping actors share one stop timeout", "[stopping]")
     std::int64_t const took = time_to_end<PullMsg::Rest>(100, notes);
     CHECK(took >= 5'000);
     CHECK(took <= 6'000);
+}
+
+TEST_CASE("actors of one type stop together, before the older type that they use", "[stopping]")
+{
+    StopTimeoutNotes notes;
+    World world;
+    for (int i = 0; i < 1'000; ++i) {
+        auto const journal = world.system.spawn<probe::Probe>();
+        world.system.spawn<Saver<0>>(&notes, janus::milliseconds(50), journal);
+    }
+    world.system.stop();
+    CHECK(count_notes(notes, "saved") == 1'000);
+    CHECK(world.now() <= 1'100);
+    CHECK_FALSE(world.log.has("shutdown:"));
+}
+
+TEST_CASE("actors of many slow types all finish their hooks within --drain", "[stopping]")
+{
+    StopTimeoutNotes notes;
+    World world;
+    [&]<int... variety>(std::integer_sequence<int, variety...>) {
+        (world.system.spawn<Saver<variety>>(&notes, janus::seconds(4)), ...);
+    }(std::make_integer_sequence<int, 8>());
+    world.system.stop();
+    CHECK(count_notes(notes, "finished") == 8);
+    CHECK(world.now() <= world.system.options().cluster.drain.millis());
+}
+
+TEST_CASE("a tree keeps its order until --drain is over, and the log names the rest", "[stopping]")
+{
+    StopTimeoutNotes notes;
+    World world;
+    world.system.start<stop_timeout_test::Savers>(&notes);
+    world.system.spawn<Saver<1>>(&notes, janus::milliseconds(500));
+    world.system.stop();
+    CHECK(world.now() <= world.system.options().cluster.drain.millis());
+    CHECK(count_notes(notes, "finished") == 5);
+    REQUIRE(world.log.lines().size() >= 1);
+    std::string const& line = world.log.lines().back();
+    CHECK(line.starts_with("shutdown: A <"));
+    CHECK(std::ranges::count(line, '<') == 6);
 }
