@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <exception>
 #include <filesystem>
 #include <iostream>
@@ -82,6 +83,8 @@ static int run(CommandLine& line)
 
 int main(int argc, char** argv)
 {
+    // A process inherits an ignored SIGCHLD, which would discard the exit codes of the compilers.
+    std::signal(SIGCHLD, SIG_DFL);
     try {
         auto parsed = parse_command_line({argv + 1, argv + argc});
         if (auto const* const early_exit = std::get_if<EarlyExit>(&parsed)) {

@@ -131,7 +131,8 @@ template <> struct type_info<ProcessOutput> {
 };
 
 /// Runs a program with empty standard input and waits until it ends. The program is looked up in
-/// `PATH`. Fails if it cannot be started; an exit code other than 0 is not an error.
+/// `PATH`. Fails if it cannot be started, or if its exit code is lost because this process ignores
+/// SIGCHLD. An exit code other than 0 is not an error.
 JANUS_NEEDS_STDLIB IoTask<ProcessOutput> run(String program, List<String> arguments);
 
 } // namespace janus

@@ -43,7 +43,8 @@ struct OsOutput {
     };
     /// Reports that the process has ended.
     struct Ended {
-        std::int64_t code; ///< The exit status, or 128 + n if signal n ended the process.
+        /// The exit status, 128 + n if signal n ended the process, or -1 if the status is unknown.
+        std::int64_t code;
         /// Compares the fields.
         friend bool operator==(Ended const&, Ended const&) = default;
         /// Saves or loads the fields.

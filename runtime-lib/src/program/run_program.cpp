@@ -1,5 +1,6 @@
 #include <janus/program.hpp>
 
+#include <csignal>
 #include <cstdlib>
 #include <exception>
 #include <new>
@@ -112,6 +113,11 @@ try {
 int run_main(int argc, char const* const* argv, std::string_view name,
              std::function<std::int64_t(ActorSystem&)> const& run)
 {
+    // A process inherits an ignored SIGCHLD, which would discard the exit codes of its children.
+    if (struct sigaction now{};
+        ::sigaction(SIGCHLD, nullptr, &now) == 0 && now.sa_handler == SIG_IGN) {
+        std::signal(SIGCHLD, SIG_DFL);
+    }
     // Many programs start in a module called `main`, so the executable's name identifies them
     // better.
     bool const named = !name.empty() && name != "main";

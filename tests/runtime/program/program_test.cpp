@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include <janus/files.hpp>
 #include <janus/program.hpp>
 
 #include "../grains/grain/sample_grains.hpp"
@@ -45,6 +46,13 @@ Task<Result<void, Error>> fails_later()
     co_await sleeping;
     janus::print("unfinished line");
     co_return Error{"late"};
+}
+
+Task<> print_exit_code()
+{
+    auto running = janus::run("/bin/sh", {"-c", "exit 3"});
+    auto const result = co_await running;
+    janus::println(result.is_ok() ? result->code : -1);
 }
 
 void out_of_bounds()
@@ -158,4 +166,14 @@ TEST_CASE("a signal that arrives twice at once counts as one, and later ends the
         });
     CHECK(finished.out == "survived\n");
     CHECK(finished.code == -1);
+}
+
+TEST_CASE("a command never seems to succeed because SIGCHLD is ignored", "[program]")
+{
+    CHECK(run({}, &print_exit_code, [] { std::signal(SIGCHLD, SIG_IGN); }).out == "3\n");
+    auto const ignores_it_itself = +[] {
+        std::signal(SIGCHLD, SIG_IGN);
+        return print_exit_code();
+    };
+    CHECK(run({}, ignores_it_itself).out == "-1\n");
 }

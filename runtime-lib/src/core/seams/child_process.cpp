@@ -147,25 +147,30 @@ void ChildProcess::write_some()
 
 void ChildProcess::report_end()
 {
-    int status = 0;
+    std::optional<int> status;
     {
         std::lock_guard const guard(mutex_);
-        while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
-        }
+        status = wait_for_process(pid_);
         ended_ = true;
         if (abandoned_) {
             return;
         }
     }
-    bool const signalled = WIFSIGNALED(status);
-    listener_.ended(signalled ? 0 : WEXITSTATUS(status), signalled ? WTERMSIG(status) : 0);
+    if (!status) {
+        listener_.ended(unknown_status, 0);
+    } else if (WIFSIGNALED(*status)) {
+        listener_.ended(0, WTERMSIG(*status));
+    } else {
+        listener_.ended(WEXITSTATUS(*status), 0);
+    }
 }
 
-// Polls for the exit, on systems that have no process file descriptors.
+// Polls for the exit when there is no process file descriptor. The call fails if the process is
+// gone without a status.
 bool ChildProcess::is_over() const noexcept
 {
     siginfo_t info{};
-    return ::waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+    return ::waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
            info.si_pid == pid_;
 }
 

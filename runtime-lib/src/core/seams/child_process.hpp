@@ -15,6 +15,9 @@ namespace janus::detail {
 
 class ChildProcess {
 public:
+    /// Is reported if the exit status is lost; see `wait_for_process`.
+    static constexpr int unknown_status = -1;
+
     struct Listener {
         // Called on the dedicated thread. If it returns false, the same data is offered again
         // later.

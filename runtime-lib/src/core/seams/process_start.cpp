@@ -8,6 +8,7 @@
 
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "platform/platform.hpp"
@@ -83,6 +84,17 @@ int start_process(std::string const& program, std::vector<std::string> const& ar
         throw std::system_error(error, std::generic_category(), program);
     }
     return pid;
+}
+
+std::optional<int> wait_for_process(int pid) noexcept
+{
+    int status = 0;
+    while (::waitpid(pid, &status, 0) < 0) {
+        if (errno != EINTR) {
+            return std::nullopt;
+        }
+    }
+    return status;
 }
 
 } // namespace janus::detail

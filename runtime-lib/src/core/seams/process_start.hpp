@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,5 +39,9 @@ struct ProcessSetup {
 /// for the process.
 int start_process(std::string const& program, std::vector<std::string> const& arguments,
                   ProcessSetup const& setup);
+
+/// Waits until the process has ended, and returns its status as `waitpid` does. Returns nothing if
+/// the status is lost, because SIGCHLD is ignored or other code has waited for the process.
+std::optional<int> wait_for_process(int pid) noexcept;
 
 } // namespace janus::detail

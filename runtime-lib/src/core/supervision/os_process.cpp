@@ -172,6 +172,9 @@ bool OsProcessActor::handle(OsEvent& event)
     if (event.signal != 0) {
         throw EscapedError(Error(String("signal_" + std::to_string(event.signal)), program_));
     }
+    if (event.status == ChildProcess::unknown_status) {
+        throw EscapedError(Error("exit_status_unknown", program_));
+    }
     if (event.status != 0) {
         throw EscapedError(Error(String("exit_status_" + std::to_string(event.status)), program_));
     }

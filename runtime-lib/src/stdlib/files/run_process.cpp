@@ -49,15 +49,6 @@ void collect(int output, int errors, std::string& text, std::string& error_text)
     }
 }
 
-// Waits until the child has ended, and returns its exit code as a shell reports it.
-int wait_for_child(int pid)
-{
-    int status = 0;
-    while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-}
-
 Result<ProcessOutput, IoError> run_to_end(std::string const& program,
                                           std::vector<std::string> const& arguments)
 try {
@@ -73,10 +64,16 @@ try {
         collect(output.fd(0), errors.fd(0), text, error_text);
     } catch (...) { // The output is too large for the turn.
         ::kill(pid, SIGKILL);
-        wait_for_child(pid);
+        detail::wait_for_process(pid);
         throw;
     }
-    int const code = wait_for_child(pid);
+    std::optional<int> status = detail::wait_for_process(pid);
+    if (!status) {
+        return IoError{IoError::Other{String("the exit code of '" + program +
+                                             "' is unknown; this process must not ignore SIGCHLD, "
+                                             "or wait for all of its children")}};
+    }
+    int const code = WIFEXITED(*status) ? WEXITSTATUS(*status) : 128 + WTERMSIG(*status);
     return ProcessOutput{code, String(text), String(error_text)};
 } catch (std::system_error const& error) {
     return IoError::from_errno(error.code().value());

@@ -3,6 +3,8 @@
 
 #include <catch2.hpp>
 
+#include <csignal>
+
 #include <janus/actor.hpp>
 #include <janus/os_process.hpp>
 
@@ -153,6 +155,18 @@ TEST_CASE("an exit status is the reason of the end", "[os_process]")
     }
     REQUIRE(status[0].last_exit->to_text() == "error(exit_status_3)");
     REQUIRE(status[0].lifecycle == "tombstone");
+}
+
+TEST_CASE("an exit status that is lost is a failure", "[os_process]")
+{
+    auto const previous = std::signal(SIGCHLD, SIG_IGN);
+    Host host;
+    janus::SupervisorRef const shells = host.start("read line; exit 3", janus::Restart::temporary);
+    CHECK(host.listen(shells, "go\n") == "ended -1");
+    std::signal(SIGCHLD, previous);
+    while (shells.status()[0].last_exit.is_none()) {
+    }
+    CHECK(shells.status()[0].last_exit->to_text() == "error(exit_status_unknown)");
 }
 
 TEST_CASE("a process that ended is started again", "[os_process]")
