@@ -128,6 +128,7 @@ template <> struct type_info<OsProcess> {
 /// The child has started once the program runs, and ends when the process ends. Exit status 0 is a
 /// normal exit. Status 3 is `error(exit_status_3)`, and signal 9 is `error(signal_9)`. Stopping the
 /// child sends SIGTERM. SIGKILL follows when the `shutdown` time is over or the child is killed.
+/// Both go to the whole process group. If the process ends by itself, the rest of it is killed.
 ///
 /// Subscribers receive the output in order. It is discarded while there are no subscribers, and a
 /// restart forgets them. In a simulation the child fails to start with `not_simulable`.

@@ -66,6 +66,8 @@ bool open_pipe(std::array<int, 2>& ends) noexcept;
 void confine_sigpipe(int pipe) noexcept;
 /// Returns a descriptor that becomes readable when the child ends, or -1 if the caller must poll.
 int open_process(pid_t child) noexcept;
+/// Returns whether a process of the group is running. A zombie does not count.
+bool is_group_running(pid_t group);
 /// Returns the resident memory of this process, or nothing if that is unknown.
 std::optional<std::size_t> resident_bytes();
 /// Returns how many file descriptors this process has open, or nothing if that is unknown.

@@ -17,6 +17,8 @@ namespace janus::detail {
 namespace {
 
 constexpr int retry_milliseconds = 10; // the polling interval when there is no event to wait for
+// SIGKILL takes a moment, and does not end a process of another user or one that waits for a disk.
+constexpr int max_kill_milliseconds = 1'000;
 
 void close_fd(int& fd) noexcept
 {
@@ -53,9 +55,6 @@ ChildProcess::~ChildProcess()
     {
         std::lock_guard const guard(mutex_);
         abandoned_ = true;
-        if (!ended_) {
-            ::kill(pid_, SIGKILL);
-        }
     }
     wake();
     thread_.join();
@@ -93,11 +92,22 @@ void ChildProcess::close_input()
     wake();
 }
 
-void ChildProcess::signal(int number) noexcept
+void ChildProcess::terminate() noexcept
 {
     std::lock_guard const guard(mutex_);
+    terminating_ = true;
     if (!ended_) {
-        ::kill(pid_, number);
+        ::kill(-pid_, SIGTERM);
+    }
+}
+
+// The group's number cannot be reused before `report_end` has waited for the child.
+void ChildProcess::kill_group() const
+{
+    ::kill(-pid_, SIGKILL);
+    for (int waited = 0; waited < max_kill_milliseconds && platform::is_group_running(pid_);
+         waited += retry_milliseconds) {
+        ::poll(nullptr, 0, retry_milliseconds);
     }
 }
 
@@ -151,6 +161,9 @@ void ChildProcess::report_end()
     {
         std::lock_guard const guard(mutex_);
         status = wait_for_process(pid_);
+        // The first process of a container inherits the orphans of its child.
+        while (::waitpid(-pid_, nullptr, WNOHANG) > 0) {
+        }
         ended_ = true;
         if (abandoned_) {
             return;
@@ -179,7 +192,8 @@ void ChildProcess::run()
     sigset_t every;
     sigfillset(&every);
     ::pthread_sigmask(SIG_BLOCK, &every, nullptr);
-    bool over = false;
+    bool over = false; // the child itself has ended
+    bool has_group_ended = false;
     for (;;) {
         bool writes = false;
         {
@@ -202,9 +216,17 @@ void ChildProcess::run()
         over = over || (fds[1].revents & POLLIN) != 0 || (process_fd_ < 0 && is_over());
         write_some();
         bool abandoned = false;
+        bool terminating = false;
         {
             std::lock_guard const guard(mutex_);
             abandoned = abandoned_;
+            terminating = terminating_;
+        }
+        // A wrapper script ends at once on SIGTERM, while its program still needs its time to stop.
+        if (!has_group_ended &&
+            (abandoned || (over && !(terminating && platform::is_group_running(pid_))))) {
+            kill_group();
+            has_group_ended = true;
         }
         if (abandoned) {
             report_end();
@@ -212,8 +234,8 @@ void ChildProcess::run()
         }
         read_some(output_, false);
         read_some(errors_, true);
-        // Do not wait for the end of the pipes, because a grandchild may hold them open.
-        if (over && output_.kept.empty() && errors_.kept.empty()) {
+        // Do not wait for the end of the pipes, because a daemon may hold them open.
+        if (has_group_ended && output_.kept.empty() && errors_.kept.empty()) {
             report_end();
             return;
         }

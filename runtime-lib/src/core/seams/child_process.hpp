@@ -1,7 +1,7 @@
 #pragma once
 // ChildProcess runs an operating-system process with pipes to its standard streams. A dedicated
-// thread reads, writes and waits for the exit. The destructor kills a process that is still running
-// and waits for it.
+// thread reads, writes and waits for the exit. The process has a group of its own, whose other
+// members are killed when it ends by itself. The destructor kills the whole group and waits for it.
 
 #include <cstdint>
 #include <functional>
@@ -36,7 +36,8 @@ public:
     // These functions do not block, and any thread may call them.
     void write(std::string_view data);
     void close_input();
-    void signal(int number) noexcept;
+    // Sends SIGTERM to the group. The end is then reported when all of its members have ended.
+    void terminate() noexcept;
 
 private:
     struct Pipe {
@@ -47,6 +48,7 @@ private:
     void run();
     void read_some(Pipe& pipe, bool is_error);
     void write_some();
+    void kill_group() const;
     void report_end();
     bool is_over() const noexcept;
     void wake() noexcept;
@@ -63,6 +65,7 @@ private:
     int input_fd_ = -1;
     std::string pending_input_;
     bool closing_input_ = false;
+    bool terminating_ = false;
     bool ended_ = false;
     bool abandoned_ = false;
     std::thread thread_;

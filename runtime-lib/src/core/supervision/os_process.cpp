@@ -1,7 +1,6 @@
 #include <janus/os_process.hpp>
 
 #include <atomic>
-#include <csignal>
 #include <memory>
 #include <system_error>
 #include <vector>
@@ -129,7 +128,7 @@ void OsProcessActor::on_start()
 
 Task<> OsProcessActor::on_stop(ExitReason)
 {
-    process_->signal(SIGTERM);
+    process_->terminate();
     ProcessEnd end(*ended_);
     co_await end;
 }

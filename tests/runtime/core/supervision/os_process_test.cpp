@@ -4,12 +4,15 @@
 #include <catch2.hpp>
 
 #include <csignal>
+#include <filesystem>
 
 #include <janus/actor.hpp>
 #include <janus/os_process.hpp>
+#include <unistd.h>
 
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
+#include "platform/platform.hpp"
 
 namespace {
 
@@ -189,6 +192,42 @@ TEST_CASE("a process that ignores SIGTERM is killed when its time is over", "[os
     REQUIRE(host.listen(shells, "go\n") == "ready\n");
     host.system.stop();
     REQUIRE_FALSE(shells.is_alive());
+}
+
+TEST_CASE("no descendant outlives a supervised process", "[os_process]")
+{
+    Host host;
+    bool const ignores_signal = GENERATE(false, true);
+    bool const ends_by_itself = GENERATE(false, true);
+    CAPTURE(ignores_signal, ends_by_itself);
+    // The descendant prints the number of the group when it has set its trap.
+    janus::SupervisorRef const shells = host.start(
+        std::string("read line; (") + (ignores_signal ? "trap '' TERM; " : "") +
+            "echo $$; exec sleep 600) & read line",
+        janus::Restart::temporary, ignores_signal ? janus::milliseconds(50) : janus::seconds(600));
+    int const group = std::stoi(host.listen(shells, "go\n"));
+    REQUIRE(janus::detail::platform::is_group_running(group));
+    if (ends_by_itself) {
+        REQUIRE(host.listen(shells, "end\n") == "ended 0");
+    } else {
+        host.system.stop();
+    }
+    CHECK_FALSE(janus::detail::platform::is_group_running(group));
+}
+
+TEST_CASE("a descendant gets its time to stop after its wrapper has ended", "[os_process]")
+{
+    Host host;
+    std::string const file =
+        std::filesystem::temp_directory_path() / ("janus_stopped_" + std::to_string(::getpid()));
+    // The descendant's handler does some work, long after the wrapper's end.
+    janus::SupervisorRef const shells =
+        host.start("read line; (trap 'i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; : >" +
+                       file + "; exit' TERM; echo ready; while :; do :; done) & wait",
+                   janus::Restart::temporary);
+    REQUIRE(host.listen(shells, "go\n") == "ready\n");
+    host.system.stop();
+    CHECK(std::filesystem::remove(file));
 }
 
 TEST_CASE("a program that does not exist has failed to start", "[os_process]")

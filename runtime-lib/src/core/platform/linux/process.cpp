@@ -3,9 +3,11 @@
 #include "platform/platform.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <string>
 #include <thread>
 
 #include <fcntl.h>
@@ -93,6 +95,23 @@ void confine_sigpipe(int) noexcept {} // Linux always sends the signal to the wr
 int open_process(pid_t child) noexcept
 {
     return static_cast<int>(::syscall(SYS_pidfd_open, child, 0));
+}
+
+// `kill` would also find zombies, which stay forever in a container whose first process reaps none.
+bool is_group_running(pid_t group)
+{
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc", error);
+         !error && entry != std::filesystem::directory_iterator(); entry.increment(error)) {
+        pid_t const pid = std::atoi(entry->path().filename().c_str());
+        std::string status; // such as `12 (sh) S 1`, where the state follows the name
+        if (pid > 0 && ::getpgid(pid) == group &&
+            std::getline(std::ifstream(entry->path() / "stat"), status) &&
+            status.find(") Z", status.rfind(')')) == std::string::npos) {
+            return true;
+        }
+    }
+    return false;
 }
 
 std::optional<std::size_t> resident_bytes()

@@ -3,6 +3,8 @@
 #include "platform/code_address.hpp"
 #include "platform/platform.hpp"
 
+#include <csignal>
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -38,6 +40,11 @@ void confine_sigpipe([[maybe_unused]] int pipe) noexcept
 int open_process(pid_t) noexcept
 {
     return -1;
+}
+
+bool is_group_running(pid_t group)
+{
+    return ::kill(-group, 0) == 0; // macOS refuses this for a group of zombies
 }
 
 std::optional<std::size_t> resident_bytes()
