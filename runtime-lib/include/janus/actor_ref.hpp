@@ -96,9 +96,9 @@ public:
     /// when its handler returns.
     ///
     /// Fails with `Timeout` after `timeout`, or at the deadline of the request that the caller is
-    /// handling if that is earlier. The handler may still have run. Fails with `MailboxFull` if the
-    /// mailbox is full, with `Overloaded` if the request would wait beyond its deadline, and with
-    /// `Deadlock` if the receiver is waiting for the caller.
+    /// handling if that is earlier and has no reply yet. The handler may still have run. Fails with
+    /// `MailboxFull` if the mailbox is full, with `Overloaded` if the request would wait beyond its
+    /// deadline, and with `Deadlock` if the receiver is waiting for the caller.
     template <class P>
         requires accepts<P>
     auto ask(P&& payload, Duration timeout = default_ask_timeout) const

@@ -5,21 +5,19 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
+#include "message/call_chain.hpp"
 
 namespace janus::detail {
 
-/// Returns whether the caller of the request being handled has abandoned it.
+/// Returns whether the caller of the request being handled has abandoned it, before the reply.
 inline bool is_request_abandoned(Cell& cell) noexcept
 {
     if ((cell.cold_state != nullptr && cell.cold_state->shields > 0) ||
         cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
         return false;
     }
-    ReplySlot* slot = request_slot(cell.request);
-    while (slot != nullptr && !slot->operations->is_request) {
-        slot = slot->parent;
-    }
-    if (slot == nullptr) {
+    ReplySlot* const slot = served_request(cell);
+    if (slot == nullptr || slot->state.load(std::memory_order_relaxed) != ReplySlot::open) {
         return false;
     }
     // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures

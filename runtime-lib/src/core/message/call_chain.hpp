@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <janus/detail/message/address.hpp>
+#include <janus/detail/message/envelope.hpp>
 #include <janus/detail/message/reply_slot.hpp>
 #include <janus/string.hpp>
 
@@ -46,6 +47,15 @@ private:
 inline bool is_awaited(ReplySlot const& request) noexcept
 {
     return request.state.load() == ReplySlot::open && !request.is_abandoned();
+}
+/// Returns the request that the cell works for, or null. A task works for that of its spawner.
+inline ReplySlot* served_request(Cell const& cell) noexcept
+{
+    ReplySlot* request = request_slot(cell.request);
+    while (request != nullptr && !request->operations->is_request) {
+        request = request->parent;
+    }
+    return request;
 }
 bool was_made_by(ReplySlot const& request, Address actor) noexcept;
 // Returns whether the actor `to` waits, directly or indirectly, for the sender of this request.

@@ -11,6 +11,7 @@
 #include <janus/values/panic.hpp>
 
 #include "message/actor_life.hpp"
+#include "message/call_chain.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
@@ -174,7 +175,10 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
     if (cell.request == 0 || cell.phase.load(std::memory_order_relaxed) == Phase::starting) {
         return own;
     }
-    return std::min(own, request_slot(cell.request)->deadline);
+    ReplySlot const* const outer = served_request(cell);
+    bool const has_replied =
+        outer != nullptr && outer->state.load(std::memory_order_relaxed) != ReplySlot::open;
+    return has_replied ? own : std::min(own, request_slot(cell.request)->deadline);
 }
 
 bool defer_timer(ReplySlot const& slot, std::int64_t deadline) noexcept

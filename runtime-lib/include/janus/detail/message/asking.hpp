@@ -20,7 +20,7 @@ namespace janus {
 namespace detail {
 
 // Returns the deadline of a request that this cell makes now. It is the earlier of `timeout` from
-// now and the deadline of the request that the cell is handling.
+// now and the deadline of the request that the cell is handling, unless that has its reply.
 std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept;
 
 /// Tries to leave the timer of an ask unarmed, because most asks get their reply long before a
