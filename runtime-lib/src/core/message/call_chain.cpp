@@ -11,9 +11,16 @@
 #include <janus/detail/message/envelope.hpp>
 
 #include "memory/memory_scope.hpp"
+#include "message/effect_buffer.hpp"
 #include "message/mailbox/delay_predictor.hpp"
+#include "message/mailbox/waiting_requests.hpp"
+#include "message/observation/actor_name.hpp"
 #include "message/observation/request_trace.hpp"
+#include "message/remote_actors.hpp"
+#include "message/runtime.hpp"
 #include "message/signal.hpp"
+#include "message/task_effects.hpp"
+#include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
 
@@ -24,6 +31,26 @@ std::string actor_text(Cell const& cell)
     std::string_view const name = shown_name(cell.kind.load(std::memory_order_relaxed)->name);
     return fmt::format("{} <{}>", name.empty() ? "actor" : name,
                        cell.number.load(std::memory_order_relaxed));
+}
+
+// Call it in the grain's turn, after its ask to `receiver` has timed out.
+void report_if_asked_by(Cell& grain, Address receiver)
+{
+    // An overloaded grain has both many timeouts and a long mailbox.
+    constexpr int max_searched_requests = 1'000;
+    RemoteActors* const remote = grain.runtime->remote_actors;
+    int searched = 0;
+    ReplySlot const* const found = find_waiting_request(grain, [&](ReplySlot const& request) {
+        return ++searched > max_searched_requests || closes_cycle(request, receiver) ||
+               (remote != nullptr && remote->waits_for(receiver, request));
+    });
+    if (found != nullptr && searched <= max_searched_requests) {
+        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
+        grain.runtime->warn(fmt::format(
+            "deadlock: {} and {} asked each other at the same time, and waited until an ask timed "
+            "out. Use `post` instead of `ask` in at least one direction",
+            name_for_log(address_of(grain)), name_for_log(receiver)));
+    }
 }
 
 } // namespace
@@ -81,6 +108,25 @@ String cycle_text(ReplySlot const& request, Address to)
         }
     }
     return String(text);
+}
+
+void report_crossing_asks(ReplySlot const& request)
+{
+    // An outer caller with the same deadline may cancel the request just before that.
+    constexpr Duration tolerance = milliseconds(100);
+    Current const& now = this_thread();
+    if (now.cell == nullptr || now.cell != request.waiter || now.effects == nullptr ||
+        now.effects->last_ask.slot != &request ||
+        request.deadline > now.cell->runtime->elapsed_milliseconds() + tolerance.millis()) {
+        return;
+    }
+    Address const receiver = now.effects->last_ask.to;
+    if (now.effects->task == nullptr) {
+        report_if_asked_by(*now.cell, receiver);
+    } else {
+        post_call(address_of(now.effects->task->grain()),
+                  make_call([receiver](Cell& grain) { report_if_asked_by(grain, receiver); }));
+    }
 }
 
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept

@@ -67,6 +67,9 @@ ReplySlot const* post_served_by(ReplySlot const* request) noexcept;
 bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept;
 // Describes the cycle that the request closes, as in `Bank <4> -> Account <5> -> Bank <4>`.
 String cycle_text(ReplySlot const& request, Address to);
+/// Logs if a grain's request has timed out because its receiver waits for that grain in another
+/// call chain. Call it when the request is abandoned, on any thread.
+void report_crossing_asks(ReplySlot const& request);
 
 // Returns whether the actor may handle this message while another one waits (`@reentrant`).
 bool is_reentrant(Cell const& cell, Envelope& envelope) noexcept;

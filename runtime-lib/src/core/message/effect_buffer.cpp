@@ -31,10 +31,12 @@ bool EffectBuffer::is_overfull() const
            (atomic != nullptr && atomic->at_commit.size() + atomic->at_end.size() > max_effects);
 }
 
-void EffectBuffer::note_receiver(Address to, Envelope const& envelope) const
+void EffectBuffer::note_receiver(Address to, Envelope const& envelope)
 {
     ReplySlot const* const slot = request_slot(envelope.slot);
-    if (receivers != nullptr && (slot == nullptr || !slot->operations->is_request)) {
+    if (slot != nullptr && slot->operations->is_request) {
+        last_ask = {slot, to};
+    } else if (receivers != nullptr) {
         receivers->add(to);
     }
 }

@@ -61,6 +61,12 @@ public:
     // Discards all effects. Messages are dropped, and replies are replaced with `reason`.
     void drop(AskError const& reason) noexcept;
 
+    /// The latest ask that went through this buffer. A slot does not know its receiver, because
+    /// recording that would slow down the asks of all actors. The slot may have been freed.
+    struct {
+        ReplySlot const* slot = nullptr;
+        Address to;
+    } last_ask;
     // Records the receivers of one-way messages. It is null unless the sender may migrate.
     RecentReceivers* receivers = nullptr;
     /// Numbers the effects of a grain and its tasks. It is null until the grain starts a task.
@@ -92,7 +98,7 @@ private:
 
     void add(Effect effect);
     void hold_slot(ReplySlot& slot, bool is_sending);
-    void note_receiver(Address to, Envelope const& envelope) const;
+    void note_receiver(Address to, Envelope const& envelope);
     std::vector<Effect> take_all() noexcept;
 
     std::vector<Effect> effects_;

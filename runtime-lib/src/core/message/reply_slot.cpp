@@ -149,6 +149,7 @@ void abandon(ReplySlot& slot) noexcept
     if (slot.trace != nullptr) {
         end_abandoned_ask_span(slot);
     }
+    report_crossing_asks(slot); // first, so that one of two crossing requests still sees the other
     slot.abandoned.store(true, std::memory_order_seq_cst);
     if (Cell* const handler = slot.handler.load(std::memory_order_seq_cst)) {
         is_elsewhere({handler}) ? handler->runtime->remote_actors->request_abandoned(*handler)
