@@ -259,8 +259,12 @@ NodeReport ClusterMember::report()
     for (std::string const& warning : runtime_.get<CertificateMonitor>().warnings()) {
         report.warnings.push(String(warning));
     }
-    if (std::string const warning = runtime_.clock().warning(); !warning.empty()) {
-        report.warnings.push(String(warning));
+    Duration const now = milliseconds(runtime_.elapsed_milliseconds());
+    for (std::string const& warning :
+         {runtime_.clock().warning(), runtime_.handler_ages.blocked_warning(now)}) {
+        if (!warning.empty()) {
+            report.warnings.push(String(warning));
+        }
     }
     return report;
 }

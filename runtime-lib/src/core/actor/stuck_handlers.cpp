@@ -13,6 +13,7 @@
 #include "actor/backtrace.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lazy_backtraces.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
@@ -30,6 +31,7 @@ constexpr int max_stack_samples = 5;
 constexpr int max_yield_requests = 4;
 // A younger handler may pass its age on to the next message, which saves a suspension.
 constexpr Duration max_inherited_age = milliseconds(10);
+constexpr Duration min_blocked_time = minutes(1);
 
 // Sampling the stacks of very many stuck turns would delay their reports and the program's end.
 constexpr int max_reports_with_samples = 8;
@@ -137,7 +139,43 @@ void check_age_at_yield(Cell& cell, Yield& yield)
     }
 }
 
+// Runs in the cell's turn. An actor that waits between two messages has no handler to blame.
+void report_if_blocked(Cell& cell)
+{
+    if (cell.waiter == nullptr || cell.waiter->receives) {
+        return;
+    }
+    HandlerAges& ages = cell.runtime->handler_ages;
+    Duration const now = milliseconds(cell.runtime->elapsed_milliseconds());
+    std::uint64_t const messages = messages_of(level_seen_from_outside(cell));
+    HandlerAges::Backlog const first = ages.first_backlog(cell, {now, messages});
+    // Paused senders do not refill the mailbox until it is half empty.
+    bool const is_full = cell.backpressure.load() || !has_capacity(address_of(cell));
+    if (now - first.seen_at < min_blocked_time || (messages <= first.messages && !is_full)) {
+        return;
+    }
+    std::string const warning =
+        fmt::format("blocked: {} {}, and {} messages wait for it. Give its wait a timeout, or move "
+                    "that to a task",
+                    own_name_for_log(cell), activity_text(cell, now - first.seen_at), messages);
+    if (ages.record_blocked(cell, warning, now)) {
+        cell.runtime->warn(warning);
+    }
+}
+
 } // namespace
+
+void scan_for_blocked_handlers(Runtime& runtime)
+{
+    auto const check = make_call(&report_if_blocked);
+    runtime.for_each_cell([&](Cell& cell) {
+        if ((cell.inbox.load(std::memory_order_relaxed) & waiting) != 0 &&
+            cell.owner.load(std::memory_order_relaxed) != Owner::peer &&
+            messages_of(level_seen_from_outside(cell)) != 0) {
+            post_call(address_of(cell), check);
+        }
+    });
+}
 
 void report_stuck_turn(StuckTurn const& turn)
 {
@@ -161,8 +199,9 @@ void report_stuck_turn(StuckTurn const& turn)
 bool watch_waiting_handler(Cell& cell)
 {
     Waiter const* const waiter = cell.waiter;
+    // A turn that a signal has caused is no sign of a loop.
     if (waiter == nullptr || waiter->receives || waiter->yields || waiter->is_at_send ||
-        !handler_holds_up_others(cell)) {
+        cell.signals.load(std::memory_order_relaxed) != nullptr || !handler_holds_up_others(cell)) {
         return false;
     }
     Duration const now = milliseconds(cell.runtime->coarse_milliseconds());

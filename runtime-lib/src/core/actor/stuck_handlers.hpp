@@ -15,6 +15,9 @@ void report_stuck_turn(StuckTurn const& turn);
 /// Times the cell's handler if that has been waiting. Returns true if the handler must yield in
 /// this turn. Call it only inside the cell's strand, where no spawner can destroy its frames.
 bool watch_waiting_handler(Cell& cell);
+/// Reports the handlers that have waited for a minute while their mailbox is full or growing. Such
+/// an actor takes no turns, so call this every `HandlerAges::scan_interval`, on any thread.
+void scan_for_blocked_handlers(Runtime& runtime);
 /// Crashes a grain that has yielded with an overfull EffectBuffer. Call it in the cell's turn.
 Turn crash_for_held_messages(Cell& cell);
 /// Resumes a handler that has yielded or paused at a `send`, until it next suspends. Call it in the

@@ -7,6 +7,7 @@
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
+#include "actor/stuck_handlers.hpp"
 #include "actor/turn_memory.hpp"
 #include "node/absent_options.hpp"
 #include "node/stop_actors.hpp"
@@ -141,6 +142,13 @@ void Node::start(NodeStage last)
         if (stage == NodeStage::monitoring && options_.ends_on_signals) {
             end_on_signals();
         }
+        if (stage == NodeStage::monitoring && !is_simulated()) {
+            auto const scan = [this] {
+                scan_for_blocked_handlers(*runtime_);
+                return HandlerAges::scan_interval.nanoseconds() / 1'000;
+            };
+            handler_scan_ = std::make_unique<WatchThread>(scan, Duration());
+        }
         for (auto const& module : modules_.list) {
             module->start(stage);
         }
@@ -188,6 +196,8 @@ void Node::stop_stage(NodeStage stage)
         runtime_->begin_stopping();
     } else if (stage == NodeStage::actors) {
         stop_actors(*this);
+    } else if (stage == NodeStage::monitoring) {
+        handler_scan_.reset();
     } else if (stage == NodeStage::workers) {
         report_unfinished(*runtime_, {Owner::grain});
         runtime_->stop_threads();

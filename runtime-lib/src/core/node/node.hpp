@@ -93,6 +93,7 @@ private:
     std::unique_ptr<NameRegistry> names_;
     Modules modules_;
     std::unique_ptr<Runtime> runtime_;
+    std::unique_ptr<WatchThread> handler_scan_;
     std::function<void()> request_end_;
     std::unique_ptr<Interrupts> interrupts_;
     int started_stages_ = 0;

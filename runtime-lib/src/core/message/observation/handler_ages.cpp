@@ -56,6 +56,27 @@ std::uint64_t HandlerAges::identify(Cell& cell, Duration now)
     return handler.number;
 }
 
+HandlerAges::Backlog HandlerAges::first_backlog(Cell& cell, Backlog present)
+{
+    LockGuard const guard(lock_);
+    std::optional<Backlog>& first = find_or_add(cell).first_backlog;
+    return first ? *first : first.emplace(present);
+}
+
+bool HandlerAges::record_blocked(Cell& cell, std::string const& warning, Duration now)
+{
+    LockGuard const guard(lock_);
+    blocked_warning_ = warning;
+    blocked_seen_at_ = now;
+    return !std::exchange(find_or_add(cell).is_blocked, true);
+}
+
+std::string HandlerAges::blocked_warning(Duration now)
+{
+    LockGuard const guard(lock_);
+    return now - blocked_seen_at_ <= scan_interval * 2 ? blocked_warning_ : "";
+}
+
 std::optional<Duration> HandlerAges::take_overdue(Cell const& cell, Duration now)
 {
     if (!is_handler_watched(cell)) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 #include <unordered_map>
 
 #include <janus/detail/message/cell.hpp>
@@ -19,6 +20,12 @@ inline constexpr std::int64_t stuck_report_backoff = 30;
 /// Call the members only on the worker that runs the cell's turn.
 class HandlerAges {
 public:
+    static constexpr Duration scan_interval = seconds(5); ///< See `scan_for_blocked_handlers`.
+    struct Backlog {
+        Duration seen_at;
+        std::uint64_t messages = 0; ///< The length of the mailbox.
+    };
+
     /// Starts to time the cell's handler unless that has been done. Returns how many calls have
     /// found it overdue.
     int watch(Cell& cell, Duration now);
@@ -27,6 +34,13 @@ public:
     /// Returns a number for the cell's handler that is unique in the process. A handler gets a new
     /// number every ten minutes, because one that lasts so long serves many requests.
     std::uint64_t identify(Cell& cell, Duration now);
+    /// Returns the `present` backlog of the first call that was made during the cell's handler.
+    Backlog first_backlog(Cell& cell, Backlog present);
+    /// Records that the cell's handler is blocked. Returns true for the handler's first call.
+    bool record_blocked(Cell& cell, std::string const& warning, Duration now);
+    /// Returns the warning about a handler that is still blocked, or an empty string. Any thread
+    /// may call it.
+    std::string blocked_warning(Duration now);
 
 private:
     struct Watched {
@@ -35,6 +49,8 @@ private:
         int times_overdue = 0;
         std::uint64_t number = 0; // set by `identify`
         Duration numbered_at;
+        std::optional<Backlog> first_backlog;
+        bool is_blocked = false;
     };
 
     Watched& find_or_add(Cell& cell);
@@ -42,6 +58,8 @@ private:
     Lock lock_;
     std::unordered_map<Cell const*, Watched> handlers_;
     std::size_t size_after_pruning_ = 0;
+    std::string blocked_warning_;
+    Duration blocked_seen_at_;
 };
 
 } // namespace janus::detail
