@@ -98,6 +98,7 @@ Node::Node(Options options, Seams seams, Environment environment,
     runtime_->log_level = options_.log_level;
     runtime_->log_format = log_format_for(options_, seams);
     runtime_->types = seams.types;
+    runtime_->slots.set(this);
     runtime_->slots.emplace<TaskFailures>(*runtime_);
     runtime_->slots.set(names_.get());
     runtime_->slots.set(roots_.get());

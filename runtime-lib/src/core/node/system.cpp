@@ -70,14 +70,20 @@ void wait_until(Runtime& runtime, std::atomic<bool> const& done)
 bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done)
 {
     auto const is_done = [&] { return done.load(std::memory_order_acquire); };
-    bool const reached = runtime.block_until(
-        [&] { return is_done() || runtime.must_cancel_main(); }, TimerWheel::never);
-    if (reached && !is_done()) {
-        // Main is cancelled at its next suspension point, if it ever reaches one.
-        wake(*main.cell);
-        bool const ended_or_stuck = runtime.block_until(
-            [&] { return is_done() || runtime.is_stuck(*main.cell); }, TimerWheel::never);
-        if (ended_or_stuck && !is_done()) {
+    auto const is_told_to_end = [&] {
+        return runtime.must_cancel_main() || (runtime.is_ending() && !runtime.has_root_failed());
+    };
+    if (runtime.block_until([&] { return is_done() || is_told_to_end(); }, TimerWheel::never) &&
+        !is_done()) {
+        std::int64_t const limit = runtime.get<Node>().end_of_drain().millis();
+        if (runtime.block_until([&] { return is_done() || runtime.must_cancel_main(); }, limit) &&
+            !is_done()) {
+            // Main is cancelled at its next suspension point, if it ever reaches one.
+            wake(*main.cell);
+            runtime.block_until([&] { return is_done() || runtime.is_stuck(*main.cell); }, limit);
+        }
+        if (!is_done()) {
+            runtime.warn("shutdown: main did not stop in time");
             return false;
         }
     }

@@ -102,3 +102,21 @@ TEST_CASE("shutdown does not wait long for a main that never suspends", "[progra
     system.stop();
     CHECK_FALSE(system.has_lost_threads());
 }
+
+TEST_CASE("a main that continues after cluster.run() is ended when --drain is over", "[program]")
+{
+    World world;
+    auto const lingers = [&]() -> janus::Task<> {
+        auto const ending = janus::spawn_task([&]() -> janus::Task<> {
+            world.system.runtime().request_end();
+            co_return;
+        });
+        auto running = janus::cluster::run();
+        co_await running;
+        auto sleeping = janus::sleep(janus::hours(1));
+        co_await sleeping;
+    };
+    CHECK_THROWS_AS(world.run(lingers), janus::EscapedError);
+    CHECK(world.now() == world.system.options().cluster.drain.millis());
+    CHECK(world.log.has("main did not stop in time"));
+}

@@ -85,7 +85,7 @@ Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background
 // Blocks until `done` is set. Panics if the system has no work left that could set it.
 void wait_until(Runtime& runtime, std::atomic<bool> const& done);
 // Blocks like `wait_until`, but cancels `main` if the program is asked to end while `main` is not
-// waiting for that. Returns false if `main` is stuck in a computation and has been abandoned.
+// waiting for that. Returns false if `main` is stuck or late, and has been abandoned.
 bool wait_for_main(Runtime& runtime, Address main, std::atomic<bool> const& done);
 [[noreturn]] void throw_cancelled();
 
