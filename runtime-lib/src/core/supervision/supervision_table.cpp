@@ -1,5 +1,6 @@
 #include "supervision/supervision_table.hpp"
 
+#include <charconv>
 #include <utility>
 
 namespace janus::detail {
@@ -21,7 +22,11 @@ void SupervisionTable::remove(ChildOrder order)
 void SupervisionTable::describe(ChildOrder order, Descriptor descriptor)
 {
     LockGuard guard(lock_);
-    entries_[order].descriptor = std::move(descriptor);
+    Entry& entry = entries_[order];
+    entry.descriptor = std::move(descriptor);
+    if (entry.descriptor.inner != nullptr) {
+        supervisors_[entry.address.cell] = order;
+    }
 }
 
 void SupervisionTable::clear()
@@ -30,14 +35,30 @@ void SupervisionTable::clear()
     entries_.clear();
 }
 
-SupervisionTable::Entry const* SupervisionTable::entry(String const& id) const
+// Visits each declared child and each pool once. The id of a member ends with its number.
+SupervisionTable::Entries::const_iterator SupervisionTable::locate(String const& id) const
 {
-    for (auto const& [order, entry] : entries_) {
-        if (entry.status.id == id) {
-            return &entry;
+    std::string_view const suffix = id.view().substr(id.view().rfind('#') + 1);
+    std::uint64_t number = 0;
+    std::from_chars(suffix.data(), suffix.data() + suffix.size(), number);
+    for (auto first = entries_.begin(); first != entries_.end();
+         first = entries_.lower_bound({first->first.position + 1, 0})) {
+        if (first->second.status.id == id) {
+            return first;
+        }
+        auto const member = entries_.find({first->first.position, number});
+        if (member != entries_.end() && member->second.status.id == id) {
+            return member;
         }
     }
-    return nullptr;
+    return entries_.end();
+}
+
+std::optional<ChildOrder> SupervisionTable::order_of(String const& id) const
+{
+    LockGuard guard(lock_);
+    auto const found = locate(id);
+    return found == entries_.end() ? std::nullopt : std::optional(found->first);
 }
 
 Address SupervisionTable::find(String const& id) const
@@ -48,31 +69,28 @@ Address SupervisionTable::find(String const& id) const
 Address SupervisionTable::find(String const& id, Protocols const& wanted) const
 {
     LockGuard guard(lock_);
-    Entry const* const found = entry(id);
-    bool const fits = found != nullptr && takes_all(found->descriptor.protocols, wanted);
-    if (!fits) {
+    auto const found = locate(id);
+    if (found == entries_.end() || !takes_all(found->second.descriptor.protocols, wanted)) {
         return {};
     }
-    Address const grain = found->descriptor.grain;
-    return grain.cell != nullptr ? grain : found->address;
+    Address const grain = found->second.descriptor.grain;
+    return grain.cell != nullptr ? grain : found->second.address;
 }
 
 std::shared_ptr<SupervisionTable> SupervisionTable::inner(String const& id) const
 {
     LockGuard guard(lock_);
-    Entry const* const found = entry(id);
-    return found == nullptr ? nullptr : found->descriptor.inner;
+    auto const found = locate(id);
+    return found == entries_.end() ? nullptr : found->second.descriptor.inner;
 }
 
 std::shared_ptr<SupervisionTable> SupervisionTable::inner(Address child) const
 {
     LockGuard guard(lock_);
-    for (auto const& [order, entry] : entries_) {
-        if (entry.address == child) {
-            return entry.descriptor.inner;
-        }
-    }
-    return nullptr;
+    auto const known = supervisors_.find(child.cell);
+    auto const found = known == supervisors_.end() ? entries_.end() : entries_.find(known->second);
+    bool const is_child = found != entries_.end() && found->second.address == child;
+    return is_child ? found->second.descriptor.inner : nullptr;
 }
 
 List<String> SupervisionTable::ids() const

@@ -5,7 +5,9 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include <janus/detail/message/address.hpp>
@@ -34,6 +36,7 @@ public:
     // Removes the children of the supervisor's previous incarnation.
     void clear();
 
+    std::optional<ChildOrder> order_of(String const& id) const;
     Address find(String const& id) const;
     // Returns a null address if the child does not accept the wanted protocols.
     Address find(String const& id, Protocols const& wanted) const;
@@ -61,11 +64,16 @@ private:
         Descriptor descriptor;
     };
 
+    using Entries = std::map<ChildOrder, Entry>;
+
     // The caller holds the lock.
-    Entry const* entry(String const& id) const;
+    Entries::const_iterator locate(String const& id) const;
 
     mutable Lock lock_;
-    std::map<ChildOrder, Entry> entries_;
+    Entries entries_;
+    // The children that are supervisors. An entry may be stale, and is replaced when its cell is
+    // used again.
+    std::unordered_map<Cell const*, ChildOrder> supervisors_;
 };
 
 } // namespace janus::detail

@@ -88,6 +88,15 @@ std::string_view lifecycle_name(ChildRecord const& child, bool restarting)
     return tombstone ? "tombstone" : "stopped";
 }
 
+void set_membership(std::set<ChildOrder>& set, ChildOrder order, bool is_member)
+{
+    if (is_member) {
+        set.insert(set.end(), order);
+    } else {
+        set.erase(order);
+    }
+}
+
 void post_to(Address to, Signal::Kind kind, ExitReason reason, std::int64_t due = 0)
 {
     auto signal = std::make_unique<Signal>(kind);
@@ -114,11 +123,8 @@ SupervisorBody::~SupervisorBody()
 
 ChildRecord* SupervisorBody::find(Address address) noexcept
 {
-    auto const found =
-        std::find_if(children_.begin(), children_.end(), [address](auto const& child) {
-            return child->address == address && !child->ended;
-        });
-    return found == children_.end() ? nullptr : found->get();
+    auto const found = by_cell_.find(address.cell);
+    return found != by_cell_.end() && found->second->address == address ? found->second : nullptr;
 }
 
 std::int64_t SupervisorBody::now() const noexcept
@@ -152,9 +158,10 @@ Turn SupervisorBody::begin()
         }
         ++position;
     }
-    for (auto const& child : children_) {
-        child->planned = true;
-        child->in_group = true;
+    for (auto& [order, child] : children_) {
+        child.planned = true;
+        child.in_group = true;
+        index(child);
     }
     dirty_ = true;
     trace(TraceEvent::Kind::supervisor_begins);
@@ -168,8 +175,8 @@ ChildRecord& SupervisorBody::add_child(ChildSpec spec, std::size_t position)
 {
     // Equal ids become "Worker", "Worker#2", …
     std::set<std::string> taken;
-    for (auto const& child : children_) {
-        taken.insert(child->spec.id().to_std());
+    for (auto const& [order, child] : children_) {
+        taken.insert(child.spec.id().to_std());
     }
     std::string id = spec.id().to_std();
     for (int n = 2; taken.contains(id); ++n) {
@@ -178,23 +185,12 @@ ChildRecord& SupervisorBody::add_child(ChildSpec spec, std::size_t position)
     return insert_child(spec.for_member(String(id), spec.factory()), position);
 }
 
-ChildRecord& SupervisorBody::add_member(ChildSpec spec, std::size_t position)
-{
-    ChildRecord& child = insert_child(std::move(spec), position);
-    child.is_member = true;
-    return child;
-}
-
 ChildRecord& SupervisorBody::insert_child(ChildSpec spec, std::size_t position)
 {
-    auto record =
-        std::make_unique<ChildRecord>(std::move(spec), ChildOrder{position, next_number_++});
-    ChildRecord& child = *record;
+    ChildOrder const order{position, next_number_++};
+    ChildRecord& child =
+        children_.try_emplace(children_.end(), order, std::move(spec), order)->second;
     allocate_cell(child);
-    auto const place =
-        std::find_if(children_.begin(), children_.end(),
-                     [&child](auto const& other) { return other->order > child.order; });
-    children_.insert(place, std::move(record));
     return child;
 }
 
@@ -206,6 +202,8 @@ void SupervisorBody::allocate_cell(ChildRecord& child)
         share_variables(opened);
     }
     child.address = address_of(opened);
+    by_cell_.emplace(&opened, &child);
+    significant_children_ += child.spec.is_significant() ? 1 : 0;
     publish(child);
     describe(child);
 }
@@ -225,8 +223,18 @@ void SupervisorBody::describe(ChildRecord& child)
     table_->describe(child.order, std::move(descriptor));
 }
 
-void SupervisorBody::publish(ChildRecord const& child)
+void SupervisorBody::index(ChildRecord& child)
 {
+    bool const must_stop = child.is_alive() && (stopping_ || (child.planned && child.in_group));
+    set_membership(to_stop_, child.order, must_stop && child.state != State::stopping);
+    set_membership(being_stopped_, child.order, must_stop && child.state == State::stopping);
+    set_membership(group_, child.order, child.in_group);
+    lone_restarts_.set(child, child.planned && !child.in_group ? child.due : ChildRecord::never);
+}
+
+void SupervisorBody::publish(ChildRecord& child)
+{
+    index(child);
     ChildStatus status;
     status.id = child.spec.id();
     if (child.is_alive()) {
@@ -252,71 +260,47 @@ Turn SupervisorBody::work()
 
 Turn SupervisorBody::advance()
 {
-    enforce_limits();
+    std::int64_t const time = now();
+    enforce_limits(time);
     if (stopping_) {
-        if (!stop_some(false)) {
+        if (!stop_some()) {
             return finish();
         }
     } else {
-        start_single();
-        if (!stop_some(true) && now() >= group_due_ && !start_group()) {
+        for (ChildOrder const order : lone_restarts_.reached(time)) {
+            start(children_.at(order));
+        }
+        if (!stop_some() && time >= group_due_ && !start_group()) {
             children_have_started();
         }
     }
     remove_ended_members();
     update_pending();
-    arm_timer();
+    arm_timer(time);
     return Turn::continues;
 }
 
-bool SupervisorBody::has_group() const noexcept
+// Stops children in reverse start order, one position at a time, so that the members of a pool stop
+// together. Returns true while one is still alive.
+bool SupervisorBody::stop_some()
 {
-    return std::any_of(children_.begin(), children_.end(),
-                       [](auto const& child) { return child->in_group; });
-}
-
-// Stops children in reverse start order, one at a time. Returns true while one is still alive.
-bool SupervisorBody::stop_some(bool group_only)
-{
-    for (auto child = children_.rbegin(); child != children_.rend(); ++child) {
-        ChildRecord& record = **child;
-        if (!record.is_alive() || (group_only && !(record.planned && record.in_group))) {
-            continue;
-        }
-        if (record.state != State::stopping) {
-            stop(record);
-        }
-        return true;
+    while (!to_stop_.empty() && (being_stopped_.empty() || to_stop_.rbegin()->position >=
+                                                               being_stopped_.rbegin()->position)) {
+        stop(children_.at(*to_stop_.rbegin()));
     }
-    return false;
+    return !being_stopped_.empty();
 }
 
 // Starts the group in start order, one child at a time. Returns true until all have started.
 bool SupervisorBody::start_group()
 {
-    for (auto const& child : children_) {
-        if (!child->in_group) {
-            continue;
-        }
-        if (child->state == State::starting) {
-            return true;
-        }
-        if (child->planned) {
-            start(*child);
-            return true;
-        }
+    if (group_.empty()) {
+        return false;
     }
-    return false;
-}
-
-// Starts the children that restart on their own, each after its own delay.
-void SupervisorBody::start_single()
-{
-    for (auto const& child : children_) {
-        if (child->planned && !child->in_group && now() >= child->due) {
-            start(*child);
-        }
+    if (ChildRecord& first = children_.at(*group_.begin()); first.state != State::starting) {
+        start(first);
     }
+    return true;
 }
 
 // Returns the request that waits for this child to start. It may have asked to start a pool member,
@@ -350,7 +334,7 @@ void SupervisorBody::start(ChildRecord& child)
     child.state = State::starting;
     child.started = -1;
     child.node_losses_at_start = node_losses_.count();
-    child.limit = now() + child.spec.start_limit().millis();
+    limits_.set(child, now() + child.spec.start_limit().millis());
     publish(child);
     trace(TraceEvent::Kind::child_starting, &child);
     auto signal = std::make_unique<Signal>(Signal::Kind::start);
@@ -365,25 +349,24 @@ void SupervisorBody::stop(ChildRecord& child)
     child.state = State::stopping;
     publish(child);
     if (limit.is_brutal()) {
-        child.limit = ChildRecord::never;
+        limits_.set(child, ChildRecord::never);
         trace(TraceEvent::Kind::child_killed, &child);
         post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
         return;
     }
-    child.limit = limit.is_infinite() ? ChildRecord::never : now() + limit.time().millis();
+    limits_.set(child, limit.is_infinite() ? ChildRecord::never : now() + limit.time().millis());
     trace(TraceEvent::Kind::child_stopping, &child);
     post_to(child.address, Signal::Kind::halt, ExitReason{ExitReason::shutdown{}}, child.limit);
     post_stop_notice(child.grain, child.limit);
 }
 
-void SupervisorBody::enforce_limits()
+void SupervisorBody::enforce_limits(std::int64_t time)
 {
-    for (auto const& child : children_) {
-        if (child->is_alive() && now() >= child->limit) {
-            child->limit = ChildRecord::never;
-            trace(TraceEvent::Kind::child_killed, child.get());
-            post_to(child->address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
-        }
+    for (ChildOrder const order : limits_.reached(time)) {
+        ChildRecord& child = children_.at(order);
+        limits_.set(child, ChildRecord::never);
+        trace(TraceEvent::Kind::child_killed, &child);
+        post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
     }
 }
 
@@ -392,8 +375,8 @@ void SupervisorBody::children_have_started()
     if (!std::exchange(initial_, false)) {
         return;
     }
-    for (auto const& child : children_) {
-        publish(*child);
+    for (auto& [order, child] : children_) {
+        publish(child);
     }
     trace(TraceEvent::Kind::supervisor_started);
     if (!is_root()) {
@@ -411,12 +394,12 @@ void SupervisorBody::children_have_started()
 // Ends the supervisor and destroys this object.
 Turn SupervisorBody::finish()
 {
-    for (auto const& child : children_) {
-        JANUS_ASSERT(!child->is_alive()); // an orderly stop leaves no orphan
-        if (!child->ended) {
-            discard(*child);
+    for (auto& [order, child] : children_) {
+        JANUS_ASSERT(!child.is_alive()); // an orderly stop leaves no orphan
+        if (!child.ended) {
+            discard(child);
         }
-        for (Reply<void>& waiter : child->stop_waiters) {
+        for (Reply<void>& waiter : child.stop_waiters) {
             waiter.send();
         }
     }
@@ -441,7 +424,7 @@ void SupervisorBody::discard(ChildRecord& child)
 void SupervisorBody::kill_children() noexcept
 {
     for (auto place = children_.rbegin(); place != children_.rend(); ++place) {
-        ChildRecord& child = **place;
+        ChildRecord& child = place->second;
         if (child.ended) {
             continue;
         }
@@ -459,21 +442,16 @@ void SupervisorBody::kill_children() noexcept
 
 void SupervisorBody::remove_ended_members()
 {
-    std::erase_if(children_, [this](auto const& child) {
-        bool const gone = child->is_member && child->ended;
-        if (gone) {
-            table_->remove(child->order);
-        }
-        return gone;
-    });
+    for (ChildOrder const order : ended_members_) {
+        table_->remove(order);
+        children_.erase(order);
+    }
+    ended_members_.clear();
 }
 
 void SupervisorBody::update_pending()
 {
-    bool const pending =
-        !stopping_ && std::any_of(children_.begin(), children_.end(), [](auto const& child) {
-            return child->planned || child->in_group;
-        });
+    bool const pending = !group_.empty() || lone_restarts_.earliest() != ChildRecord::never;
     if (pending && !pending_) {
         cell().runtime->begin_pending();
     } else if (!pending && pending_) {
@@ -482,16 +460,11 @@ void SupervisorBody::update_pending()
     pending_ = pending;
 }
 
-void SupervisorBody::arm_timer()
+void SupervisorBody::arm_timer(std::int64_t time)
 {
-    std::int64_t earliest = ChildRecord::never;
-    for (auto const& child : children_) {
-        if (child->is_alive()) {
-            earliest = std::min(earliest, child->limit);
-        }
-        if (child->planned && !stopping_) {
-            earliest = std::min(earliest, child->in_group ? group_due_ : child->due);
-        }
+    std::int64_t earliest = std::min(limits_.earliest(), lone_restarts_.earliest());
+    if (!group_.empty() && group_due_ > time) {
+        earliest = std::min(earliest, group_due_);
     }
     disarm(timer_);
     timer_.fired.store(false, std::memory_order_relaxed);

@@ -2,9 +2,13 @@
 // SupervisorBody is the state machine that runs in a supervisor's cell. Events, such as a child's
 // start or exit, a timer or a command, only update the child records. `advance` then takes the next
 // step. Children that restart together form a group, and there is at most one group at a time.
+// No event of one child visits all the others, because a pool may have millions of members.
 
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <janus/detail/message/timer.hpp>
@@ -75,14 +79,12 @@ private:
 
     // Steps
     Turn advance();
-    bool stop_some(bool group_only);
+    bool stop_some();
     bool start_group();
-    void start_single();
-    bool has_group() const noexcept;
     void start(ChildRecord& child);
     ReplySlot* cause_of(ChildRecord const& child) const noexcept;
     void stop(ChildRecord& child);
-    void enforce_limits();
+    void enforce_limits(std::int64_t time);
     Turn finish();
     void discard(ChildRecord& child);
     void kill_children() noexcept;
@@ -90,15 +92,16 @@ private:
 
     // Bookkeeping
     ChildRecord& add_child(ChildSpec spec, std::size_t position);
-    ChildRecord& add_member(ChildSpec spec, std::size_t position);
     ChildRecord& insert_child(ChildSpec spec, std::size_t position);
-    void publish(ChildRecord const& child);
+    // Updates the indexes and the table. Call it after each change of the record.
+    void publish(ChildRecord& child);
+    void index(ChildRecord& child);
     // Gives the child a new cell, in the phase `down`.
     void allocate_cell(ChildRecord& child);
     void describe(ChildRecord& child);
     void remove_ended_members();
     void update_pending();
-    void arm_timer();
+    void arm_timer(std::int64_t time);
     void show_rules(SimulationObserver& sim_observer, Intensity intensity) const;
     void trace(TraceEvent::Kind kind, ChildRecord const* child = nullptr,
                ExitReason const* reason = nullptr, std::string_view text = {}) const noexcept;
@@ -115,7 +118,19 @@ private:
         std::size_t position;
     };
     std::vector<Pool> pools_;
-    std::vector<std::unique_ptr<ChildRecord>> children_; // in start order
+    std::map<ChildOrder, ChildRecord> children_;
+
+    // These are the indexes of `children_`.
+    std::unordered_map<Cell const*, ChildRecord*> by_cell_; // the children that have not ended
+    std::size_t significant_children_ = 0;                  // the number that have not ended
+    Deadlines limits_{&ChildRecord::limit};
+    Deadlines lone_restarts_{&ChildRecord::lone_restart_at};
+    std::set<ChildOrder> group_;
+    // The live children that must end before the group starts, or before the supervisor ends.
+    std::set<ChildOrder> to_stop_;       // have not been told yet
+    std::set<ChildOrder> being_stopped_; // have been told
+    std::vector<ChildOrder> ended_members_;
+
     std::uint64_t next_number_ = 0;
     std::shared_ptr<SupervisionTable> table_ = std::make_shared<SupervisionTable>();
 

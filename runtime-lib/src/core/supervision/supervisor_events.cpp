@@ -59,8 +59,8 @@ Turn SupervisorBody::handle(std::unique_ptr<Signal> signal)
         kill_children();
         return end_incarnation(cell(), signal->reason);
     case What::notify_stop:
-        for (auto const& child : children_) {
-            announce_stop_of(*child);
+        for (auto const& [order, child] : children_) {
+            announce_stop_of(child);
         }
         return Turn::continues;
     default:
@@ -81,9 +81,8 @@ void SupervisorBody::reset_start_limit(Signal const& signal)
     if (child == nullptr || child->state != State::starting) {
         return;
     }
-    child->limit = signal.kind == Signal::Kind::start_paused
-                       ? ChildRecord::never
-                       : now() + child->spec.start_limit().millis();
+    bool const pauses = signal.kind == Signal::Kind::start_paused;
+    limits_.set(*child, pauses ? ChildRecord::never : now() + child->spec.start_limit().millis());
     if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
         sim_observer->resets_start_limit(cell(), child->spec.id().view(), child->limit);
     }
@@ -101,18 +100,18 @@ void SupervisorBody::child_started(ChildRecord& child)
     // If a sibling has crashed meanwhile, another start is planned and the child stays in the
     // group.
     child.in_group = child.planned;
-    child.limit = ChildRecord::never;
+    limits_.set(child, ChildRecord::never);
     child.started = now();
     publish(child);
     trace(TraceEvent::Kind::child_started, &child);
-    std::exchange(child.start_waiter, {}).send(table_->find(child.spec.id()));
+    std::exchange(child.start_waiter, {}).send(child.reference());
 }
 
 void SupervisorBody::child_exited(ChildRecord& child, ExitReason const& reason)
 {
     State const before = std::exchange(child.state, State::down);
     child.last_exit = reason;
-    child.limit = ChildRecord::never;
+    limits_.set(child, ChildRecord::never);
     if (child.started >= 0 && now() - child.started >= reset_after(backoff_, child.last_delay)) {
         child.row = 0;
     }
@@ -136,11 +135,9 @@ void SupervisorBody::child_exited(ChildRecord& child, ExitReason const& reason)
 void SupervisorBody::handle_early_exits()
 {
     for (EarlyExit const& exit : std::exchange(early_exits_, {})) {
-        auto const found =
-            std::find_if(children_.begin(), children_.end(),
-                         [&exit](auto const& child) { return child->order == exit.child; });
-        if (found != children_.end() && !(*found)->ended && !stopping_) {
-            child_failed(**found, exit.reason, false);
+        auto const found = children_.find(exit.child);
+        if (found != children_.end() && !found->second.ended && !stopping_) {
+            child_failed(found->second, exit.reason, false);
             dirty_ = true;
         }
     }
@@ -192,6 +189,11 @@ void SupervisorBody::child_is_gone(ChildRecord& child, bool by_itself)
     child.ended = true;
     child.planned = false;
     child.in_group = false;
+    by_cell_.erase(child.address.cell);
+    significant_children_ -= child.spec.is_significant() ? 1 : 0;
+    if (child.is_member) {
+        ended_members_.push_back(child.order);
+    }
     discard(child);
     publish(child);
     std::exchange(child.start_waiter, {}).send(child.address);
@@ -201,10 +203,7 @@ void SupervisorBody::child_is_gone(ChildRecord& child, bool by_itself)
     if (!by_itself || !child.spec.is_significant() || auto_shutdown_ == AutoShutdown::never) {
         return;
     }
-    bool const all = std::all_of(children_.begin(), children_.end(), [](auto const& other) {
-        return !other->spec.is_significant() || other->ended;
-    });
-    if (all || auto_shutdown_ == AutoShutdown::any_significant) {
+    if (significant_children_ == 0 || auto_shutdown_ == AutoShutdown::any_significant) {
         begin_stopping(ExitReason{ExitReason::shutdown{}});
     }
 }
@@ -224,15 +223,15 @@ void SupervisorBody::plan_restart(ChildRecord& child)
     } else {
         child.in_group = false;
     }
+    index(child);
     if (strategy_ != Strategy::one_for_one && !child.is_member &&
         !cell().runtime->should_inject(bugs::restarts_wrongly)) {
         plan_group(child);
     }
-    for (auto const& other : children_) {
-        if (other->planned) {
-            announce_restart(*other);
-            publish(*other);
-        }
+    announce_restart(child);
+    publish(child);
+    for (ChildOrder const order : group_) {
+        announce_restart(children_.at(order));
     }
 }
 
@@ -240,25 +239,26 @@ void SupervisorBody::plan_restart(ChildRecord& child)
 // longest delay among its members.
 void SupervisorBody::plan_group(ChildRecord const& crashed)
 {
-    group_due_ = has_group() ? std::max(group_due_, crashed.due) : crashed.due;
+    group_due_ = !group_.empty() ? std::max(group_due_, crashed.due) : crashed.due;
     bool const all = strategy_ == Strategy::one_for_all;
-    for (auto const& other : children_) {
-        if (!all && other->order < crashed.order) {
+    for (auto& [order, other] : children_) {
+        if (!all && order < crashed.order) {
             continue;
         }
-        if (other->is_dormant()) {
-            other->ended = false;
-            allocate_cell(*other);
+        if (other.is_dormant()) {
+            other.ended = false;
+            allocate_cell(other);
         }
-        if (other->ended || other->stop_ordered) {
+        if (other.ended || other.stop_ordered) {
             continue;
         }
-        if (other->planned && !other->in_group) {
-            group_due_ = std::max(group_due_, other->due);
+        if (other.planned && !other.in_group) {
+            group_due_ = std::max(group_due_, other.due);
         }
-        other->planned = true;
-        other->in_group = true;
-        announce_stop_of(*other);
+        other.planned = true;
+        other.in_group = true;
+        publish(other);
+        announce_stop_of(other);
     }
 }
 
@@ -273,11 +273,10 @@ void SupervisorBody::announce_restart(ChildRecord const& child)
 
 void SupervisorBody::give_up(std::string_view why, ChildRecord const& child)
 {
-    Address const failed = child.grain.cell != nullptr ? child.grain : child.address;
-    cell().runtime->log().write(LogLevel::error,
-                                fmt::format("supervisor {}: {}; the last child to fail was {}",
-                                            shown_name(name_), why,
-                                            name_for_log(failed, child.spec.factory()->name())));
+    cell().runtime->log().write(
+        LogLevel::error,
+        fmt::format("supervisor {}: {}; the last child to fail was {}", shown_name(name_), why,
+                    name_for_log(child.reference(), child.spec.factory()->name())));
     trace(TraceEvent::Kind::gave_up, nullptr, nullptr, why);
     if (is_root()) {
         cell().runtime->root_failed();
@@ -293,11 +292,11 @@ void SupervisorBody::begin_stopping(ExitReason reason)
     stopping_ = true;
     dirty_ = true;
     exit_reason_ = std::move(reason);
-    for (auto const& child : children_) {
-        child->planned = false;
-        child->in_group = false;
-        publish(*child); // includes the child whose exit caused the stop
-        announce_stop_of(*child);
+    for (auto& [order, child] : children_) {
+        child.planned = false;
+        child.in_group = false;
+        publish(child); // includes the child whose exit caused the stop
+        announce_stop_of(child);
     }
 }
 
@@ -320,14 +319,12 @@ void SupervisorBody::on_stop_command(Address whom, Reply<void> waiter)
 void SupervisorBody::on_stop_child_command(String const& id, Reply<void> waiter)
 {
     dirty_ = true;
-    auto const found = std::find_if(children_.begin(), children_.end(), [&](auto const& child) {
-        return child->spec.id() == id && !child->ended;
-    });
-    if (found == children_.end()) {
+    std::optional<ChildOrder> const order = table_->order_of(id);
+    if (!order || children_.at(*order).ended) {
         waiter.send();
         return;
     }
-    stop_permanently(**found, std::move(waiter));
+    stop_permanently(children_.at(*order), std::move(waiter));
 }
 
 void SupervisorBody::stop_permanently(ChildRecord& child, Reply<void> waiter)
@@ -337,6 +334,7 @@ void SupervisorBody::stop_permanently(ChildRecord& child, Reply<void> waiter)
     child.planned = false;
     child.in_group = false;
     child.stop_waiters.push_back(std::move(waiter));
+    index(child);
     if (child.state == State::down) {
         child_is_gone(child, false);
     } else if (child.state != State::stopping) {
@@ -362,10 +360,10 @@ void SupervisorBody::on_start_child_command(String const& id,
     if (pool->spec.factory() != nullptr) {
         factory = pool->spec.factory()->for_member(std::move(factory));
     }
-    std::string const number = std::to_string(next_number_);
-    String const member(fmt::format("{}#{}", id.to_std(), number));
+    String const member(fmt::format("{}#{}", id.view(), next_number_));
     ChildRecord& child =
-        add_member(pool->spec.for_member(member, std::move(factory)), pool->position);
+        insert_child(pool->spec.for_member(member, std::move(factory)), pool->position);
+    child.is_member = true;
     child.start_waiter = std::move(waiter);
     start(child);
 }

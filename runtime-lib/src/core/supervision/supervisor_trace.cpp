@@ -26,8 +26,8 @@ ChildRules rules_of(ChildSpec const& spec)
 void SupervisorBody::show_rules(SimulationObserver& sim_observer, Intensity intensity) const
 {
     std::vector<ChildRules> children(children_.size() + pools_.size());
-    for (auto const& child : children_) {
-        children[child->order.position] = rules_of(child->spec);
+    for (auto const& [order, child] : children_) {
+        children[order.position] = rules_of(child.spec);
     }
     for (Pool const& pool : pools_) {
         children[pool.position] = rules_of(pool.spec);

@@ -56,10 +56,20 @@ ReferenceModel::Step ReferenceModel::next(std::int64_t now) const
             }
         }
     }
+    // The members of a pool share one place, and stop together.
+    Child const* awaited = nullptr;
     for (auto child = children_.rbegin(); child != children_.rend(); ++child) {
-        if (child->doing != Doing::down && (ending_ || (child->waits && child->grouped))) {
-            return child->doing == Doing::stopping ? Step{} : stop_step(*child);
+        if (child->doing == Doing::down || !(ending_ || (child->waits && child->grouped))) {
+            continue;
         }
+        if (child->doing != Doing::stopping) {
+            return awaited == nullptr || awaited->place == child->place ? stop_step(*child)
+                                                                        : Step{};
+        }
+        awaited = awaited != nullptr ? awaited : &*child;
+    }
+    if (awaited != nullptr) {
+        return {};
     }
     if (ending_) {
         return {Kind::supervisor_ended, ""};

@@ -128,6 +128,27 @@ TEST_CASE("members of a pool start and stop at the pool's position among the chi
                                    "stop A shutdown", "stop early shutdown"});
 }
 
+TEST_CASE("the members of a pool stop together, between the children around them", "[supervision]")
+{
+    Trace trace;
+    Plan plan;
+    plan.children = {worker("A", trace), janus::pool<Worker>("Pool"), worker("Z", trace)};
+    World world;
+    janus::SupervisorRef const supervisor = world.system.start<Planned>(&plan);
+    world.run([&]() -> janus::Task<> {
+        for (int i = 0; i < 3; ++i) {
+            auto starting = supervisor.start_child<Worker>("Pool", "slow", &trace);
+            co_await starting;
+        }
+        trace.events.clear();
+        auto stopping = supervisor.stop();
+        co_await stopping;
+    });
+    CHECK(world.now() == 1'000);
+    CHECK(trace.events == Events{"stop Z shutdown", "stop slow shutdown", "stop slow shutdown",
+                                 "stop slow shutdown", "stop A shutdown"});
+}
+
 TEST_CASE("start_child of a supervisor that is gone yields a dead reference", "[supervision]")
 {
     Trace trace;

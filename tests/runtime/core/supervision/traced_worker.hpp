@@ -60,8 +60,12 @@ public:
             co_await sleeping;
         }
     }
-    void on_stop(janus::ExitReason const& reason)
+    janus::Task<> on_stop(janus::ExitReason reason)
     {
+        if (name == "slow") {
+            auto sleeping = janus::sleep(janus::seconds(1));
+            co_await sleeping;
+        }
         trace->events.push_back("stop " + name + " " + reason.to_text().to_std());
     }
     void on_crash(janus::Error const& error)
