@@ -156,7 +156,7 @@ namespace api_test {
 TEST_CASE("a call that panics is rolled back, and no supervisor counts it", "[api]")
 {
     Site site;
-    site.world.node(0).start<Host>();
+    janus::SupervisorRef const host = site.world.node(0).start<Host>();
     for (int number = 1; number <= 20; ++number) {
         auto const response =
             site.request("POST", "Room/ann/Do", "ann", R"({"text":"panic"})", sequence(number));
@@ -165,7 +165,7 @@ TEST_CASE("a call that panics is rolled back, and no supervisor counts it", "[ap
     }
     CHECK(room_counts.handlers == 20);
     CHECK(site.get("Room/ann/All", "ann") == R"(200 {"total":0,"notes":{}})");
-    CHECK(site.world.exit_code() == 0);
+    CHECK(host.status()[0].restarts == 0);
 }
 
 TEST_CASE("an integer is never rounded", "[api]")

@@ -35,6 +35,7 @@ template <> struct janus::actor_traits<world_test::Lighthouse> {
     using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"lamp"};
+    static constexpr janus::Duration idle_timeout = janus::seconds(5);
     static constexpr std::string_view name = "world_test.Lighthouse";
 };
 
@@ -85,6 +86,47 @@ TEST_CASE("a supervisor waits for a node that can host its grain", "[cluster][su
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("a grain stays active on any node, until its supervisor is gone",
+          "[cluster][supervision]")
+{
+    CoastCluster sim;
+    std::size_t const first_host = sim.world.start_another({"lamp"});
+    REQUIRE(sim.world.run_until_stable());
+    sim.world.node(1).start<Coast>();
+    sim.pass(janus::seconds(20));
+    CHECK(Lighthouse::deactivations == 0);
+
+    sim.world.start_another({"lamp"});
+    REQUIRE(sim.world.run_until_stable());
+    sim.world.drain(first_host);
+    sim.pass(janus::seconds(30));
+    CHECK((Lighthouse::activations == 2 && Lighthouse::deactivations == 1));
+
+    sim.world.crash(1);
+    sim.pass(janus::seconds(60));
+    CHECK((Lighthouse::activations == 2 && Lighthouse::deactivations == 2));
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("the crashes of a grain end no supervisor on any node", "[cluster][supervision]")
+{
+    CoastCluster sim;
+    sim.world.start_another({"lamp"});
+    REQUIRE(sim.world.run_until_stable());
+    std::array const coasts{sim.world.node(0).start<Coast>(), sim.world.node(2).start<Coast>()};
+    for (int i = 0; i < 7; ++i) {
+        sim.pass(janus::seconds(2));
+        sim.world.node(1).grain<Lighthouse>(1).kill();
+    }
+    sim.pass(janus::seconds(5));
+    for (janus::SupervisorRef const& coast : coasts) {
+        CHECK(coast.is_alive());
+        CHECK(coast.status()[0].restarts == 7);
+    }
+    CHECK(Lighthouse::activations == 8);
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("stopping a supervised grain waits for its deactivation on another node",
           "[cluster][supervision]")
 {
@@ -96,7 +138,7 @@ TEST_CASE("stopping a supervised grain waits for its deactivation on another nod
     sim.pass(janus::seconds(1));
     if (!is_active) {
         janus::deactivate(sim.world.node(0).grain<Lighthouse>(1));
-        sim.pass(janus::seconds(1));
+        sim.pass(janus::milliseconds(500)); // the supervisor activates it again after a second
     }
     std::int64_t const begun = sim.now();
     sim.world.node(0).run([&]() -> janus::Task<> {

@@ -30,12 +30,11 @@ program=("$janusc" run failures.jan -- --store memory)
 
 # The log names a grain's key.
 run "${program[@]:1}" keys
-expect_code 1 "crash: $(job order-77): error provider_failed" "crash: $(job 'a\nb')" \
-    "more bytes, checksum" "dead letter: $(job order-77) got Msg.Unknown" \
-    "the last child to fail was $(job guarded)"
+expect_code 0 "crash: $(job order-77): error provider_failed" "crash: $(job 'a\nb')" \
+    "more bytes, checksum" "dead letter: $(job order-77) got Msg.Unknown"
 expect_count 0 error hunter2
 run "${program[@]:1}" --log-format json keys
-expect_code 1 '"message":"crash: Job(\"order-77\", <secret>)'
+expect_code 0 '"message":"crash: Job(\"order-77\", <secret>)'
 
 # A panic that is not awaited is logged once, and fails the test.
 run test failures.jan

@@ -51,6 +51,20 @@ void confirm_without_host(RouteContext& context)
     }
 }
 
+// A command is sent again if its receiver is lost, which does no harm if it has been carried out.
+void send_migration_calls(RouteContext& context, NodeId host)
+{
+    if (PendingWork* const pending = context.pending_if_any()) {
+        for (MigrationCall& call : pending->migration_calls) {
+            if (call.command.number == 0 || context.is_lost(call.command.node)) {
+                call.command = context.new_exchange(host);
+                context.send(call.command, {.kind = GrainControl::migrate, .node = call.target});
+            }
+            context.wake_within(RouteContext::poll_interval);
+        }
+    }
+}
+
 } // namespace
 
 template <class T> T* Route::state_as() const
@@ -161,7 +175,7 @@ std::optional<GrainRoute::Place> Route::advance(Subscription& subscription)
         return std::nullopt;
     }
     bool const has_forwarded_all = subscription.forward(context_);
-    send_migration_calls(subscription.id().node);
+    send_migration_calls(context_, subscription.id().node);
     return has_forwarded_all ? Place::elsewhere : Place::unknown;
 }
 
@@ -296,7 +310,7 @@ void Route::serve(Hosting& hosting)
     for (GrainControl const& command : std::exchange(context_.pending().commands, {})) {
         run_command(hosting, command);
     }
-    send_migration_calls(context_.self);
+    send_migration_calls(context_, context_.self);
     context_.release_pending_if_empty();
 }
 
@@ -312,6 +326,9 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         return grain().note_overdue_row();
     case GrainControl::deactivate:
         return grain().request_deactivation(DeactivationReason::requested);
+    case GrainControl::supervise:
+        grain().is_marked_supervised = true;
+        return;
     case GrainControl::halt:
         return grain().halt();
     case GrainControl::stop:
@@ -366,20 +383,6 @@ void Route::find_host(std::shared_ptr<NodeId> host, bool only_confirms)
 void Route::migrate(NodeId target, Reply<MigrationOutcome> reply)
 {
     context_.pending().migration_calls.push_back({target, std::move(reply)});
-}
-
-// A command is sent again if its receiver is lost, which does no harm if it has been carried out.
-void Route::send_migration_calls(NodeId host)
-{
-    if (PendingWork* const pending = context_.pending_if_any()) {
-        for (MigrationCall& call : pending->migration_calls) {
-            if (call.command.number == 0 || context_.is_lost(call.command.node)) {
-                call.command = context_.new_exchange(host);
-                context_.send(call.command, {.kind = GrainControl::migrate, .node = call.target});
-            }
-            context_.wake_within(RouteContext::poll_interval);
-        }
-    }
 }
 
 void Route::request_migration(PlacementReason reason, NodeId target)

@@ -28,6 +28,7 @@ public:
     bool try_abandon_activation() override { return active_hosting().try_abandon_activation(); }
     Option<String> destination() const override;
     bool is_migrating() const override { return active_hosting().is_migrating(); }
+    bool has_watchers() const override { return active_hosting().has_watchers(); }
     bool may_hibernate() override;
     std::unique_ptr<HibernatingRoute> hibernate() override;
     RecentReceivers& receivers() override { return context_.receivers; }
@@ -80,7 +81,6 @@ private:
     // Does the work that waits for the host, on the host.
     void serve(Hosting& hosting);
     void run_command(Hosting& hosting, GrainControl const& command);
-    void send_migration_calls(NodeId host);
 
     void on_reply(GrainControl const& control);
     void on_revoke(GrainControl const& control);

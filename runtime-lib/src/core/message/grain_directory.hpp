@@ -47,7 +47,8 @@ struct GrainControl {
         state,
         // These commands make the host give the row to the tool `node`; see RowHandover.
         hand_over, // is ignored by a grain that works
-        deactivate_and_hand_over
+        deactivate_and_hand_over,
+        supervise // to the host, from a supervisor; see `is_supervised`
     };
 
     std::uint8_t kind = 0;

@@ -66,8 +66,6 @@ struct ChildRecord {
 
     bool is_alive() const { return state != State::down; }
     bool is_grain() const { return grain.cell != nullptr; }
-    // Returns the address by which the program knows the child.
-    Address reference() const { return is_grain() ? grain : address; }
     // Returns true for a transient child that has ended normally. Only a restart of its group
     // starts it again.
     bool is_dormant() const

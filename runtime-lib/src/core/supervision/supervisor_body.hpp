@@ -65,6 +65,7 @@ private:
 
     // Events
     void reset_start_limit(Signal const& signal);
+    void report_start_progress(Signal::Kind kind);
     void child_started(ChildRecord& child);
     void child_exited(ChildRecord& child, ExitReason const& reason);
     void child_failed(ChildRecord& child, ExitReason const& reason, bool was_starting);

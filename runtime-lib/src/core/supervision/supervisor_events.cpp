@@ -86,8 +86,17 @@ void SupervisorBody::reset_start_limit(Signal const& signal)
     if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
         sim_observer->resets_start_limit(cell(), child->spec.id().view(), child->limit);
     }
+    // The hooks of a grain must not use up the parent's timeout, because the parent would count
+    // that.
+    if (pauses || !child->is_grain()) {
+        report_start_progress(signal.kind);
+    }
+}
+
+void SupervisorBody::report_start_progress(Signal::Kind kind)
+{
     if (initial_ && !is_root()) {
-        post_signal_about(cell().cold_state->supervisor, signal.kind, address_of(cell()));
+        post_signal_about(cell().cold_state->supervisor, kind, address_of(cell()));
     }
 }
 
@@ -104,7 +113,10 @@ void SupervisorBody::child_started(ChildRecord& child)
     child.started = now();
     publish(child);
     trace(TraceEvent::Kind::child_started, &child);
-    std::exchange(child.start_waiter, {}).send(child.reference());
+    if (child.is_grain()) {
+        report_start_progress(Signal::Kind::start_resumed);
+    }
+    std::exchange(child.start_waiter, {}).send(child.is_grain() ? child.grain : child.address);
 }
 
 void SupervisorBody::child_exited(ChildRecord& child, ExitReason const& reason)
@@ -124,7 +136,12 @@ void SupervisorBody::child_exited(ChildRecord& child, ExitReason const& reason)
     } else if (before == State::stopping || stopping_) {
         announce_restart(child);
         publish(child);
-    } else if (initial_ && before == State::running) {
+    } else if (initial_ &&
+               (before == State::running || (child.is_grain() && !child.start_waiter))) {
+        // A grain whose activation times out does not keep the supervisor from starting.
+        if (std::exchange(child.in_group, false)) {
+            report_start_progress(Signal::Kind::start_resumed);
+        }
         early_exits_.push_back({child.order, reason});
         publish(child);
     } else {
@@ -169,15 +186,17 @@ void SupervisorBody::child_failed(ChildRecord& child, ExitReason const& reason, 
         child_is_gone(child, true);
         return;
     }
-    bool const is_already_counted =
-        is_caused_by_node_loss(reason) &&
-        !node_losses_.record_exit(child.node_losses_at_start, milliseconds(now()));
-    if (!was_drained && !is_already_counted && intensity_.failed(now())) {
+    // The supervisors of all nodes see the crashes of a grain, and would all give up together.
+    bool const is_excused =
+        child.is_grain() ||
+        (is_caused_by_node_loss(reason) &&
+         !node_losses_.record_exit(child.node_losses_at_start, milliseconds(now())));
+    if (!was_drained && !is_excused && intensity_.failed(now())) {
         give_up("restart intensity exceeded", child);
         return;
     }
     plan_restart(child);
-    if (!is_already_counted) {
+    if (!is_excused) {
         intensity_.delayed(now(), child.last_delay);
     }
 }
@@ -213,7 +232,10 @@ void SupervisorBody::plan_restart(ChildRecord& child)
     JANUS_ASSERT(!child.is_alive() && !child.ended && !stopping_);
     std::int64_t const time = now();
     ++child.row;
-    child.last_delay = restart_delay(backoff_, child.row, cell().runtime->random());
+    // No limit ends the restarts of a grain, so they must slow down.
+    bool const needs_default = child.is_grain() && backoff_.base().millis() <= 0;
+    child.last_delay =
+        restart_delay(needs_default ? Backoff() : backoff_, child.row, cell().runtime->random());
     bool const affected = child.in_group && child.planned;
     child.planned = true;
     child.due = time + child.last_delay;
@@ -276,7 +298,7 @@ void SupervisorBody::give_up(std::string_view why, ChildRecord const& child)
     cell().runtime->log().write(
         LogLevel::error,
         fmt::format("supervisor {}: {}; the last child to fail was {}", shown_name(name_), why,
-                    name_for_log(child.reference(), child.spec.factory()->name())));
+                    name_for_log(child.address, child.spec.factory()->name())));
     trace(TraceEvent::Kind::gave_up, nullptr, nullptr, why);
     if (is_root()) {
         cell().runtime->root_failed();

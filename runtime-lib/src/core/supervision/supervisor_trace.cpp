@@ -69,7 +69,7 @@ void SupervisorBody::trace(TraceEvent::Kind kind, ChildRecord const* child,
         tracer->event(event);
     }
     if (sim_observer != nullptr) {
-        sim_observer->supervisor_event(cell(), event);
+        sim_observer->supervisor_event(cell(), event, child != nullptr && child->is_grain());
     }
 }
 

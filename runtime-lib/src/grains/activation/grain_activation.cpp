@@ -416,6 +416,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
     }
     cell().phase.store(Phase::inactive, std::memory_order_relaxed);
     if (!is_activation_requested_) {
+        is_marked_supervised = false;
         listeners.notify(ListenerEvent::activated);
     }
     listeners.notify(ListenerEvent::deactivated);
@@ -428,7 +429,9 @@ void GrainActivation::request_activation()
 
 void GrainActivation::request_deactivation(DeactivationReason reason)
 {
-    if (incarnation_) {
+    bool const is_optional =
+        reason == DeactivationReason::idle || reason == DeactivationReason::memory;
+    if (incarnation_ && !(is_optional && is_supervised(*this))) {
         incarnation_->idle().request_deactivation(reason);
     }
 }
@@ -448,7 +451,7 @@ void GrainActivation::halt()
         request_deactivation(DeactivationReason::shutdown);
         return;
     }
-    is_activation_requested_ = false;
+    is_activation_requested_ = is_marked_supervised = false;
     notify_watchers(cell(), ExitReason{});
     if (route() != nullptr) {
         route()->ended(ExitReason{});
@@ -497,6 +500,13 @@ void GrainActivation::refuse_messages(AskError const& error)
         listeners.notify(ListenerEvent::unavailable);
     }
     refuse_all_messages(*this, error);
+}
+
+bool is_supervised(GrainActivation const& grain)
+{
+    return grain.is_marked_supervised &&
+           (!grain.cell().cold_state->monitors.empty() ||
+            (grain.route() != nullptr && grain.route()->has_watchers()));
 }
 
 void interrupt(GrainActivation& grain)

@@ -94,6 +94,8 @@ public:
 
     GrainParts parts;
     ActivationListeners listeners;
+    /// A supervisor sets this for the present or next incarnation; see `is_supervised`.
+    bool is_marked_supervised = false;
 
 private:
     friend Incarnation;
@@ -115,6 +117,9 @@ private:
     StorePermit store_permit_;
 };
 
+/// Returns true if the grain must not be deactivated for idleness or to save memory. A supervisor
+/// that is killed or lost cannot remove its mark, so the mark needs a monitor too.
+bool is_supervised(GrainActivation const& grain);
 /// Deactivates the grain, if it is active, before its next message.
 void interrupt(GrainActivation& grain);
 /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at `time`,

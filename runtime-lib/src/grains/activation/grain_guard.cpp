@@ -1,6 +1,6 @@
-// A GrainGuard stands for a grain among the children of a supervisor. It reports only failures of
-// the grain itself, and waits while the store, a lost node or a missing capability keeps the grain
-// from running.
+// A GrainGuard stands for a grain among the children of a supervisor, and keeps the grain active.
+// It reports only failures of the grain itself, and waits while the store, a lost node or a missing
+// capability keeps the grain from running.
 
 #include <memory>
 #include <utility>
@@ -22,7 +22,8 @@ namespace janus::detail {
 
 namespace {
 
-// Each attempt reads the store, and a node takes longer than this to join.
+// Each attempt reads the store, and a node takes longer than this to join. The delay also limits
+// the cost of a grain that deactivates itself whenever it is activated.
 constexpr Duration activation_retry_delay = seconds(1);
 
 // A stop of the guard cuts this wait short.
@@ -111,6 +112,7 @@ public:
 
     Behaviour run() override
     {
+        mark_supervised();
         for (;;) {
             spend_message(cell_);
             ConditionWait next(cell_, message_wait,
@@ -128,8 +130,8 @@ public:
     // that the supervisor restarts it.
     Behaviour on_down(Pid, ExitReason const& reason) override
     {
-        // A repeated turn does not count, so that one bad message cannot stop a node.
-        if (is_uncounted_exit(reason)) {
+        // A repeated turn has a backoff of its own, and must not restart the grain's siblings.
+        if (is_uncounted_exit(reason) || holds<ExitReason::migrated>(reason)) {
             reactivate();
         } else if (is_unavailability(reason)) {
             arm_retry();
@@ -137,6 +139,7 @@ public:
             throw PropagatedExit{reason};
         } else {
             monitor_address(grain_);
+            arm_retry();
         }
         return {};
     }
@@ -146,8 +149,7 @@ public:
     Behaviour on_stop(ExitReason const&) override
     {
         Runtime& runtime = *cell_.runtime;
-        bool const is_member = host_of(runtime).routes != nullptr && !is_client(runtime);
-        if (!is_member || runtime.is_ending() || runtime.is_stopping()) {
+        if (!is_member() || runtime.is_ending() || runtime.is_stopping()) {
             auto const progress = command(GuardCommand::Kind::deactivate);
             ConditionWait deactivating(cell_, plain_wait, [&] { return progress->is_done; });
             co_await deactivating;
@@ -170,6 +172,20 @@ private:
     {
         post_signal_about(cold_state_of(cell_).supervisor, kind, address_of(cell_));
     }
+    bool is_member() const
+    {
+        return host_of(*cell_.runtime).routes != nullptr && !is_client(*cell_.runtime);
+    }
+    void mark_supervised()
+    {
+        if (is_member()) {
+            cell_.runtime->grains->tell(grain_, {GrainControl::supervise});
+        } else {
+            post_call(grain_, make_call([](Cell& cell) {
+                          activation_of(cell).is_marked_supervised = true;
+                      }));
+        }
+    }
     bool is_monitoring() const { return !cell_.cold_state->watching.empty(); }
     void ensure_monitor()
     {
@@ -181,6 +197,7 @@ private:
     {
         ensure_monitor();
         activate_grain(grain_);
+        mark_supervised();
     }
     void arm_retry()
     {

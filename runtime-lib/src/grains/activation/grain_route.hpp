@@ -70,6 +70,8 @@ public:
     virtual Option<String> destination() const = 0;
     /// Returns whether a migration has begun, for which the grain is deactivating.
     virtual bool is_migrating() const = 0;
+    /// Returns whether another node has a monitor on the grain, or a link to it.
+    virtual bool has_watchers() const { return false; }
     /// Returns false while a HibernatingRoute cannot hold the route's state, which is temporary.
     virtual bool may_hibernate() = 0;
     /// Moves the state out of the route, which must then be destroyed. Requires `may_hibernate`.

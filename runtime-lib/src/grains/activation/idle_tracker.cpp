@@ -90,4 +90,14 @@ Activation::Step IdleTracker::wait(bool may_hibernate)
     return Activation::Step::proceed;
 }
 
+// Nothing wakes the cell when the supervisor's node is lost.
+void IdleTracker::wait_supervised()
+{
+    if (timer_.fired.load(std::memory_order_acquire) || timer_.cell == nullptr) {
+        Duration const interval = std::max(grain_.type().idle_timeout, max_regular_gap);
+        disarm(timer_);
+        arm(timer_, grain_.cell(), (grain_.now() + interval).millis());
+    }
+}
+
 } // namespace janus::detail

@@ -47,6 +47,8 @@ public:
     /// Returns `hibernate` if the time for that has come. Otherwise it arms the timer that wakes
     /// the grain for the next decision.
     Activation::Step wait(bool may_hibernate);
+    /// Wakes a supervised grain after an idle timeout, to check that it is still supervised.
+    void wait_supervised();
     /// Delays the next step `hibernate` by a second, because the grain cannot hibernate yet.
     void postpone_hibernation();
 

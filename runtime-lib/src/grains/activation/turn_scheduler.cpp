@@ -314,6 +314,12 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (!is_between_handlers() && !idle_.is_shutting_down()) {
         return Step::proceed; // a handler that waits in a `receive` of its own is not idle
     }
+    if (is_supervised(grain_) && !idle_.is_deactivation_requested()) {
+        if (grain_.route() != nullptr) {
+            idle_.wait_supervised();
+        }
+        return Step::proceed;
+    }
     if (Step const step = step_for_deactivation(); step != Step::proceed) {
         return step;
     }

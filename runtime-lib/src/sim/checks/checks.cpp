@@ -131,14 +131,14 @@ void Checks::resets_start_limit(Cell& cell, std::string_view child, std::int64_t
     }
 }
 
-void Checks::supervisor_event(Cell& cell, TraceEvent const& event)
+void Checks::supervisor_event(Cell& cell, TraceEvent const& event, bool is_grain)
 {
     auto const model = supervisors_.find(&cell);
     if (model == supervisors_.end() || event.kind == TraceEvent::Kind::supervisor_begins) {
         return;
     }
     try {
-        model->second.see(event);
+        model->second.see(event, is_grain);
         if (model->second.is_over()) {
             supervisors_.erase(model);
         }

@@ -77,7 +77,7 @@ public:
     void contains_panic(std::string_view report) override;
     void supervises(Cell& cell, SupervisorRules const& rules,
                     std::vector<ChildRules> children) override;
-    void supervisor_event(Cell& cell, TraceEvent const& event) override;
+    void supervisor_event(Cell& cell, TraceEvent const& event, bool is_grain) override;
     void resets_start_limit(Cell& cell, std::string_view child, std::int64_t limit) override;
 
     // These are public because World also reports events to them.

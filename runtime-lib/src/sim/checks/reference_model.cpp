@@ -181,7 +181,8 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
         gone(child, true, has_done);
         return;
     }
-    child.is_excused = is_caused_by_node_loss(reason) && now <= child.excused_until;
+    child.is_excused =
+        child.is_grain || (is_caused_by_node_loss(reason) && now <= child.excused_until);
     if (is_caused_by_node_loss(reason) && !child.is_excused) {
         for (Child& other : children_) {
             other.excused_until = now + node_loss_spread.millis();
@@ -205,12 +206,13 @@ void ReferenceModel::failed(Child& child, ExitReason const& reason, bool startin
 void ReferenceModel::see_delay(Child& child, TraceEvent const& event)
 {
     double delay = 0;
-    if (child.row > 1 && rules_.base > 0) {
+    SupervisorRules const rules = child.is_grain && rules_.base <= 0 ? SupervisorRules() : rules_;
+    if (child.row > 1 && rules.base > 0) {
         double const power = std::pow(2.0, static_cast<double>(child.row - 2));
-        delay = std::min(static_cast<double>(std::max(rules_.cap, rules_.base)),
-                         static_cast<double>(rules_.base) * power);
+        delay = std::min(static_cast<double>(std::max(rules.cap, rules.base)),
+                         static_cast<double>(rules.base) * power);
     }
-    double const slack = delay * rules_.jitter + 0.501;
+    double const slack = delay * rules.jitter + 0.501;
     if (event.row != child.row ||
         std::abs(static_cast<double>(event.restart_delay.millis()) - delay) > slack) {
         throw Difference(fmt::format("expected consecutive failure {} and a delay of about {} ms",
@@ -273,7 +275,8 @@ void ReferenceModel::child_ended(Child& child, ExitReason const& reason, std::in
         return;
     } else if (was == Doing::starting && child.is_member && !child.was_up) {
         gone(child, false);
-    } else if (initial_ && was == Doing::running) {
+    } else if (initial_ && (was == Doing::running || child.is_grain)) {
+        child.grouped = false;
         early_.emplace_back(child.id, reason);
     } else if (initial_) {
         owed_.push_back({Kind::gave_up, ""});
@@ -303,8 +306,11 @@ void ReferenceModel::start_member(TraceEvent const& event)
     throw Difference("no pool may start this child now");
 }
 
-void ReferenceModel::see(TraceEvent const& event)
+void ReferenceModel::see(TraceEvent const& event, bool is_grain)
 {
+    if (Child* const child = find(event.id)) {
+        child->is_grain = is_grain;
+    }
     compare(event);
     // Handle early exits one at a time, because each may end the supervisor.
     while (owed_.empty() && !initial_ && !ending_ && !early_.empty()) {

@@ -31,7 +31,8 @@ public:
     ReferenceModel& operator=(ReferenceModel const&) = delete;
 
     // Checks the real supervisor's next event. Throws Difference if the model expects another.
-    void see(TraceEvent const& event);
+    // `is_grain` describes the child that the event names.
+    void see(TraceEvent const& event, bool is_grain = false);
     // Declares that nothing else happened until `now`. Throws Difference if an event was due.
     void must_be_calm(std::int64_t now) const;
     // Moves the start deadline of a child that has had to wait for a grain's node or state.
@@ -46,13 +47,15 @@ private:
         std::size_t place;
         Doing doing = Doing::down;
         bool is_member = false;
+        bool is_grain = false;
         bool was_up = false;  // has been running at least once
         bool ordered = false; // stop_child was called for it
         bool rests = false;   // is transient and has ended normally
         bool waits = false;   // is waiting to be started
         bool grouped = false; // is part of a group restart until it runs
         bool killed = false;
-        bool is_excused = false; // its last exit was part of a node loss that had been counted
+        bool is_excused =
+            false; // its last exit was that of a grain, or part of a counted node loss
         std::int64_t excused_until = -1; // when the last node loss since its start is over
         std::int64_t row = 0, last_delay = 0, due = 0, up_since = -1, limit = 0;
     };

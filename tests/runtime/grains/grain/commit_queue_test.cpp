@@ -30,10 +30,9 @@ private:
     janus::String text_;
 };
 
-// Gives up at the first failure of the grain 0 that it counts.
+// Supervises the grain 0.
 class Strict final : public janus::Supervisor {
 public:
-    janus::Intensity intensity() const override { return {0, janus::seconds(60)}; }
     janus::List<janus::ChildSpec> children() const override;
 };
 
@@ -180,20 +179,20 @@ TEST_CASE("a write that the store rejects returns the post that caused it, and n
     CHECK(Notes::returned_to == std::vector{culprit});
 }
 
-TEST_CASE("a supervisor counts a rejected write, unless it belongs to a post", "[grain]")
+TEST_CASE("a supervisor restarts after a rejected write, unless it belongs to a post", "[grain]")
 {
     SlowDisk disk;
     bool const is_post = GENERATE(true, false);
-    bool is_alive = false;
+    std::int64_t restarts = -1;
     disk.system.run([&]() -> janus::Task<> {
         auto starting = janus::start<Strict>();
         janus::SupervisorRef const strict = co_await starting;
         janus::grain<Notes>(is_post ? 1 : 0).tell(std::int64_t{20'000});
         auto pause = janus::sleep(janus::seconds(30));
         co_await pause;
-        is_alive = strict.is_alive();
+        restarts = strict.status()[0].restarts;
     });
-    CHECK(is_alive == is_post);
+    CHECK(restarts == (is_post ? 0 : 1));
 }
 
 // A store that holds all commits back until the test releases them.

@@ -98,7 +98,8 @@ public:
     // -- supervisors
     virtual void supervises(Cell& cell, SupervisorRules const& rules,
                             std::vector<ChildRules> children) = 0;
-    virtual void supervisor_event(Cell& cell, TraceEvent const& event) = 0;
+    // `is_grain` describes the child that the event names.
+    virtual void supervisor_event(Cell& cell, TraceEvent const& event, bool is_grain) = 0;
     // Called when the start timeout of a child pauses or begins again. `limit` is in milliseconds.
     virtual void resets_start_limit(Cell& cell, std::string_view child, std::int64_t limit) = 0;
 
