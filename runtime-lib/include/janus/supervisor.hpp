@@ -39,6 +39,8 @@ class SupervisionTable; // the status of the children, readable from any thread
 
 Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std::string_view name,
                    std::shared_ptr<SupervisionTable>& table, ReplySlotOf<void>* started);
+// Throws the error `SupervisorFailed` if the supervisor has given up while it was starting.
+void require_started(ReplySlotOf<void> const& slot);
 void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped);
 void post_stop_child_command(Address supervisor, String id, ReplySlotOf<void>* stopped);
 void post_start_child_command(Address supervisor, String id, std::shared_ptr<Factory const> factory,
@@ -177,8 +179,9 @@ public:
     /// Returns the status of each child in start order.
     List<ChildStatus> status() const;
 
-    /// Stops the children in reverse start order, and then the supervisor. Its parent does not
-    /// restart it. The awaitable completes when all have stopped.
+    /// Stops the children in reverse start order, and then the supervisor. The members of a pool
+    /// stop together. The parent does not restart it. The awaitable completes when all have
+    /// stopped.
     Stopping stop() const { return Stopping(address_); }
     /// Stops the child `id` permanently, so that it is not even restarted with its siblings. The
     /// awaitable completes at once if there is no such child.
@@ -232,8 +235,13 @@ public:
     {
         address_ = detail::start_root(runtime, std::move(supervisor), name, table_, slot_);
     }
-    /// Returns the supervisor, which is not alive if a child has failed to start.
-    SupervisorRef await_resume() const { return SupervisorRef(address_, table_); }
+    /// Returns the supervisor. Throws an `EscapedError` with `SupervisorFailed` if a child has
+    /// failed to start.
+    SupervisorRef await_resume() const
+    {
+        detail::require_started(*slot_);
+        return SupervisorRef(address_, table_);
+    }
 
 private:
     detail::Address address_;
@@ -241,7 +249,11 @@ private:
 };
 
 /// Starts a root supervisor of class `S`. Returns an awaitable that yields a `SupervisorRef` once
-/// all children have started, or the supervisor has given up. Call it from an actor or from `main`.
+/// all children have started. Call it from an actor or from `main`.
+///
+/// The supervisor belongs to the calling actor or activation. It stops when that owner ends, and
+/// crashes the owner with the error `SupervisorFailed` when it gives up. A supervisor that `main`
+/// starts belongs to the system, as one from `ActorSystem::start` does.
 template <class S, class... Arguments> StartingSupervisor start(Arguments&&... arguments)
 {
     return StartingSupervisor(detail::current_runtime(),

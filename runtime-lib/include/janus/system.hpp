@@ -45,8 +45,10 @@ public:
         return detail::spawn_in<T>(runtime(), std::forward<Arguments>(arguments)...);
     }
 
-    /// Starts a root supervisor of class `S` and blocks until its children have started. If they
-    /// fail to start, the returned supervisor is not alive.
+    /// Starts a root supervisor of class `S` and blocks until its children have started. Throws an
+    /// `EscapedError` with `SupervisorFailed` if they fail to start. The supervisor runs until the
+    /// system stops. If it gives up, `exit_code` becomes 1, and the system is asked to end as by a
+    /// signal; see `end_on_signals`.
     template <class S, class... Arguments> SupervisorRef start(Arguments&&... arguments)
     {
         std::tuple<std::decay_t<Arguments>...> kept(std::forward<Arguments>(arguments)...);
@@ -93,7 +95,7 @@ public:
     void print_tree() const;
     /// Returns the actor's counters, or `none` if `Options::observe` is off or the actor has ended.
     Option<ActorCounts> counts(Pid actor) const;
-    /// Returns 1 if a root supervisor has given up, or if `stop` has lost work because the store
+    /// Returns 1 if one of its supervisors gave up, or if `stop` has lost work because the store
     /// was away. Otherwise returns 0.
     int exit_code() const;
     /// Returns whether `stop` abandoned a thread because an actor never finished its turn. Such a

@@ -142,6 +142,9 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
             ActorSystem system(own, seams);
             test.body(system);
             system.stop();
+            if (system.runtime().has_root_failed()) {
+                throw EscapedError(Error("SupervisorFailed"), std::source_location());
+            }
             lost_panic = system.runtime().get<TaskFailures>().first_lost_panic();
         },
         start);

@@ -161,11 +161,11 @@ public:
         if (world_.executor().was_cut_off()) {
             failure = TestFailure{time_limit_text(), failure ? failure->place : job_.place};
         }
+        if (failure ? world_.node(0).runtime().has_root_failed() : world_.exit_code() != 0) {
+            failure = TestFailure{"a root supervisor gave up", job_.place};
+        }
         if (!recorder_.first_panic.empty()) {
             failure = TestFailure{recorder_.first_panic, job_.place};
-        }
-        if (!failure && world_.exit_code() != 0) {
-            failure = TestFailure{"a root supervisor gave up", job_.place};
         }
         if (!failure) {
             failure = failure_of([&] { world_.settle(); }, job_.place);

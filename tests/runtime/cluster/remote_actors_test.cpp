@@ -175,9 +175,8 @@ TEST_CASE("remote actors: a node without a cluster runs what it may", "[cluster]
     CHECK(!site.spawn(NodeChoice::other()).is_alive());
     site.start({worker_on(NodeChoice::any(), "a")});
     CHECK(site.ask(site.child("a")) == "ok");
-    site.start({worker_on(NodeChoice::named("b"), "b")});
-    CHECK(!site.team.is_alive());
-    CHECK(site.last_exit(0) == "error(unknown_node)");
+    CHECK_THROWS_WITH(site.start({worker_on(NodeChoice::named("b"), "b")}), "SupervisorFailed");
+    CHECK(site.log.has("'local'. Start the program with --cluster"));
     site.check_end();
 }
 

@@ -35,7 +35,7 @@ template <> struct janus::actor_traits<world_test::Lighthouse> {
     using message = wire_sample::PortMsg;
     using key = std::tuple<std::int64_t>;
     static constexpr std::array<std::string_view, 1> requires_capabilities{"lamp"};
-    static constexpr janus::Duration idle_timeout = janus::seconds(5);
+    static constexpr std::int64_t idle_timeout_ms = 5'000;
     static constexpr std::string_view name = "world_test.Lighthouse";
 };
 

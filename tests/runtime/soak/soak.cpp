@@ -21,6 +21,7 @@
 
 #include <janus/system.hpp>
 
+#include "../core/supervision/run_uncancelled.hpp"
 #include "deadlines.hpp"
 #include "hands.hpp"
 #include "message/runtime.hpp"
@@ -77,7 +78,11 @@ janus::Task<> have_crew(Acquaintances& all)
         co_return;
     }
     auto starting = janus::start<Crew>(all.below(12), all.below(3));
-    all.crew = co_await starting;
+    try {
+        all.crew = co_await starting;
+    } catch (janus::EscapedError const&) {
+        co_return; // a hand has failed to start
+    }
     for (char const* id : {"A", "B", "C", "D"}) {
         janus::Option<Ref> const hand = all.crew.find_child<Order>(id);
         if (hand.is_some()) {
@@ -277,10 +282,11 @@ std::int64_t run_round(std::uint64_t seed)
         janus::ActorSystem system{options, seams};
         std::atomic<bool> over{false};
         std::thread outsider([&] { disturb(system, over); });
-        action_count = system.run([seed] { return direct_all(seed); });
+        action_count = run_uncancelled(system, [seed] { return direct_all(seed); });
         over.store(true);
         outsider.join();
-        lost_timeouts = system.run([] { return count_lost_timeouts(janus::seconds(1)); });
+        lost_timeouts =
+            run_uncancelled(system, [] { return count_lost_timeouts(janus::seconds(1)); });
         system.stop();
     }
     Tally const& all = tally();

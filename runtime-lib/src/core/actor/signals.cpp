@@ -103,6 +103,17 @@ Turn linked_exit(Cell& cell, Signal& signal)
     return end_incarnation(cell, is_own ? as_own_failure(signal.reason) : signal.reason);
 }
 
+Turn crash_if_thrown(Cell& cell, Call& work)
+{
+    try {
+        work.run(cell);
+        return Turn::continues;
+    } catch (...) {
+        cell.handled.store(0, std::memory_order_relaxed); // no message has caused this crash
+        return crash(cell, std::current_exception());
+    }
+}
+
 // A monitor fires once, and only for the incarnation that created it.
 void monitored_ended(Cell& cell, Signal& signal)
 {
@@ -143,6 +154,8 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
     case What::call:
         signal->work->run(cell);
         return Turn::continues;
+    case What::crash:
+        return crash_if_thrown(cell, *signal->work);
     case What::stop:
         return stop_by_request(cell, *signal);
     case What::halt:

@@ -216,7 +216,6 @@ void Runtime::share_free_cells(Worker& worker, std::uint32_t kept) noexcept
 void Runtime::root_failed() noexcept
 {
     root_failed_.store(true, std::memory_order_release);
-    wake_run_waiters();
 }
 
 void Runtime::request_end() noexcept

@@ -126,12 +126,10 @@ public:
     FileSystem& files() noexcept { return files_; }
 
     // -- the end of the program (`cluster.run()`)
+    // Makes the exit code 1. The caller also requests the end.
     void root_failed() noexcept;
     void request_end() noexcept;
-    bool is_ending() const noexcept
-    {
-        return ending_.load(std::memory_order_acquire) || has_root_failed();
-    }
+    bool is_ending() const noexcept { return ending_.load(std::memory_order_acquire); }
     // Returns whether the program was told to end while no cell was waiting in `cluster.run()`.
     bool must_cancel_main() const noexcept { return cancel_main_.load(std::memory_order_acquire); }
     // Wakes `cell` when `is_ending` becomes true. Check `is_ending` again after this call.

@@ -35,6 +35,7 @@ struct Signal : Pooled {
         reached,       // the messages that came before the end marker `marker` are handled
         trim,          // drop the oldest messages until the limits are met
         call,          // run `work` in the cell's turn
+        crash,         // run `work`, and crash the actor with the exception that it throws, if any
         interleave,    // handle `envelope`, though another message waits
         forward        // to a peer: send `envelope` to the remote actor `to`
     };
@@ -51,7 +52,7 @@ struct Signal : Pooled {
     std::uint64_t marker = 0;  // for `down` and `reached`: the end marker, or 0
     std::int64_t due = 0; // for `halt` and `notify_stop`: when the actor is killed, in milliseconds
     ExitReason reason;
-    std::shared_ptr<Call> work; // what `start` and `call` do
+    std::shared_ptr<Call> work; // what `start`, `call` and `crash` do
     Envelope* envelope = nullptr;
 };
 

@@ -72,7 +72,8 @@ Node::Modules::~Modules()
 Node::Node(Options options, Seams seams, Environment environment,
            std::span<Component const> components)
     : options_(std::move(options)), seams_(seams), environment_(environment),
-      log_(log_for(options_, seams)), roots_(std::make_unique<RootSupervisors>()),
+      log_(log_for(options_, seams)),
+      roots_(std::make_unique<RootSupervisors>([this] { request_end_(); })),
       names_(std::make_unique<NameRegistry>()), request_end_([this] { runtime_->request_end(); })
 {
     if (seams_.log == nullptr) {

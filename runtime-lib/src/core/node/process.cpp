@@ -62,6 +62,7 @@ void exit(std::int64_t code)
 {
     if (detail::Cell const* const cell = detail::current().cell) {
         cell->runtime->get<detail::TaskFailures>().close();
+        code = code == 0 && cell->runtime->has_root_failed() ? 1 : code;
     }
     detail::finish_backtraces();
     output().flush();

@@ -13,6 +13,7 @@
 #include "actor/turn_memory.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
+#include "supervision/root_supervisors.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -119,6 +120,9 @@ SupervisorBody::~SupervisorBody()
     if (pending_) {
         cell().runtime->end_pending();
     }
+    if (is_root()) {
+        cell().runtime->get<RootSupervisors>().remove(address_of(cell()));
+    }
 }
 
 ChildRecord* SupervisorBody::find(Address address) noexcept
@@ -162,6 +166,12 @@ Turn SupervisorBody::begin()
         child.planned = true;
         child.in_group = true;
         index(child);
+    }
+    if (is_root()) {
+        auto& roots = cell().runtime->get<RootSupervisors>();
+        for (Address const predecessor : roots.predecessors(address_of(cell()))) {
+            predecessors_.emplace_back(predecessor);
+        }
     }
     dirty_ = true;
     trace(TraceEvent::Kind::supervisor_begins);
@@ -249,12 +259,14 @@ void SupervisorBody::publish(ChildRecord& child)
 
 bool SupervisorBody::has_work() noexcept
 {
-    return dirty_ || timer_.fired.load(std::memory_order_acquire);
+    return dirty_ || timer_.fired.load(std::memory_order_acquire) ||
+           (!predecessors_.empty() && predecessors_.front().await_ready());
 }
 
 Turn SupervisorBody::work()
 {
     dirty_ = false;
+    predecessors_.remove_if([](Stopping const& stopping) { return stopping.await_ready(); });
     return advance();
 }
 
@@ -266,7 +278,7 @@ Turn SupervisorBody::advance()
         if (!stop_some()) {
             return finish();
         }
-    } else {
+    } else if (predecessors_.empty()) {
         for (ChildOrder const order : lone_restarts_.reached(time)) {
             start(children_.at(order));
         }

@@ -4,6 +4,7 @@
 // step. Children that restart together form a group, and there is at most one group at a time.
 // No event of one child visits all the others, because a pool may have millions of members.
 
+#include <list>
 #include <map>
 #include <memory>
 #include <set>
@@ -37,6 +38,8 @@ public:
     Turn handle(std::unique_ptr<Signal> signal) override;
     bool has_work() noexcept override;
     Turn work() override;
+    // The arguments of a child may panic when `begin` evaluates them.
+    void on_crash(Error const&) override { crash_owner(); }
 
     std::shared_ptr<SupervisionTable> const& table() const { return table_; }
     // A nested supervisor uses a table that its parent owns, so that references to the table
@@ -75,6 +78,7 @@ private:
     void plan_group(ChildRecord const& crashed);
     void announce_restart(ChildRecord const& child);
     void give_up(std::string_view why, ChildRecord const& child);
+    void crash_owner();
     void begin_stopping(ExitReason reason);
     static void announce_stop_of(ChildRecord const& child);
 
@@ -150,6 +154,9 @@ private:
     bool pending_ = false; // the runtime counts this supervisor as pending work
     std::int64_t group_due_ = 0;
     ExitReason exit_reason_;
+    // The stops of the trees that the owner's earlier incarnations have left. No child starts
+    // before they have ended, because their children may hold the same names, files and ports.
+    std::list<Stopping> predecessors_;
     Timer timer_;
     Reply<void> start_waiter_;
     std::vector<Reply<void>> stop_waiters_;

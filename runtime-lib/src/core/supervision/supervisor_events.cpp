@@ -13,6 +13,7 @@
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "supervision/restart_delay.hpp"
+#include "supervision/root_supervisors.hpp"
 #include "supervision/supervisor_body.hpp"
 #include "values/assertion.hpp"
 
@@ -86,8 +87,7 @@ void SupervisorBody::reset_start_limit(Signal const& signal)
     if (SimulationObserver* const sim_observer = cell().runtime->sim_observer()) {
         sim_observer->resets_start_limit(cell(), child->spec.id().view(), child->limit);
     }
-    // The hooks of a grain must not use up the parent's timeout, because the parent would count
-    // that.
+    // The parent's timeout stays paused during a grain's hooks, which must not fail the parent.
     if (pauses || !child->is_grain()) {
         report_start_progress(signal.kind);
     }
@@ -300,10 +300,16 @@ void SupervisorBody::give_up(std::string_view why, ChildRecord const& child)
         fmt::format("supervisor {}: {}; the last child to fail was {}", shown_name(name_), why,
                     name_for_log(child.address, child.spec.factory()->name())));
     trace(TraceEvent::Kind::gave_up, nullptr, nullptr, why);
-    if (is_root()) {
-        cell().runtime->root_failed();
-    }
+    crash_owner();
     begin_stopping(ExitReason{ExitReason::shutdown{}});
+}
+
+void SupervisorBody::crash_owner()
+{
+    if (is_root()) {
+        cell().runtime->get<RootSupervisors>().crash_owner(address_of(cell()));
+        std::exchange(start_waiter_, {}).fail(Error(String(supervisor_failed)));
+    }
 }
 
 void SupervisorBody::begin_stopping(ExitReason reason)

@@ -80,6 +80,13 @@ try {
     throw;
 }
 
+template <class Slot> bool has_failed_with(Slot const& slot, char const* name)
+{
+    auto const* const failed =
+        slot.result->is_ok() ? nullptr : get_if<AskError::Failed>(&slot.result->error().value);
+    return failed != nullptr && failed->name == name;
+}
+
 } // namespace
 
 Body* make_supervisor_body(Cell& cell, std::unique_ptr<Supervisor> supervisor,
@@ -98,9 +105,16 @@ Address start_root(Runtime& runtime, std::unique_ptr<Supervisor> supervisor, std
     table = body->table();
     cell.body = body;
     Address const address = address_of(cell);
-    runtime.get<RootSupervisors>().add({address, name, table});
+    runtime.get<RootSupervisors>().add({address, name, table}, own_address());
     runtime.ready(cell);
     return address;
+}
+
+void require_started(ReplySlotOf<void> const& slot)
+{
+    if (has_failed_with(slot, supervisor_failed)) {
+        throw_supervisor_failed();
+    }
 }
 
 void post_stop_command(Address supervisor, ReplySlotOf<void>* stopped)
@@ -137,8 +151,7 @@ Address started_child(ReplySlotOf<Address> const& slot, String const& id)
     if (slot.result->is_ok()) {
         return **slot.result;
     }
-    auto const* const failed = get_if<AskError::Failed>(&slot.result->error().value);
-    if (failed != nullptr && failed->name == no_such_child) {
+    if (has_failed_with(slot, no_such_child)) {
         panic_no_child(id);
     }
     return {}; // the supervisor ended meanwhile

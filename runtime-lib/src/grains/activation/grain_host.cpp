@@ -212,8 +212,8 @@ Address GrainHost::find(GrainType const& type, std::string key)
     }
     report_once(LogLevel::error, "this process has used two billion different grains, so it shuts "
                                  "down and must be started again");
-    runtime_.request_end();
     runtime_.root_failed();
+    runtime_.request_end();
     NameTable& shard = shards_[home];
     LockGuard const guard(shard.lock);
     return address_of_name(shard, shard.find(type, std::move(key)));

@@ -239,10 +239,10 @@ TEST_CASE("a program that does not exist has failed to start", "[os_process]")
             return {janus::os_process("x", "/nowhere/at/all")};
         }
     };
-    janus::SupervisorRef const started = host.system.run([]() -> janus::Task<janus::SupervisorRef> {
+    auto const start = [] {
         return janus::detail::start_and_wait(std::make_unique<Missing>(), "test.Missing");
-    });
-    REQUIRE_FALSE(started.is_alive());
+    };
+    REQUIRE_THROWS_WITH(host.system.run(start), "SupervisorFailed");
     REQUIRE(host.log.has("cannot_start"));
     REQUIRE(host.system.exit_code() == 1);
 }
@@ -250,12 +250,8 @@ TEST_CASE("a program that does not exist has failed to start", "[os_process]")
 TEST_CASE("a process does not run in the simulator", "[os_process]")
 {
     virtual_world::World world;
-    bool const alive = world.run([]() -> janus::Task<bool> {
-        auto starting =
-            janus::start<Shells>("exit 0", janus::Restart::permanent, janus::seconds(1));
-        janus::SupervisorRef shells = co_await starting;
-        co_return shells.is_alive();
-    });
-    REQUIRE_FALSE(alive);
+    REQUIRE_THROWS_WITH(
+        world.system.start<Shells>("exit 0", janus::Restart::permanent, janus::seconds(1)),
+        "SupervisorFailed");
     REQUIRE(world.log.has("not_simulable"));
 }

@@ -1,6 +1,7 @@
 #include <catch2.hpp>
 
 #include "../actor/virtual_world.hpp"
+#include "run_uncancelled.hpp"
 #include "traced_worker.hpp"
 
 using namespace traced;
@@ -163,7 +164,7 @@ TEST_CASE("too many failures end the supervisor and all its children", "[supervi
     plan.intensity = {.max_restarts = 2, .period = janus::seconds(10)};
     plan.children = {worker("A", trace), worker("B", trace)};
     World world;
-    world.run([&] { return restart_delays(&plan, &world, 3); });
+    run_uncancelled(world.system, [&] { return restart_delays(&plan, &world, 3); });
     REQUIRE(trace.events == Events{"start A", "start B", "crash A", "start A", "crash A", "start A",
                                    "crash A", "stop B shutdown"});
     REQUIRE(world.log.has("supervisor Planned: restart intensity exceeded"));
@@ -178,14 +179,8 @@ TEST_CASE("a first start that fails stops what has started", "[supervision]")
     plan.children = {worker("A", trace), worker("B", trace), worker("F", trace),
                      worker("D", trace)};
     World world;
-    bool const alive = world.run([&]() -> janus::Task<bool> {
-        return [](Plan const* described) -> janus::Task<bool> {
-            auto starting = janus::start<Planned>(described);
-            janus::SupervisorRef supervisor = co_await starting;
-            co_return supervisor.is_alive();
-        }(&plan);
-    });
-    REQUIRE_FALSE(alive);
+    REQUIRE_THROWS_WITH(world.system.start<Planned>(&plan), "SupervisorFailed");
+    world.system.stop();
     REQUIRE(trace.events ==
             Events{"start A", "start B", "failed start F", "stop B shutdown", "stop A shutdown"});
     REQUIRE(world.system.exit_code() == 1);

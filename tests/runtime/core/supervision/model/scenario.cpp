@@ -2,6 +2,7 @@
 
 #include <janus/system.hpp>
 
+#include "../run_uncancelled.hpp"
 #include "checker.hpp"
 #include "sim/sim_executor.hpp"
 #include "troubled.hpp"
@@ -88,7 +89,11 @@ janus::Task<> play(Stage* stage)
         co_await sleeping;
         act_randomly(*stage);
     }
-    janus::SupervisorRef root = co_await starting;
+    janus::SupervisorRef root;
+    try {
+        root = co_await starting;
+    } catch (janus::EscapedError const&) { // the checker verifies that the root had to give up
+    }
     auto stopping = root.stop();
     co_await stopping;
     // The children of a killed supervisor end after it, so give them time.
@@ -111,7 +116,7 @@ ScenarioResult run_scenario(std::uint64_t seed, bool keeps_lines)
     auto system = std::make_unique<janus::ActorSystem>(
         options, janus::Seams{&clock, &random, &log, &executor, &checker});
     try {
-        system->run([&stage] { return play(&stage); });
+        run_uncancelled(*system, [&stage] { return play(&stage); });
         system->stop();
     } catch (std::exception const& problem) {
         checker.fail(problem.what());
