@@ -325,12 +325,11 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
                                   {{"program", unit.program_name},
                                    {"main", unit.main.empty() ? "" : ", &" + unit.main}}));
     } else if (!unit.main.empty()) {
-        writer.text("\n" +
-                    render("main.cpp.in", {{"program", unit.program_name},
-                                           {"main", unit.main},
-                                           {"startup", unit.holds_recovered_work
-                                                           ? "    janus::hold_recovered_work();\n"
-                                                           : ""}}));
+        std::string const readiness =
+            unit.readiness.empty() ? "" : ",\n        janus::Readiness::" + unit.readiness;
+        writer.text("\n" + render("main.cpp.in", {{"program", unit.program_name},
+                                                  {"main", unit.main},
+                                                  {"readiness", readiness}}));
     }
     writer.checks(unit.checks);
     return writer.take();

@@ -291,11 +291,11 @@ struct Unit {
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;
     std::vector<Check> checks;
-    Lines opening_comments;            // at the top of the file
-    Lines closing_comments;            // after the last declaration
-    std::string main;                  // qualified name of the function `main` runs; empty: no main
-    bool runs_tests = false;           // `int main` runs the tests
-    bool holds_recovered_work = false; // `main` sets variables that actors use
+    Lines opening_comments;  // at the top of the file
+    Lines closing_comments;  // after the last declaration
+    std::string main;        // qualified name of the function `main` runs; empty: no main
+    bool runs_tests = false; // `int main` runs the tests
+    std::string readiness;   // a case of `janus::Readiness`, or empty for the default
     std::vector<Test> tests;
     bool compares = false;                  // an assertion shows the values it compared
     std::vector<std::string> not_simulable; // C++ functions that the simulator cannot run

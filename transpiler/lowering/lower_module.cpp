@@ -8,10 +8,10 @@
 #include "lowering/declarations/foreign_types.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/declarations/impls.hpp"
+#include "lowering/declarations/readiness.hpp"
 #include "lowering/declarations/supervisors.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/operations.hpp"
-#include "semantics/analyse/grains/startup.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
@@ -233,7 +233,7 @@ public:
         unit_.runs_tests = options_.tests && options_.main && module.entry;
         if (module.main && options_.main) {
             unit_.main = fmt::format("{}::{}", unit_.name_space, module_.names.simple(module.main));
-            unit_.holds_recovered_work = semantics::has_end_of_startup(*module.main);
+            unit_.readiness = readiness_of(module_.program, *module.main);
         }
         if (!unit_.main.empty() || unit_.runs_tests) {
             std::size_t const slash = module.path.find_last_of('/');

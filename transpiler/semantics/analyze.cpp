@@ -11,7 +11,6 @@
 #include "semantics/analyse/grains/migration_steps.hpp"
 #include "semantics/analyse/grains/outliving_tasks.hpp"
 #include "semantics/analyse/grains/replaced_state.hpp"
-#include "semantics/analyse/grains/startup.hpp"
 #include "semantics/analyse/grains/unchanged_state.hpp"
 #include "semantics/analyse/grains/varying_state.hpp"
 #include "semantics/analyse/import_assumptions.hpp"
@@ -62,7 +61,6 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         translate_workflows(environment);
         check_decoded_types_of_workflows(*program, diagnostics);
         check_tasks_of_workflows(*program, diagnostics);
-        mark_end_of_startup(*program, environment.scalar(TypeKind::void_));
         check_stack_use(*program, find_recursion(*program), diagnostics);
         find_stored_objects(*program);
         mark_impure_impl_calls(*program);

@@ -44,26 +44,6 @@ private:
     std::source_location where_;
 };
 
-/// The awaitable that `cluster::run` returns. Await it once.
-class [[nodiscard]] Running : detail::Waiter {
-public:
-    /// Prepares the wait.
-    Running() : Waiter{&Running::is_ready, false, true} {}
-    Running(Running const&) = delete;
-    Running& operator=(Running const&) = delete;
-
-    /// Implements the awaitable protocol.
-    bool await_ready() const noexcept { return false; }
-    void await_suspend(std::coroutine_handle<> caller);
-    void await_resume() noexcept;
-
-private:
-    static bool is_ready(Waiter const& waiter) noexcept;
-
-    detail::Cell* cell_ = nullptr;
-    std::uint8_t before_ = 0; // the cell's previous idleness flags, restored on resumption
-};
-
 /// Describes a change of the cluster's membership; `cluster.Event` in Janus. The `serialize`
 /// members are used by the runtime's codec.
 struct ClusterEvent {
@@ -133,12 +113,12 @@ inline Idling idle(std::source_location where = std::source_location::current())
     return Idling(where);
 }
 
-/// Returns an awaitable that completes when the program receives SIGINT or SIGTERM, or when a root
-/// supervisor has failed.
-inline Running run()
-{
-    return Running();
-}
+/// Waits until the program has received SIGINT or SIGTERM, or a root supervisor has failed, and the
+/// node has then drained. A node that is starting begins to serve; see `Readiness`.
+Task<> run();
+
+/// Makes a node that is starting begin to serve; see `Readiness`. Further calls do nothing.
+void ready();
 
 /// Returns the names of the active nodes. Without `--cluster` the only node is `local`.
 JANUS_NEEDS_CLUSTER List<String> nodes();

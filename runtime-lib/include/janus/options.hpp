@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <string>
 
+#include <janus/detail/node/readiness.hpp>
 #include <janus/detail/values/components.hpp>
 #include <janus/list.hpp>
 #include <janus/seams.hpp>
@@ -99,6 +100,8 @@ struct Options {
     bool uses_forwarded_header = false;
     /// The options for running in a cluster.
     ClusterOptions cluster;
+    /// When the node begins to serve.
+    Readiness readiness = Readiness::at_start;
     /// Whether the constructor calls `ActorSystem::end_on_signals`. It does so before the node
     /// joins its cluster, so that a signal cannot end a member without a drain.
     bool ends_on_signals = false;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include <janus/detail/node/not_simulable.hpp>
+#include <janus/detail/node/readiness.hpp>
 #include <janus/detail/node/run_on.hpp>
 #include <janus/detail/values/components.hpp>
 #include <janus/error.hpp>
@@ -19,7 +20,8 @@ namespace janus {
 namespace detail {
 
 JANUS_NEEDS_PROGRAM int run_main(int argc, char const* const* argv, std::string_view name,
-                                 std::function<std::int64_t(ActorSystem&)> const& run);
+                                 std::function<std::int64_t(ActorSystem&)> const& run,
+                                 Readiness readiness);
 
 // Converts the result of `main` to an exit code. An error is thrown as an EscapedError that carries
 // the location where the error was created.
@@ -72,15 +74,17 @@ template <class T> T first_value(T (*make)())
 
 /// Reads the options, starts an actor system, runs `main` on it and shuts the system down. `main`
 /// returns nothing, an integer, a `Result`, or a `Task` of one of these. `name` is the program's
-/// name; if it is empty or "main", the name of the executable is used.
+/// name; if it is empty or "main", the name of the executable is used. `readiness` says when the
+/// node begins to serve.
 ///
 /// Returns the exit code: the integer that `main` returned, or else 0; 1 after an uncaught error, a
 /// panic or the failure of a root supervisor; 2 for an invalid command line, an unusable store or a
 /// cluster that cannot be joined. Call it once, on the process's main thread.
 template <class Main>
-int run_program(int argc, char const* const* argv, std::string_view name, Main main)
+int run_program(int argc, char const* const* argv, std::string_view name, Main main,
+                Readiness readiness = Readiness::at_start)
 {
-    return detail::run_main(argc, argv, name, detail::main_function(main));
+    return detail::run_main(argc, argv, name, detail::main_function(main), readiness);
 }
 
 } // namespace janus

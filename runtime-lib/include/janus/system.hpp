@@ -78,6 +78,9 @@ public:
         return detail::run_on(runtime(), std::move(function));
     }
 
+    /// Makes a node that is starting begin to serve; see `Options::readiness`. Further calls do
+    /// nothing.
+    void ready();
     /// Installs signal handlers. SIGINT and SIGTERM then complete `cluster::run()`. A function
     /// under `run` that is waiting for anything else is cancelled, and `run` throws an
     /// `EscapedError` with `Cancelled`. Repeating the signal after a second or more ends the

@@ -79,7 +79,10 @@ std::string readiness_problem_of(ObservedNode const& node)
     if (node.client != nullptr && !node.client->gateways().has_usable_link()) {
         return "cannot reach a node";
     }
-    return node.runtime.is_ending() || node.runtime.is_stopping() ? "stopping" : "";
+    if (node.runtime.is_ending() || node.runtime.is_stopping()) {
+        return "stopping";
+    }
+    return node.runtime.is_starting ? "starting" : "";
 }
 
 } // namespace

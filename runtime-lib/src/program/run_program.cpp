@@ -14,7 +14,6 @@
 #include "actor/backtrace.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
-#include "node/startup.hpp"
 #include "observe/process_output.hpp"
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
@@ -69,7 +68,7 @@ bool has_given_up(std::exception_ptr const& failure)
 
 Task<std::int64_t> serve()
 {
-    Running running;
+    Task<> running = cluster::run();
     co_await running;
     co_return 0;
 }
@@ -111,7 +110,7 @@ try {
 }
 
 int run_main(int argc, char const* const* argv, std::string_view name,
-             std::function<std::int64_t(ActorSystem&)> const& run)
+             std::function<std::int64_t(ActorSystem&)> const& run, Readiness readiness)
 {
     // A process inherits an ignored SIGCHLD, which would discard the exit codes of its children.
     if (struct sigaction now{};
@@ -134,22 +133,17 @@ int run_main(int argc, char const* const* argv, std::string_view name,
     if (!verify_program(options)) {
         return 2;
     }
-    bool const has_runner = runner != nullptr && runner->is_selected();
-    // A simulation starts with an empty store, and `--serve` does not run `main`.
-    if (has_runner || options.cluster.serve) {
-        release_recovered_work();
-    }
-    if (has_runner) {
+    if (runner != nullptr && runner->is_selected()) {
         return runner->run({{main_job(run)}, "", settings.given_flags()}, options);
     }
     flush_before_terminating();
     options.ends_on_signals = true;
+    options.readiness = options.cluster.serve ? Readiness::at_start : readiness;
     std::int64_t code = 0;
     try {
         ActorSystem system(options);
         system.node().start(NodeStage::main);
         try {
-            RunningMain const running(system.runtime());
             code = options.cluster.serve ? system.run(&serve) : run(system);
         } catch (...) {
             std::exception_ptr const failure = std::current_exception();

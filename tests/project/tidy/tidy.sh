@@ -219,7 +219,7 @@ supervision: values seams message actor
 files: values platform seams scheduler message actor task
 net: values seams observe scheduler message actor task transport wire node
 http: values json encoding seams actor task transport net
-http: spans message
+http: spans message node
 regex: values
 passwords: values seams message task wire encoding
 jwt: values scheduler message actor task wire node net http encoding

@@ -200,33 +200,11 @@ def variable_of_main():
     old.get("alarm")  # It becomes due in the next process, before that reports its wait.
     old.crash()
     new = Service("variable", "lenient", "slow_start")
-    new.await_log("`main` has yet to set")
+    new.await_log("still starting after 10 s, because `main` has not reached")
     Path("configured").touch()
     expect_equal(new.get("provider"), "set")
     if not old.logged("the alarm finds"):
         expect_equal(new.await_log(r"the alarm finds the provider (\w+)"), "set")
-
-
-def limit_of_wait_for_main():
-    """The time limit begins only where `main` has set every variable."""
-    Path("limit.jan").write_text("""var rate := 0
-var fee := 0
-grain Pay implements Workflow[void, i64] do
-    on_run do return rate + fee end
-end
-func main() do
-    rate = 1
-    while not fs.exists("stop") do
-        if fs.exists("fee") do fee = 2 end
-        sleep(1.seconds)
-    end
-    rate = 3
-end
-""")
-    code = run("janusc", "emit", "limit.jan")
-    marks = re.findall(r"= [123];|\w+_recovered_work", code[code.index("(rate) = 1") :])
-    limit, release = "limit_hold_of_recovered_work", "release_recovered_work"
-    expect_equal(marks[:5], ["= 1;", "= 2;", limit, "= 3;", release])
 
 
 def lost_commits():
@@ -293,7 +271,7 @@ def new_start():
 checks = [one_write_per_step, death_during_effect, effect_ends_process, segment_ends_process]
 checks += [compensation_ends_process, drain, cluster, lost_commits, repeated_start, new_start]
 checks += [numbers_ahead_of_clock, effect_is_quarantined, condition_ends_process]
-checks += [variable_of_main, limit_of_wait_for_main]
+checks += [variable_of_main]
 checks += [changed_condition, changed_condition_in_other_process, changed_condition_in_cluster]
 chosen = [check for check in checks if check.__name__ in sys.argv] or checks
 for running in [pool.submit(check) for check in chosen]:

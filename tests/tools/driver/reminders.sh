@@ -38,6 +38,7 @@ grain Stateless implements JobMsg do
 end
 
 func main() -> !void do
+    cluster.ready()  // Most modes never reach `cluster.run()`.
     match args()[0] {
         "arm" => do
             Job().ask(.Arm)?

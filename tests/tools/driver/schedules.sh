@@ -27,6 +27,7 @@ grain Job implements JobMsg do
 end
 
 func main() -> !void do
+    cluster.ready()  // Most modes never reach `cluster.run()`.
     match args()[0] {
         "check" => do
             for cron in readFile("expressions")?.lines() do

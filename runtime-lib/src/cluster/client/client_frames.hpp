@@ -31,7 +31,7 @@ struct ListedNode {
 struct StatusFrame {
     static constexpr FrameKind kind = FrameKind::client_status;
 
-    bool is_serving = false;   // the node holds a lease, so it can reach grains
+    bool is_serving = false;   // the node has started and holds a lease
     bool is_draining = false;  // the node is about to leave, and waits for a ReleaseFrame
     bool accepts_find = false; // the node knows FindFrame, and does not drop a client for it
     List<ListedNode> nodes = {};

@@ -35,6 +35,8 @@ public:
     // Adds a listener before `start`. Listeners are notified in the order in which they were added.
     void add_listener(MembershipListener& listener) { listeners_.push_back(&listener); }
     void start();
+    // Announces without delay that the runtime is no longer starting.
+    void begin_serving() { poll(); }
     // Announces that no more grains should be placed on this node.
     void begin_draining();
     // Gives up the lease and announces that this node has left.

@@ -23,7 +23,11 @@ struct ViewChange {
         std::vector<Member> changed;
         for (Member const& member : after.members) {
             Member const* const known = before.find(member.id);
-            if (known ? known->status_text() != member.status_text() : member.is_live()) {
+            bool const has_changed =
+                known ? known->status != member.status ||
+                            (member.is_live() && known->is_draining != member.is_draining)
+                      : member.is_live();
+            if (has_changed) {
                 changed.push_back(member);
             }
         }

@@ -59,8 +59,10 @@ void forget_oldest_above(std::size_t quota, Member::Status status, MembershipVie
 std::string_view Member::status_text() const
 {
     constexpr std::array texts{"joining", "active", "left", "dead"};
-    return status == active && is_draining ? "draining"
-                                           : texts[std::min<std::size_t>(status, dead)];
+    if (status == active && !is_serving()) {
+        return is_draining ? "draining" : "starting";
+    }
+    return texts[std::min<std::size_t>(status, dead)];
 }
 
 std::string_view Member::reason_text() const

@@ -64,14 +64,16 @@ struct Member {
     std::uint8_t reason = no_reason;
     std::int64_t joined_at = 0; // milliseconds since 1970, for display
     std::int64_t ended_at = 0;
+    bool is_starting = false; // its program does not serve yet
     NewerFields newer = {};
 
     bool is_live() const noexcept { return status <= active; }
+    bool is_serving() const noexcept { return status == active && !is_starting && !is_draining; }
     bool has_failed_to_join() const { return reason == unconfirmed; }
     bool has_evacuated() const { return reason == cut_off; }
     // Returns the word for `reason` that logs, metrics and events use.
     std::string_view reason_text() const;
-    // Returns the name of the status, or `draining` for an active member that drains.
+    // Returns the name of the status, or `starting` or `draining` for such an active member.
     std::string_view status_text() const;
     // Returns the member's revision of a grain type, or 0 if it cannot host that type.
     std::uint32_t revision_of(std::string_view type) const;
@@ -91,6 +93,7 @@ struct Member {
         archive& stored_field("reason", reason, "#10");
         archive& stored_field("joined_at", joined_at, "#11");
         archive& stored_field("ended_at", ended_at, "#12");
+        archive& stored_field("is_starting", is_starting, "#13");
         newer.serialize_with(archive);
     }
 };

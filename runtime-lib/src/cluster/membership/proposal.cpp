@@ -215,6 +215,7 @@ std::string Proposal::apply_to_join(Duration grace_period)
     self.name = free_name();
     self.grace_period = grace_period;
     self.joined_at = context_.wall_time();
+    self.is_starting = context_.peers.runtime().is_starting;
     next_.settings.name = cluster;
     next_.add(std::move(self));
     return {};
@@ -237,6 +238,10 @@ void Proposal::update_own_entry(Duration grace_period, bool is_draining)
     Member& self = *next_.find(self_.id());
     must_write_ = must_write_ || self.grace_period != grace_period;
     self.grace_period = grace_period;
+    if (self.is_starting && !context_.peers.runtime().is_starting) {
+        self.is_starting = false;
+        ++next_.view;
+    }
     if (is_draining && !self.is_draining) {
         requested_.is_draining = self.is_draining = true;
         ++next_.view;

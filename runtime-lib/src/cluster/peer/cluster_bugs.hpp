@@ -21,6 +21,7 @@ inline constexpr PlantedBug trusts_server_clock{"trusts_server_clock", PlantedBu
 inline constexpr PlantedBug adopts_timeline_early{"adopts_timeline_early", PlantedBug::always};
 inline constexpr PlantedBug counts_old_votes{"counts_old_votes", PlantedBug::always};
 inline constexpr PlantedBug grants_despite_ballot{"grants_despite_ballot", PlantedBug::always};
+inline constexpr PlantedBug is_ready_while_starting{"is_ready_while_starting", PlantedBug::always};
 
 // -- placement
 inline constexpr PlantedBug replies_without_lease{"replies_without_lease"};
@@ -35,6 +36,7 @@ inline constexpr PlantedBug overtakes_itself{"overtakes_itself", PlantedBug::alw
 inline constexpr PlantedBug misses_end_of_activation{"misses_end_of_activation",
                                                      PlantedBug::always};
 inline constexpr PlantedBug ignores_failed_proof{"ignores_failed_proof", PlantedBug::always};
+inline constexpr PlantedBug places_on_starting_node{"places_on_starting_node", PlantedBug::always};
 inline constexpr PlantedBug drops_transferred_state{"drops_transferred_state"};
 
 // -- rebalancing

@@ -4,7 +4,7 @@ namespace janus::detail {
 
 ClusterMetrics::ClusterMetrics(MetricFamily::Registry& registry)
     : members(registry, "janus_members", "Members of the cluster that this node knows.",
-              {MetricLabel{"status", {"joining", "active", "draining"}}}),
+              {MetricLabel{"status", {"joining", "starting", "active", "draining"}}}),
       view_version(registry, "janus_view_version", "Version of this node's membership view."),
       evictions(registry, "janus_evictions_total",
                 "Members that this node has seen being declared dead.",

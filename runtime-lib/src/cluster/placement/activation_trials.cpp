@@ -40,7 +40,7 @@ std::vector<NodeId> members_for_trial(Placement& placement, GrainType const& typ
     std::vector<NodeId> fit, unfit;
     for (Member const& member : view->members) {
         if (member.id != placement.lease.holder() && can_host_type(member, type) &&
-            !member.is_draining && !placement.overdue.contains(member.id) && is_suitable(member)) {
+            member.is_serving() && !placement.overdue.contains(member.id) && is_suitable(member)) {
             (reach->is_unfit(member.id) ? unfit : fit).push_back(member.id);
         }
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "message/runtime.hpp"
+#include "peer/cluster_bugs.hpp"
 
 namespace janus::detail {
 
@@ -18,6 +19,42 @@ constexpr std::int64_t local_preference_percent = 10;
 bool can_host_type(Member const& member, GrainType const& type)
 {
     return member.status == Member::active && member.revision_of(type.name) != 0;
+}
+
+// A starting member gets a grain from another node only on request, or if neither that node nor a
+// member that has started knows the type. It hosts what its own `main` calls while no member
+// serves. A draining node gives it the types that it calls, because they would soon run there.
+bool HostChooser::has_started_enough(Member const& member, MembershipView const& membership,
+                                     GrainType const& type, PlacementReason reason) const
+{
+    if (!member.is_starting || reason == PlacementReason::requested ||
+        runtime_.should_inject(bugs::places_on_starting_node)) {
+        return true;
+    }
+    auto const can_host = [&](Member const& other) { return can_host_type(other, type); };
+    NodeId const self = lease_.holder();
+    if (reason == PlacementReason::activation && member.id != self) {
+        return std::ranges::none_of(membership.members, [&](Member const& other) {
+            return can_host(other) && (!other.is_starting || other.id == self);
+        });
+    }
+    if (reason != PlacementReason::activation) {
+        LockGuard const guard(lock_);
+        if (reason != PlacementReason::drain ||
+            !starting_callers_.contains({member.id, type.name})) {
+            return false;
+        }
+    }
+    // This node does not count, because the view lists its drain only a moment after it has begun.
+    return std::ranges::none_of(membership.members, [&](Member const& other) {
+        return can_host(other) && other.is_serving() && other.id != self;
+    });
+}
+
+void HostChooser::note_starting_caller(NodeId member, GrainType const& type)
+{
+    LockGuard const guard(lock_);
+    starting_callers_.emplace(member, type.name);
 }
 
 // A grain without a host takes any member that can activate it, because it could not run otherwise.
@@ -58,6 +95,9 @@ std::vector<NodeId> HostChooser::most_suitable(MembershipView const& membership,
     std::optional<int> best_rank;
     auto const table = reach();
     for (Member const& member : membership.members) {
+        if (!has_started_enough(member, membership, query.type, query.reason)) {
+            continue;
+        }
         std::optional<int> const member_rank = rank(member, query, *table);
         if (member_rank > best_rank) {
             best.clear();
@@ -99,6 +139,7 @@ NodeId HostChooser::choose_delegate(MembershipView const& membership, GrainType 
     std::vector<NodeId> able;
     for (Member const& member : membership.members) {
         if (member.id != lease_.holder() && can_host_type(member, type) &&
+            has_started_enough(member, membership, type, PlacementReason::activation) &&
             !overdue_.contains(member.id) && table->serves(member.id, type.name, shard)) {
             able.push_back(member.id);
         }
@@ -146,7 +187,8 @@ NodeId HostChooser::pick_less_loaded(std::vector<NodeId> const& nodes)
 bool HostChooser::has_successor(MembershipView const& membership, GrainType const& type) const
 {
     return std::ranges::any_of(membership.members, [&](Member const& member) {
-        return can_host_type(member, type) && !member.is_draining && member.id != lease_.holder();
+        return can_host_type(member, type) && !member.is_draining && member.id != lease_.holder() &&
+               has_started_enough(member, membership, type, PlacementReason::drain);
     });
 }
 

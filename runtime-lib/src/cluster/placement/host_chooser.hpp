@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "activation/grain_route.hpp"
@@ -60,6 +61,8 @@ public:
     /// Returns whether another member can take over grains of the type, either now or as soon as
     /// its heartbeat resumes.
     bool has_successor(MembershipView const& membership, GrainType const& type) const;
+    /// Records that the `main` of a starting member calls grains of the type.
+    void note_starting_caller(NodeId member, GrainType const& type);
 
     std::shared_ptr<ReachTable const> reach() const;
     void set_reach(std::shared_ptr<ReachTable const> reach);
@@ -73,6 +76,8 @@ public:
     void note_load(NodeId member, std::int64_t load);
 
 private:
+    bool has_started_enough(Member const& member, MembershipView const& membership,
+                            GrainType const& type, PlacementReason reason) const;
     // Returns nothing if the member is unsuitable. A higher rank is better.
     std::optional<int> rank(Member const& member, HostQuery const& query,
                             ReachTable const& reach) const;
@@ -85,6 +90,7 @@ private:
     OverdueMembers const& overdue_;
     mutable Lock lock_;
     std::shared_ptr<ReachTable const> reach_ = std::make_shared<ReachTable>();
+    std::set<std::pair<NodeId, std::string_view>> starting_callers_; // with the name of the type
     std::map<NodeId, std::int64_t> reported_loads_;
     std::map<NodeId, std::int64_t> loads_; // the reported loads plus the choices made since
 };

@@ -101,6 +101,11 @@ void Hosting::grant(PendingSubscriber requester)
     std::erase_if(ownership_->subscribers, [this](Subscriber const& subscriber) {
         return context_.is_lost(subscriber.subscription.node);
     });
+    auto const membership = context_.placement.membership();
+    if (Member const* const caller = membership->find(requester.id.node);
+        caller != nullptr && caller->is_starting) {
+        context_.placement.chooser.note_starting_caller(caller->id, type_);
+    }
     ownership_->subscribers.push_back(
         {.subscription = requester.id, .is_watching = requester.is_watching});
     context_.send(requester.id, {.kind = GrainControl::reply,

@@ -25,7 +25,7 @@ std::unique_ptr<GrainRoute> Placement::open(GrainActivation& grain)
 // The oldest members that have the type's highest revision do the scanning. A draining member scans
 // only if no other member knows the type. A large cluster divides the work.
 std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type,
-                                    std::set<NodeId> const& lagging)
+                                    std::set<NodeId> const& lagging, bool includes_starting)
 {
     constexpr std::size_t members_per_scanner = 32;
     std::size_t const wanted = std::max<std::size_t>(view.count_live() / members_per_scanner, 1);
@@ -34,7 +34,8 @@ std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view
     for (Member const& member : view.members) {
         std::uint32_t const revision = member.revision_of(type);
         std::tuple const rank{!lagging.contains(member.id), !member.is_draining, revision};
-        if (member.status != Member::active || revision == 0 || rank < best) {
+        if (member.status != Member::active || (member.is_starting && !includes_starting) ||
+            revision == 0 || rank < best) {
             continue;
         }
         if (std::exchange(best, rank) != rank) {
@@ -54,7 +55,11 @@ GrainRoutes::ScanShare Placement::share_of_scan(GrainType const& type)
     auto const [entry, is_new] = scanners_.try_emplace(&type);
     std::vector<NodeId>& scanners = entry->second;
     if (is_new) {
-        scanners = choose_scanners(*membership_, type.name, chooser.reach()->lagging);
+        // A starting node runs no stored work, so the other nodes must not count on it. It still
+        // fills a new index, because its `main` may be waiting for that index.
+        Member const* const own = membership_->find(peers.self());
+        scanners = choose_scanners(*membership_, type.name, chooser.reach()->lagging,
+                                   own != nullptr && own->is_starting);
     }
     auto const self = std::ranges::find(scanners, lease.holder());
     if (self == scanners.end() || !lease.is_held_by(*self)) {

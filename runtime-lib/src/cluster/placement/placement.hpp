@@ -17,7 +17,8 @@ namespace janus::detail {
 /// Returns the members that scan the store for overdue rows of the type, each for a part of the
 /// keys. The `lagging` members come last; see ReachTable.
 std::vector<NodeId> choose_scanners(MembershipView const& view, std::string_view type,
-                                    std::set<NodeId> const& lagging = {});
+                                    std::set<NodeId> const& lagging = {},
+                                    bool includes_starting = false);
 
 class Placement final : public GrainRoutes {
 public:

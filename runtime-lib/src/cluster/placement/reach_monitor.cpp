@@ -220,7 +220,7 @@ bool ReachMonitor::has_better_member(MembershipView const& view) const
     });
     return has_own_gap && std::ranges::any_of(others_, [&](auto const& other) {
                auto const& [id, report] = other;
-               return view.is_active(id) && !view.find(id)->is_draining &&
+               return view.is_active(id) && view.find(id)->is_serving() &&
                       !view.find(id)->program.types.is_empty() && !report.is_unfit &&
                       !placement_.overdue.contains(id) && own_.lacks_more_than(report) &&
                       !report.lacks_more_than(own_);

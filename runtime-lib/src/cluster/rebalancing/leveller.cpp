@@ -67,7 +67,8 @@ void Leveller::level()
     NodeId const self = placement_.lease.holder();
     auto const reach = placement_.chooser.reach();
     std::erase_if(counts, [&](auto const& count) {
-        return !membership->is_active(count.first) || membership->find(count.first)->is_draining ||
+        return !membership->is_active(count.first) ||
+               !membership->find(count.first)->is_serving() ||
                (count.first != self && reach->lagging.contains(count.first));
     });
     std::int64_t own = 0;

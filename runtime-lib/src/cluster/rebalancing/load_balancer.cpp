@@ -87,8 +87,8 @@ void LoadBalancer::invite_next_member()
     auto const reach = placement_.chooser.reach();
     std::vector<NodeId> others;
     for (Member const& member : membership->members) {
-        if (member.status == Member::active && member.id != self &&
-            !placement_.overdue.contains(member.id) && !reach->lagging.contains(member.id)) {
+        if (member.is_serving() && member.id != self && !placement_.overdue.contains(member.id) &&
+            !reach->lagging.contains(member.id)) {
             others.push_back(member.id);
         }
     }

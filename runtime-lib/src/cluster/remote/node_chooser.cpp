@@ -92,6 +92,7 @@ ChosenNode choose_node(Runtime& runtime, NodeChoice const& choice, ActorType con
         // A draining node starts actors only for itself, because it stops them before it leaves.
         if (!member.is_draining || member.id == self) {
             bool const is_healthy = !member.is_draining &&
+                                    (!member.is_starting || member.id == self) &&
                                     !own->placement().overdue.contains(member.id) &&
                                     !own->placement().chooser.reach()->lagging.contains(member.id);
             (is_healthy ? healthy : doubtful).push_back(member.id);

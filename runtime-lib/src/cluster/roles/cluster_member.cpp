@@ -4,8 +4,10 @@
 
 #include "group/groups.hpp"
 #include "net/certificate_monitor.hpp"
+#include "peer/cluster_bugs.hpp"
 #include "peer/peer.hpp"
 #include "placement/activation_trials.hpp"
+#include "placement/route.hpp"
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 
@@ -60,7 +62,7 @@ void ClusterMember::wait_until_joined()
 {
     while (!runtime_.block_until([this] { return lease_.is_held(); },
                                  runtime_.elapsed_milliseconds() + 2)) {
-        if (is_ending_ && !placement_.membership()->is_active(lease_.holder())) {
+        if (life_.is_ending && !placement_.membership()->is_active(lease_.holder())) {
             throw ClusterError("the node was stopped before it had joined the cluster");
         }
         if (std::string const refusal = log_.refusal(); !refusal.empty()) {
@@ -68,12 +70,56 @@ void ClusterMember::wait_until_joined()
                 fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal));
         }
     }
-    platform::notify_service_manager("READY=1");
+    notify_service_manager_if_ready();
+}
+
+void ClusterMember::begin_serving()
+{
+    network_.net().after(0, [this] {
+        membership_->begin_serving();
+        gateway_.publish_status();
+    });
+}
+
+// Readiness follows the view, because another node may be stopped as soon as this one is ready, and
+// must then find its successor there.
+bool ClusterMember::is_listed_as_starting()
+{
+    auto const view = placement_.membership();
+    return view->is_live(member_id()) && view->find(member_id())->is_starting;
+}
+
+void ClusterMember::notify_service_manager_if_ready()
+{
+    if (lease_.is_held() && !life_.is_ending && !runtime_.is_starting && !is_listed_as_starting() &&
+        !life_.has_reported_readiness.exchange(true)) {
+        platform::notify_service_manager("READY=1");
+    }
+}
+
+bool ClusterMember::has_serving_peer()
+{
+    auto const view = placement_.membership();
+    return std::ranges::any_of(view->members, [this](Member const& member) {
+        return member.is_serving() && member.id != member_id();
+    });
+}
+
+// The grains that `main` has called while no node served must not run the calls of other nodes.
+void ClusterMember::hand_over_if_starting()
+{
+    constexpr std::size_t batch_size = 1'000; // the rest follows with the next heartbeats
+    if (runtime_.is_starting && has_serving_peer()) {
+        for (Address const grain : placement_.next_hosted(life_.handover_cursor, batch_size)) {
+            post_to_route(
+                grain, [](Route& route) { route.request_migration(PlacementReason::rebalance); });
+        }
+    }
 }
 
 void ClusterMember::request_end()
 {
-    if (!is_ending_.exchange(true)) {
+    if (!life_.is_ending.exchange(true)) {
         note_stop_request(runtime_);
         network_.net().after(options_.cluster.drain_delay.millis(),
                              [this] { runtime_.request_end(); });
@@ -83,7 +129,7 @@ void ClusterMember::request_end()
 void ClusterMember::begin_draining()
 {
     platform::notify_service_manager("STOPPING=1");
-    is_ending_ = true;
+    life_.is_ending = true;
     placement_.is_draining = true;
     peers_.begin_draining();
     gateway_.begin_draining();
@@ -132,13 +178,16 @@ bool ClusterMember::has_grains()
 
 std::string ClusterMember::readiness_problem()
 {
-    if (is_ending_) {
+    if (life_.is_ending) {
         return "draining";
     }
     if (!lease_.is_held()) {
         return is_member()
                    ? "cannot reach a majority of the members, or the store grace period is over"
                    : "not a member";
+    }
+    if (is_listed_as_starting() && !runtime_.should_inject(bugs::is_ready_while_starting)) {
+        return "starting";
     }
     // If no node reaches the store, a load balancer has no better node to choose.
     if (membership_->is_cut_off_from_store()) {
@@ -173,6 +222,8 @@ void ClusterMember::on_view_changed(ViewChange const& change)
     update_peers(change);
     placement_.set_membership(change.after);
     gateway_.publish_status();
+    notify_service_manager_if_ready();
+    hand_over_if_starting();
     operator_commands_.on_settings(change.after.settings);
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
@@ -228,11 +279,13 @@ void ClusterMember::on_reports(Heartbeats const& heartbeats)
     reach_.monitor.on_reports(heartbeats);
     reach_.evacuation.start_if_needed();
     runtime_.get<ActivationTrials>().advance(placement_);
+    notify_service_manager_if_ready();
+    hand_over_if_starting();
 }
 
 StatusFrame ClusterMember::status_for_clients()
 {
-    StatusFrame status{.is_serving = lease_.is_held()};
+    StatusFrame status{.is_serving = lease_.is_held() && !runtime_.is_starting};
     auto const membership = placement_.membership();
     for (Member const& member : membership->members) {
         if (member.status == Member::active) {

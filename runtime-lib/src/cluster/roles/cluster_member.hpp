@@ -31,6 +31,10 @@ public:
     // cluster's settings or members, or is asked to end before it has joined.
     void wait_until_joined();
 
+    // Tells the other members that the node is no longer starting.
+    void begin_serving();
+    // Returns whether any other member is neither starting nor draining.
+    bool has_serving_peer();
     // Marks the node as not ready, and asks the program to end after --drain-delay.
     void request_end();
     // Starts migrating this node's grains to other nodes.
@@ -77,12 +81,21 @@ private:
         Evacuation evacuation;
     };
 
+    struct LifeCycle {
+        std::uint32_t handover_cursor = 0; // see `hand_over_if_starting`
+        std::atomic<bool> has_reported_readiness{false};
+        std::atomic<bool> is_ending{false};
+    };
+
     void on_view_changed(ViewChange const& change) override;
     void on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
                        std::set<NodeId> const& overdue) override;
     void on_reports(Heartbeats const& heartbeats) override;
     void on_grains_lost() override { placement_.host.wake_all(); }
     void update_peers(ViewChange const& change);
+    bool is_listed_as_starting();
+    void notify_service_manager_if_ready();
+    void hand_over_if_starting();
     NodeReport report();
 
     Options const& options_;
@@ -103,7 +116,7 @@ private:
     ClusterWatchers watchers_;
     std::unique_ptr<Membership> membership_;
 
-    std::atomic<bool> is_ending_{false};
+    LifeCycle life_;
     std::atomic<std::uint64_t> actor_starts_{0};
 };
 

@@ -79,12 +79,15 @@ public:
         }
     }
 
+    void begin_serving() override { member_.begin_serving(); }
+
     Duration begin_draining() override
     {
         if (!member_.is_member()) {
             return {};
         }
         draining_id_ = member_.member_id();
+        drain_began_at_ = milliseconds(runtime_.elapsed_milliseconds());
         member_.begin_draining();
         // The time for stopping the actors counts towards --drain.
         Duration const left = node_.drain_time_left();
@@ -92,6 +95,13 @@ public:
     }
 
     bool has_drained() override { return !draining_id_ || member_.has_drained(); }
+
+    // Nodes that stop together may keep calling each other until their `main` ends.
+    bool may_end_main() override
+    {
+        Duration const waited = milliseconds(runtime_.elapsed_milliseconds()) - drain_began_at_;
+        return has_drained() || (waited >= node_.options().shutdown && !member_.has_serving_peer());
+    }
 
     std::vector<std::string> drain_problems() override
     {
@@ -181,7 +191,8 @@ private:
     Runtime& runtime_;
     ClusterMember member_;
     std::optional<NodeId> draining_id_; // empty unless the node was a member when it began to stop
-    bool was_empty_ = false;            // whether the node had drained before its actors stopped
+    Duration drain_began_at_;
+    bool was_empty_ = false; // whether the node had drained before its actors stopped
 };
 
 class ClientRole final : public NodeModule {
@@ -274,7 +285,8 @@ void SingleGateway::listen()
 // The node lists no address, because a client that has reached it knows one that works.
 StatusFrame SingleGateway::status() const
 {
-    return {.is_serving = true, .nodes = {ListedNode{peers_.self(), "local", ""}}};
+    return {.is_serving = !host_.runtime().is_starting,
+            .nodes = {ListedNode{peers_.self(), "local", ""}}};
 }
 
 class GatewayRole final : public NodeModule {
@@ -293,6 +305,13 @@ public:
         if (stage == NodeStage::links && listener_) {
             node_.wait_until([this] { return node_.runtime().is_idle(); }, last_messages_time);
             listener_->disconnect();
+        }
+    }
+
+    void begin_serving() override
+    {
+        if (listener_) {
+            listener_->gateway().publish_status();
         }
     }
 

@@ -26,6 +26,8 @@ public:
 
     void start(NodeStage stage) override;
     void stop(NodeStage stage) override { role_->stop(stage); }
+    void begin_serving() override { role_->begin_serving(); }
+    bool may_end_main() override { return role_->may_end_main(); }
     Duration begin_draining() override { return role_->begin_draining(); }
     bool has_drained() override { return role_->has_drained(); }
     std::vector<std::string> drain_problems() override { return role_->drain_problems(); }

@@ -39,7 +39,7 @@ void MembershipLog::on_view_changed(ViewChange const& change)
         announce(member, change);
     }
     runtime_.get<ClusterMetrics>().view_version.set(static_cast<double>(change.after.view));
-    for (std::string_view const status : {"joining", "active", "draining"}) {
+    for (std::string_view const status : {"joining", "starting", "active", "draining"}) {
         auto const count = std::ranges::count(change.after.members, status, &Member::status_text);
         runtime_.get<ClusterMetrics>().members.set(static_cast<double>(count), status);
     }

@@ -125,6 +125,9 @@ public:
     Output& output() noexcept { return output_; }
     FileSystem& files() noexcept { return files_; }
 
+    // Is true until the node begins to serve. Only Node changes it, and the change wakes no cell.
+    std::atomic<bool> is_starting{false};
+
     // -- the end of the program (`cluster.run()`)
     // Makes the exit code 1. The caller also requests the end.
     void root_failed() noexcept;

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <janus/detail/actor/cancellation.hpp>
+#include <janus/spawn.hpp>
+
 #include "actor/describe_turn.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
@@ -10,6 +13,7 @@
 #include "actor/stuck_handlers.hpp"
 #include "actor/turn_memory.hpp"
 #include "node/absent_options.hpp"
+#include "node/startup.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
@@ -22,6 +26,9 @@
 namespace janus::detail {
 
 namespace {
+
+// This is short, because most drains have nothing to wait for or are over at once.
+constexpr Duration drain_poll_interval = milliseconds(2);
 
 // The real time would make the output of a simulation differ between runs of one seed.
 LogFormat log_format_for(Options const& options, Seams const& seams)
@@ -99,6 +106,7 @@ Node::Node(Options options, Seams seams, Environment environment,
     runtime_->log_level = options_.log_level;
     runtime_->log_format = log_format_for(options_, seams);
     runtime_->types = seams.types;
+    runtime_->is_starting = options_.readiness != Readiness::at_start;
     runtime_->slots.set(this);
     runtime_->slots.emplace<TaskFailures>(*runtime_);
     runtime_->slots.set(names_.get());
@@ -154,7 +162,43 @@ void Node::start(NodeStage last)
         for (auto const& module : modules_.list) {
             module->start(stage);
         }
+        if (stage == NodeStage::ready && runtime_->is_starting) {
+            report_long_start(*runtime_, options_.readiness);
+        }
     }
+}
+
+void Node::begin_serving()
+{
+    if (!runtime_->is_ending() && !runtime_->is_stopping() &&
+        runtime_->is_starting.exchange(false)) {
+        for (auto const& module : modules_.list) {
+            module->begin_serving();
+        }
+    }
+}
+
+Task<> Node::drain_if_ending()
+{
+    if (!runtime_->is_ending() || (is_simulated() && !drain_.is_simulated) ||
+        runtime_->should_inject(bugs::ends_main_before_drain)) {
+        co_return;
+    }
+    Shield const shield; // the signal cancels a `main` that waits in a server
+    for (std::size_t i = modules_.list.size(); i-- > 0;) {
+        NodeModule& module = *modules_.list[i];
+        while (!runtime_->is_stopping() && time_to_drain(module) > Duration() &&
+               !module.may_end_main()) {
+            auto sleeping = sleep(drain_poll_interval);
+            co_await sleeping;
+        }
+    }
+}
+
+void Node::simulate_signal()
+{
+    drain_.is_simulated = true;
+    runtime_->request_end();
 }
 
 void Node::stop()
@@ -162,17 +206,29 @@ void Node::stop()
     if (stopped_) {
         return;
     }
-    end_of_drain_ = end_of_drain();
     for (std::size_t i = modules_.list.size(); i-- > 0;) {
         drain(*modules_.list[i]);
     }
     stop_only(NodeStage::storage);
 }
 
+// Begins the drain of the module unless it has begun, and returns the time that the drain has left.
+Duration Node::time_to_drain(NodeModule& module)
+{
+    LockGuard const guard(drain_.lock);
+    if (!end_of_drain_) {
+        end_of_drain_ = end_of_drain();
+    }
+    Duration const now = milliseconds(runtime_->elapsed_milliseconds());
+    if (!drain_.deadlines.contains(&module)) {
+        drain_.deadlines[&module] = now + module.begin_draining();
+    }
+    return drain_.deadlines[&module] - now;
+}
+
 void Node::drain(NodeModule& module)
 {
-    Duration const timeout = module.begin_draining();
-    wait_until([&module] { return module.has_drained(); }, timeout);
+    wait_until([&module] { return module.has_drained(); }, time_to_drain(module));
     if (!module.has_drained()) {
         for (std::string const& problem : module.drain_problems()) {
             runtime_->log().write(LogLevel::error, problem);

@@ -4,6 +4,7 @@
 // belong to it.
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -12,6 +13,7 @@
 
 #include <janus/options.hpp>
 #include <janus/seams.hpp>
+#include <janus/task.hpp>
 
 #include "message/runtime.hpp"
 #include "node/component.hpp"
@@ -39,11 +41,19 @@ public:
 
     /// Starts the remaining stages up to and including `last`. Throws ClusterError and StoreError.
     void start(NodeStage last);
+    /// Ends the start of the node, unless the node has been asked to end. Any thread may call it.
+    void begin_serving();
+    /// Drains the node if it has been asked to end. `cluster.run()` and servers await this before
+    /// they return, so that the grains leave while the actors of `main` are still running.
+    Task<> drain_if_ending();
     /// Drains the node and stops its stages. Further calls do nothing.
     void stop();
     /// For simulations: stops the stages down to and including `last`, without a drain, and makes
     /// `stop` do nothing.
     void stop_only(NodeStage last);
+    /// For simulations: asks the node to end and enables `drain_if_ending`, which otherwise does
+    /// nothing, because a simulation that is over stops its nodes without a drain.
+    void simulate_signal();
     /// For simulations: makes the destructor skip the orderly shutdown.
     void crash() noexcept { stopped_ = true; }
     bool has_stopped() const noexcept { return stopped_; }
@@ -64,8 +74,8 @@ public:
     /// Replaces what SIGINT and SIGTERM do. Call it before `end_on_signals`.
     void set_end_request(std::function<void()> request) { request_end_ = std::move(request); }
     void record_lost_work() noexcept { has_lost_work_ = true; }
-    /// Returns when the shutdown stops waiting, as a time since the runtime started. Outside of
-    /// `stop`, it is that of a shutdown that begins now.
+    /// Returns when the shutdown stops waiting, as a time since the runtime started. Before the
+    /// drain, it is that of a shutdown that begins now.
     Duration end_of_drain() const;
     /// Returns the time until `end_of_drain`, which may be negative.
     Duration drain_time_left() const;
@@ -82,6 +92,14 @@ private:
         std::vector<std::unique_ptr<NodeModule>> list;
     };
 
+    // Either a worker or the thread that stops the node begins the drain.
+    struct Drain {
+        Lock lock;                                       // is also held while its end is set
+        std::map<NodeModule const*, Duration> deadlines; // of the modules that have begun
+        bool is_simulated = false;                       // see `simulate_signal`
+    };
+
+    Duration time_to_drain(NodeModule& module);
     void drain(NodeModule& module);
     void stop_stage(NodeStage stage);
 
@@ -97,7 +115,8 @@ private:
     std::function<void()> request_end_;
     std::unique_ptr<Interrupts> interrupts_;
     int started_stages_ = 0;
-    std::optional<Duration> end_of_drain_; // set when `stop` begins
+    Drain drain_;
+    std::optional<Duration> end_of_drain_; // set when the drain begins
     bool stopped_ = false;
     bool has_lost_work_ = false;
 };

@@ -62,10 +62,16 @@ public:
     /// Stops what belongs to the stage. It is also called for the stages that have not started.
     virtual void stop(NodeStage) {}
 
-    /// Begins to hand work over to other nodes, before any stage stops. Returns for how long the
-    /// node should wait until `has_drained`.
+    // A worker may call the next four functions too.
+
+    /// Is called when a node that did not serve from its start begins to serve.
+    virtual void begin_serving() {}
+    /// Begins to hand work over to other nodes, once and before any stage stops. Returns for how
+    /// long the node should wait until `has_drained`.
     virtual Duration begin_draining() { return {}; }
     virtual bool has_drained() { return true; }
+    /// Returns whether the drain has got so far that `main` may stop what the module's work uses.
+    virtual bool may_end_main() { return has_drained(); }
     /// Returns an error for the log about each thing that has kept the module from draining in
     /// time.
     virtual std::vector<std::string> drain_problems() { return {}; }

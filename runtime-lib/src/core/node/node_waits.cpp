@@ -6,9 +6,40 @@
 #include <janus/spawn.hpp>
 
 #include "message/runtime.hpp"
+#include "node/node.hpp"
 #include "supervision/actor_tree.hpp"
 
 namespace janus {
+
+namespace {
+
+// Waits until the program is asked to end, or the caller is cancelled.
+class EndRequest : detail::Waiter {
+public:
+    EndRequest() : Waiter{&EndRequest::is_ready, false, true} {}
+    EndRequest(EndRequest const&) = delete;
+    EndRequest& operator=(EndRequest const&) = delete;
+
+    bool await_ready() const noexcept { return false; }
+    void await_suspend(std::coroutine_handle<> caller)
+    {
+        before_ = cell_.idleness.exchange(detail::in_background, std::memory_order_relaxed);
+        cell_.runtime->wait_for_end(cell_);
+        detail::suspend(cell_, caller, *this);
+    }
+    void await_resume() noexcept { cell_.idleness.store(before_, std::memory_order_relaxed); }
+
+private:
+    static bool is_ready(Waiter const& waiter) noexcept
+    {
+        return static_cast<EndRequest const&>(waiter).cell_.runtime->is_ending();
+    }
+
+    detail::Cell& cell_ = detail::current_cell();
+    std::uint8_t before_ = 0; // the cell's previous idleness flags, restored on resumption
+};
+
+} // namespace
 
 void Idling::await_suspend(std::coroutine_handle<> caller)
 {
@@ -33,22 +64,21 @@ bool Idling::is_ready(Waiter const& waiter) noexcept
     return (cell.idleness.load(std::memory_order_acquire) & detail::idle_reached) != 0;
 }
 
-void Running::await_suspend(std::coroutine_handle<> caller)
+Task<> cluster::run()
 {
-    cell_ = &detail::current_cell();
-    before_ = cell_->idleness.exchange(detail::in_background, std::memory_order_relaxed);
-    cell_->runtime->wait_for_end(*cell_);
-    detail::suspend(*cell_, caller, *this);
+    auto& node = detail::current_runtime().get<detail::Node>();
+    if (node.options().readiness != Readiness::declared) {
+        node.begin_serving();
+    }
+    EndRequest request;
+    co_await request;
+    Task<> draining = node.drain_if_ending();
+    co_await draining;
 }
 
-void Running::await_resume() noexcept
+void cluster::ready()
 {
-    cell_->idleness.store(before_, std::memory_order_relaxed);
-}
-
-bool Running::is_ready(Waiter const& waiter) noexcept
-{
-    return static_cast<Running const&>(waiter).cell_->runtime->is_ending();
+    detail::current_runtime().get<detail::Node>().begin_serving();
 }
 
 String cluster::tree()

@@ -1,80 +1,70 @@
 #include "node/startup.hpp"
 
-#include <atomic>
-#include <cstdint>
-#include <limits>
+#include <fmt/format.h>
 
+#include <janus/spawn.hpp>
+
+#include "actor/lifecycle.hpp"
 #include "message/runtime.hpp"
 
 namespace janus::detail {
 
 namespace {
 
-// The default timeout of an `ask`, which fails if `main` itself waits for the work that is held.
-constexpr Duration min_logged_hold = seconds(5);
-constexpr Duration hold_log_interval = minutes(1);
-// A `main` that has set its variables may go on changing them for as long as it runs.
-constexpr Duration max_hold_for_changes = minutes(1);
-constexpr std::int64_t not_yet = std::numeric_limits<std::int64_t>::max();
+constexpr Duration min_reported_start = seconds(10);
 
-std::atomic<bool> is_recovery_held{false};
-std::atomic<bool> are_variables_set{false};
-// These are in elapsed milliseconds.
-std::atomic<std::int64_t> next_hold_log_at{not_yet};
-std::atomic<std::int64_t> hold_ends_at{not_yet};
-std::atomic<bool> is_main_running{false};
+class LongStartReport final : public Body {
+public:
+    LongStartReport(Runtime& runtime, Readiness readiness)
+        : runtime_(runtime), readiness_(readiness)
+    {}
+
+    std::string_view name() const noexcept override { return "start report"; }
+    Behaviour run() override
+    {
+        Task<> waiting = wait_while_starting(runtime_, min_reported_start);
+        co_await waiting;
+        if (runtime_.is_starting && !runtime_.is_stopping()) {
+            runtime_.warn(fmt::format(
+                "this node is still starting after {} s, because {}. Until then it is not ready, "
+                "and its stored workflows, reminders and posts wait. Call `cluster.ready()` where "
+                "the program can serve",
+                min_reported_start.seconds(),
+                readiness_ == Readiness::declared
+                    ? "the program has not declared that it is ready"
+                    : "`main` has not reached `cluster.run()` or a server"));
+        }
+    }
+
+private:
+    Runtime& runtime_;
+    Readiness const readiness_;
+};
 
 } // namespace
 
-RunningMain::RunningMain(Runtime& runtime)
+void start_service(Runtime& runtime, std::unique_ptr<Body> service)
 {
-    next_hold_log_at = runtime.elapsed_milliseconds() + min_logged_hold.millis();
-    is_main_running = true;
+    // It has no number, so that the numbers of the actors of the program do not depend on it.
+    Cell& cell = open_cell(runtime.allocate_unused_cell(0));
+    cell.body = service.release();
+    cell.idleness.store(in_background, std::memory_order_relaxed);
+    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
+    runtime.ready(cell);
 }
 
-RunningMain::~RunningMain()
+Task<> wait_while_starting(Runtime& runtime, Duration limit)
 {
-    is_main_running = false;
+    std::int64_t const end = runtime.elapsed_milliseconds() + limit.millis();
+    while (runtime.is_starting && !runtime.is_stopping() && runtime.elapsed_milliseconds() < end) {
+        auto sleeping = sleep(startup_poll_interval);
+        co_await sleeping;
+    }
 }
 
-bool poll_wait_for_main(Runtime& runtime)
+void report_long_start(Runtime& runtime, Readiness readiness)
 {
-    if (!is_recovery_held.load(std::memory_order_acquire)) {
-        return false;
-    }
-    if (!is_main_running) {
-        return true;
-    }
-    std::int64_t const now = runtime.elapsed_milliseconds();
-    if (are_variables_set && hold_ends_at == not_yet) {
-        hold_ends_at = now + max_hold_for_changes.millis();
-    }
-    if (runtime.has_end_waiter() || now >= hold_ends_at) {
-        release_recovered_work();
-    } else if (std::int64_t due = next_hold_log_at;
-               now >= due &&
-               next_hold_log_at.compare_exchange_strong(due, now + hold_log_interval.millis())) {
-        runtime.log().write(
-            LogLevel::warning,
-            "stored workflows, reminders and posts are waiting, because `main` has yet to set "
-            "module-level variables that actors use. Set them at the beginning of `main`");
-    }
-    return is_recovery_held;
+    start_service(runtime, std::make_unique<LongStartReport>(runtime, readiness));
 }
 
 } // namespace janus::detail
-
-void janus::hold_recovered_work() noexcept
-{
-    detail::is_recovery_held = true;
-}
-
-void janus::limit_hold_of_recovered_work() noexcept
-{
-    detail::are_variables_set = true;
-}
-
-void janus::release_recovered_work() noexcept
-{
-    detail::is_recovery_held = false;
-}

@@ -1,24 +1,25 @@
 #pragma once
-// The runtime's side of <janus/detail/node/startup.hpp>. The state belongs to the process, which
-// runs only one `main`. Any thread may use it.
+// Helps the parts of the runtime that wait until their node serves.
 
-#include <janus/detail/node/startup.hpp>
+#include <memory>
+
+#include <janus/detail/message/body.hpp>
+#include <janus/detail/node/readiness.hpp>
+#include <janus/task.hpp>
+#include <janus/values/time_values.hpp>
 
 namespace janus::detail {
 
 class Runtime;
 
-/// Exists while `main` runs. A `main` that has ended early must not release any work.
-class RunningMain {
-public:
-    explicit RunningMain(Runtime& runtime);
-    RunningMain(RunningMain const&) = delete;
-    RunningMain& operator=(RunningMain const&) = delete;
-    ~RunningMain();
-};
+/// Work that waits for the end of the start checks for it this often.
+inline constexpr Duration startup_poll_interval = milliseconds(50);
 
-/// Returns true while recovered work must wait for `main`, and logs a long wait. The end of the
-/// wait wakes no cell.
-bool poll_wait_for_main(Runtime& runtime);
+/// Runs a service of the runtime, which is neither listed nor stopped with the program's actors.
+void start_service(Runtime& runtime, std::unique_ptr<Body> service);
+/// Waits until the node serves or stops, but at most for `limit`.
+Task<> wait_while_starting(Runtime& runtime, Duration limit);
+/// Makes the node log what it is waiting for, if it is still starting after ten seconds.
+void report_long_start(Runtime& runtime, Readiness readiness);
 
 } // namespace janus::detail

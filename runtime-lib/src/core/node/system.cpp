@@ -117,6 +117,11 @@ ActorSystem::ActorSystem(Options options, Seams seams)
 
 ActorSystem::~ActorSystem() = default;
 
+void ActorSystem::ready()
+{
+    node_->begin_serving();
+}
+
 void ActorSystem::stop()
 {
     node_->stop();

@@ -27,5 +27,7 @@ void pass_receipt_to_workflow(GrainActivation const& grain, PostNumber post,
                               TurnOutcome const& outcome);
 /// Returns true if the grain is a workflow that has ended.
 bool workflow_has_ended(GrainActivation const& grain);
+/// Returns true if the grain is a workflow whose result was asked for while the node was starting.
+bool is_awaited_workflow(GrainActivation const& grain);
 
 } // namespace janus::detail

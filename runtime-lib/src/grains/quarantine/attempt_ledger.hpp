@@ -28,8 +28,7 @@ enum class WorkKind : std::uint8_t {
     backfill
 };
 
-/// Returns whether the work neither waits for `main` nor keeps the program running. The compiler
-/// ensures that a backfill uses no module-level variable, and `main` may need it for a query.
+/// Returns whether the work does not keep the program running.
 constexpr bool is_background_work(WorkKind kind)
 {
     return kind == WorkKind::backfill;

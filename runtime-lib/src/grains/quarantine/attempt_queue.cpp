@@ -236,9 +236,7 @@ void AttemptQueue::plan_waiting(AttemptLedger& ledger, Times const& now)
         if (request.verdict == AttemptVerdict::run && !request.admits_others) {
             load.add(request, now.elapsed - request.granted_at);
         } else if (request.verdict < AttemptVerdict::run) {
-            bool const is_held = now.waits_for_main &&
-                                 !is_background_work(static_cast<WorkKind>(request.entry.kind));
-            request.planned = is_held ? AttemptVerdict::queued : judge(request, ledger, now);
+            request.planned = judge(request, ledger, now);
             if (request.planned == AttemptVerdict::run) {
                 request.planned = AttemptVerdict::queued;
                 ready.push_back(&request);

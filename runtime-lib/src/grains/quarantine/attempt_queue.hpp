@@ -34,8 +34,7 @@ public:
     struct Times {
         Duration elapsed; ///< Since the start of this process.
         Timestamp wall;
-        Timestamp last_loss;         ///< The time at which a process may last have ended.
-        bool waits_for_main = false; ///< No work may run yet; see node/startup.hpp.
+        Timestamp last_loss; ///< The time at which a process may last have ended.
     };
 
     /// `process` identifies this process in the ledger, and must not be 0.

@@ -7,7 +7,6 @@
 #include "activation/due/due_scan.hpp"
 #include "activation/grain_host.hpp"
 #include "message/runtime.hpp"
-#include "node/startup.hpp"
 #include "seams/backoff.hpp"
 #include "store/store_call.hpp"
 
@@ -166,10 +165,9 @@ std::vector<LedgerEntry> Quarantine::quarantined()
 AttemptLedger Quarantine::plan(AttemptLedger const& stored)
 {
     Runtime& runtime = host_.runtime();
-    bool const waits_for_main = poll_wait_for_main(runtime);
     LockGuard const guard(lock_);
     return queue_.plan(stored, {milliseconds(runtime.elapsed_milliseconds()),
-                                runtime.clock().wall_time(), last_loss(), waits_for_main});
+                                runtime.clock().wall_time(), last_loss()});
 }
 
 // If the row is unusable for good, the work runs without a record, because it would never run else.

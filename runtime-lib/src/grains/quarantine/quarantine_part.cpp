@@ -8,7 +8,6 @@
 #include "activation/incarnation.hpp"
 #include "actor/failure.hpp"
 #include "message/mailbox/receiving.hpp"
-#include "node/startup.hpp"
 #include "quarantine/quarantine.hpp"
 #include "task/until.hpp"
 
@@ -30,8 +29,7 @@ ActivationCause cause_in_mailbox(GrainContext const& grain)
         std::optional<Timestamp> const due = kind ? kind->repeated_since(*message) : std::nullopt;
         if (due && is_recovered(grain, *due)) {
             cause = ActivationCause::recovered_request;
-        } else if (kind == nullptr || kind->role_of(*message) == RequestRole::call ||
-                   (due && poll_wait_for_main(grain.runtime()))) { // `main` may need this new post
+        } else if (kind == nullptr || kind->role_of(*message) == RequestRole::call) {
             return ActivationCause::caller;
         }
     }
@@ -56,12 +54,9 @@ public:
         }
         bool const is_overdue =
             row.next_reminder.is_set() && is_recovered(grain_, row.next_reminder.timestamp());
-        bool const waits_for_main = row.has_state &&
-                                    is_recovered(grain_, row.stored_at.timestamp()) &&
-                                    poll_wait_for_main(grain_.runtime());
         bool const is_isolated = state == LedgerEntry::isolated;
         if (is_isolated || cause_ == ActivationCause::recovered_request ||
-            (cause_ == ActivationCause::runtime && (state || is_overdue || waits_for_main))) {
+            (cause_ == ActivationCause::runtime && (state || is_overdue))) {
             return await_permission(is_isolated);
         }
         return std::nullopt;

@@ -5,8 +5,10 @@
 #include <janus/nursery.hpp>
 #include <janus/spawn.hpp>
 
+#include "actor/cold_state.hpp"
 #include "http/server_connection.hpp"
 #include "net/node_network.hpp"
+#include "node/node.hpp"
 
 namespace janus {
 
@@ -42,6 +44,13 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
     if (server == nullptr) {
         co_return;
     }
+    auto& node = detail::current_runtime().get<detail::Node>();
+    Readiness const readiness = node.options().readiness;
+    bool const is_main = detail::cold_state_of(detail::current_cell()).ends_with_program;
+    if (readiness == Readiness::at_first_server ||
+        (readiness == Readiness::when_main_waits && is_main)) {
+        node.begin_serving();
+    }
     std::shared_ptr<detail::Serving> const serving(new detail::Serving{server, handler});
     Nursery const connection_tasks = open_nursery();
     std::exception_ptr interrupted;
@@ -69,6 +78,8 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
     auto finishing = interrupted ? finish_soon(connection_tasks) : finish(connection_tasks);
     co_await finishing;
     if (interrupted) {
+        Task<> draining = node.drain_if_ending();
+        co_await draining;
         std::rethrow_exception(interrupted);
     }
 }

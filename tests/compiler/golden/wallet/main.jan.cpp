@@ -398,5 +398,6 @@ janus::GrainSchema const Webhook{"main.Webhook", R"json({
 
 int main(int argc, char** argv)
 {
-    return janus::run_program(argc, argv, "main", &main_::main_);
+    return janus::run_program(argc, argv, "main", &main_::main_,
+        janus::Readiness::when_main_waits);
 }

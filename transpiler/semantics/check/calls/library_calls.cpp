@@ -52,7 +52,8 @@ Expr* LibraryCalls::not_in_cluster(ast::Name name)
 {
     std::string const text{name.text};
     Diagnostic problem{Code::S0002, name.span, fmt::format("`cluster` has no function `{}`", text)};
-    suggest_nearest(problem, text, {"idle", "run", "tree", "sweep", "nodes", "migrate", "group"});
+    suggest_nearest(problem, text,
+                    {"idle", "run", "ready", "tree", "sweep", "nodes", "migrate", "group"});
     return fail(std::move(problem));
 }
 

@@ -12,7 +12,6 @@
 #include "activation/grain_host.hpp"
 #include "activation/part_calls.hpp"
 #include "activation/part_kind.hpp"
-#include "actor/lifecycle.hpp"
 #include "commit/grain_bugs.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
@@ -26,6 +25,7 @@
 #include <map>
 
 #include "commit/expiry.hpp"
+#include "node/startup.hpp"
 
 namespace janus::detail {
 
@@ -79,6 +79,7 @@ public:
     Behaviour run() override
     {
         while (!host_.is_stopping()) {
+            bool const was_starting = host_.runtime().is_starting;
             Store* const store = try_to_open_store();
             if (store != nullptr) {
                 if (host_.routes == nullptr && !store->is_shared() && !always_needs_scan(host_)) {
@@ -97,6 +98,11 @@ public:
                     co_await waiting;
                     continue;
                 }
+            }
+            if (was_starting && !host_.runtime().is_stopping()) {
+                Task<> starting = wait_while_starting(host_.runtime(), scan_interval);
+                co_await starting;
+                continue;
             }
             auto sleeping = sleep(store != nullptr ? coalesced_pause(host_.runtime(), scan_interval)
                                                    : scan_interval);
@@ -250,7 +256,8 @@ private:
                 pass.dormant_rows += group.second.size();
                 continue;
             }
-            if (!shares.contains(type)) {
+            // A starting node scans only for the requests of tools.
+            if (!shares.contains(type) || host_.runtime().is_starting) {
                 pass.has_live_rows = true; // this node may have to take over from their scanner
                 continue;
             }
@@ -347,13 +354,7 @@ void start_due_scan(GrainHost& host)
 
 void start_background_scan(GrainHost& host, std::unique_ptr<Body> scan)
 {
-    // It has no number, so that the numbers of the actors of the program do not depend on it.
-    Cell& cell = open_cell(host.runtime().allocate_unused_cell(0));
-    cell.body = scan.release();
-    cell.idleness.store(in_background, std::memory_order_relaxed);
-    // Like the other services of the runtime, it is not listed or stopped with the actors.
-    cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
-    host.runtime().ready(cell);
+    start_service(host.runtime(), std::move(scan));
 }
 
 } // namespace janus::detail

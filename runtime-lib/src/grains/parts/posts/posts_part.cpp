@@ -9,6 +9,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_calls.hpp"
+#include "activation/startup_wait.hpp"
 #include "commit/grain_bugs.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/observation/request_trace.hpp"
@@ -47,6 +48,7 @@ struct PostProtocol : Pooled {
     std::vector<OutboxQuery> queries;
     std::vector<DeadLetterCommand> repairs;
     MarkPruning pruning;
+    StartupWait startup;
 };
 
 class PostsPart final : public GrainPart, public Pooled {
@@ -71,6 +73,9 @@ public:
     {
         if (grain_.incarnation().state().hidden.find<PostState>() != nullptr) {
             protocol();
+        }
+        if (has_pending_posts()) {
+            active_->startup.begin(grain_);
         }
     }
     void before_last_commit() override
@@ -147,6 +152,7 @@ PostNumber PostsPart::add(StoredPost post)
     Timestamp const former_life = grain_.runtime().get<PurgePeriod>().deleted_logical_time();
     protocol().state.raise_clock(lowest_number_at(former_life));
     protocol().state.add(std::move(post), wall_time(grain_));
+    active_->startup.end(); // a new post must not overtake the stored ones
     active_->sender.on_post();
     active_->backpressure.on_post();
     // The post may have its cause in the fields, so the row must have them from now on.
@@ -182,8 +188,14 @@ void PostsPart::before_commit()
         return;
     }
     PostProtocol& posts = protocol();
+    posts.startup.poll(grain_);
+    // A grain whose outbox is full takes no call.
+    if (posts.startup.is_waiting() &&
+        (is_awaited_workflow(grain_) || posts.state.is_full(grain_.type()))) {
+        posts.startup.end();
+    }
     // The deliveries of a node that is ending wait in the store for the next start.
-    bool const sends = may_send() && !grain_.host().is_stopping();
+    bool const sends = may_send() && !grain_.host().is_stopping() && !posts.startup.is_waiting();
     if (sends) {
         EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
         if (workflow_has_ended(grain_)) {

@@ -12,13 +12,14 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_calls.hpp"
+#include "activation/startup_wait.hpp"
 #include "calendar/schedule.hpp"
 #include "commit/grain_metrics.hpp"
+#include "delivery/durable_call.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "parts/reminders/reminder_timer.hpp"
-#include "quarantine/startup_wait.hpp"
 #include "turn/turn_runner.hpp"
 #include "values/assertion.hpp"
 
@@ -201,7 +202,7 @@ void RemindersPart::on_restore(StoreRow const& row)
     timer_.stored = {};
     reminders().note_stored();
     if (row.has_state && !reminders().is_empty()) {
-        startup_.begin(grain_, row.stored_at.timestamp());
+        startup_.begin(grain_);
     }
     // A quarantined reminder is due again after each pause, which must not run the grain's hooks.
     quarantined_.clear();
@@ -252,6 +253,9 @@ GrainPart::Step RemindersPart::next_step(bool is_committing)
         return Step::wait;
     }
     startup_.poll(grain_);
+    if (startup_.is_waiting() && is_awaited_workflow(grain_)) {
+        startup_.end();
+    }
     if (!has_hook() || grain_.phase() != Phase::running || grain_.host().is_stopping() ||
         startup_.is_waiting()) {
         return Step::proceed;

@@ -12,6 +12,7 @@
 #include "activation/rows/query_rows.hpp"
 #include "message/coalesced_pause.hpp"
 #include "message/runtime.hpp"
+#include "node/startup.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "seams/backoff.hpp"
 #include "store/grain_thresholds.hpp"
@@ -48,6 +49,11 @@ public:
     Behaviour run() override
     {
         while (!host_.is_stopping() && !has_nothing_to_find()) {
+            if (host_.runtime().is_starting) {
+                auto starting = sleep(startup_poll_interval);
+                co_await starting;
+                continue;
+            }
             Duration const start = now();
             choose_pass();
             bool has_advanced = false;

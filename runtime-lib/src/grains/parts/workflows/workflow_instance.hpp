@@ -46,6 +46,8 @@ public:
     }
     bool is_due() const;
     bool has_full_outbox() const;
+    /// Returns true while the post of the present step is in the outbox.
+    bool has_pending_call() const;
 
     // -- Messages
     void start();
@@ -101,8 +103,6 @@ private:
     void trace_wait() const;
     /// Returns true if the failed step may have had its effect, and must not have it twice.
     bool needs_operator() const;
-    /// Returns true while the post of the present step is in the outbox.
-    bool has_pending_call() const;
     /// Removes a dead letter, and returns its outcome if there is one with this number.
     Option<TurnOutcome> take_dead_letter(PostNumber number);
     /// Removes the dead letters of `Start` for a child, and returns the outcome of the latest.

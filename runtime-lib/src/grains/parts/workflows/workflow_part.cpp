@@ -42,7 +42,7 @@ void WorkflowPart::on_restore(StoreRow const&)
     active_.emplace(grain_);
     active_->is_recovering = stored().is_live();
     if (stored().is_live()) {
-        active_->startup.begin(grain_, Timestamp::from_milliseconds(stored().started_at));
+        active_->startup.begin(grain_);
     }
     if (attempt_ && attempt_->belongs_to(stored())) {
         attempt_->confirm();
@@ -270,7 +270,12 @@ void WorkflowPart::collect_outcome()
     if (stored().is_at(StepKind::sleep, StepPhase::waiting) && workflow.is_due()) {
         workflow.end_step({});
     }
-    if (stored().is_at(StepKind::join, StepPhase::waiting) && workflow.is_due()) {
+    // A `Join` that is still in the outbox may have been handled before, and then tells nothing.
+    bool const repeats_join =
+        active_->repeats_join && !workflow.has_pending_call() && !workflow.has_full_outbox();
+    active_->repeats_join &= !repeats_join;
+    if (stored().is_at(StepKind::join, StepPhase::waiting) && !waits_for_main() &&
+        (workflow.is_due() || repeats_join)) {
         workflow.repeat_join();
     }
     if (!stored().is_at(StepKind::run, StepPhase::in_flight)) {
@@ -412,6 +417,14 @@ void WorkflowPart::skip_queue_of_effects()
     }
 }
 
+void WorkflowPart::note_awaited()
+{
+    if (active_ && grain_.runtime().is_starting && !std::exchange(active_->is_awaited, true)) {
+        active_->repeats_join = waits_for_main() && stored().step.kind == StepKind::join;
+        active_->startup.end();
+    }
+}
+
 void WorkflowPart::on_message_end()
 {
     if (active_) {
@@ -453,8 +466,11 @@ bool WorkflowPart::needs(PartNeed what) const
     case PartNeed::to_reply:
         return !commands_.empty();
     case PartNeed::to_stay_active:
-        return active_ && (attempt_ || waits_for_main() || active_->permission.is_waiting() ||
-                           active_->effect_permission.is_waiting() || waiters_.has_callers());
+        // No scan would activate an awaited child again while the node is starting.
+        return active_ &&
+               (attempt_ || waits_for_main() || active_->permission.is_waiting() ||
+                active_->effect_permission.is_waiting() || waiters_.has_callers() ||
+                (active_->is_awaited && stored().is_live() && grain_.runtime().is_starting));
     case PartNeed::to_finish:
         return attempt_ && attempt_->is_counted() && !grain_.host().is_stopping();
     case PartNeed::hooks:
@@ -510,10 +526,22 @@ bool workflow_has_ended(GrainActivation const& grain)
     return active != nullptr && active->instance.stored().has_ended();
 }
 
+bool is_awaited_workflow(GrainActivation const& grain)
+{
+    ActiveWorkflow const* const active = WorkflowPart::active_in(grain);
+    return active != nullptr && active->is_awaited;
+}
+
 bool pass_notice_to_workflow(GrainActivation const& grain, StoredMessage const& notice)
 {
     ActiveWorkflow* const active = WorkflowPart::active_in(grain);
-    return active != nullptr && active->instance.on_notice(notice);
+    if (active == nullptr || !active->instance.on_notice(notice)) {
+        return false;
+    }
+    if (!active->instance.stored().joiners.is_empty()) {
+        grain.parts.find<WorkflowPart>()->note_awaited();
+    }
+    return true;
 }
 
 } // namespace janus::detail

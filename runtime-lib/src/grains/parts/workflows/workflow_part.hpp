@@ -4,13 +4,13 @@
 
 #include <optional>
 
+#include "activation/startup_wait.hpp"
 #include "parts/workflows/earlier_messages.hpp"
 #include "parts/workflows/effect_attempt.hpp"
 #include "parts/workflows/result_waiters.hpp"
 #include "parts/workflows/segment.hpp"
 #include "parts/workflows/workflows.hpp"
 #include "quarantine/attempt.hpp"
-#include "quarantine/startup_wait.hpp"
 
 namespace janus::detail {
 
@@ -26,6 +26,8 @@ struct ActiveWorkflow {
     std::optional<Countdown> timer;
     std::int64_t timer_due_at = 0;
     StartupWait startup;
+    bool is_awaited = false;   ///< A caller or a parent has asked for the result during the start.
+    bool repeats_join = false; ///< The child may not know yet that it is awaited.
     std::optional<Countdown> quiet_time;           ///< Until the grain leaves memory.
     std::optional<EarlierMessages> before_timeout; ///< While a condition is past its deadline.
     bool times_out = false; ///< The probe that is about to run fails the step, or ends it.
@@ -55,6 +57,8 @@ public:
     /// Lets an attempt that waits for a permit start. A caller of `Result` is the reason, because
     /// that caller may be an effect with a permit.
     void skip_queue_of_effects();
+    /// Lets the workflow run on a starting node, because `main` may be waiting for it.
+    void note_awaited();
 
     void on_restore(StoreRow const&) override;
     std::optional<Duration> on_end(IncarnationEnd const& end) override;

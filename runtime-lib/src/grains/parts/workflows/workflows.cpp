@@ -231,6 +231,7 @@ void await_workflow_result(ReplySlot* request)
     if (!workflow.stored().has_ended()) {
         note_wait_for_workflow(*request);
         part.skip_queue_of_effects();
+        part.note_awaited();
     }
     if (!workflow.stored().has_ended() && own_activation().incarnation().committer().is_atomic()) {
         declare_not_executed(request);
