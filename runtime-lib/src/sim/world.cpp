@@ -370,6 +370,9 @@ void World::drain(std::size_t number)
 {
     if (!settings_.drains_like_signal) {
         member(number).begin_draining();
+        if (settings_.drain_ends_main) {
+            node(number).node().simulate_signal();
+        }
         leave_when_drained(number);
     } else if (!is_shutting_down(number)) {
         member(number).request_end();

@@ -54,6 +54,8 @@ public:
         // node's actors keep running until its grains have migrated, however long that takes, so
         // that a test can keep calling from the node and demand that nothing is lost.
         bool drains_like_signal = false;
+        // Makes `drain` also end the `cluster::run` or the server in which the node's `main` waits.
+        bool drain_ends_main = false;
         // Gives the nodes of a cluster a quarantine, for a test whose handlers crash their nodes.
         bool has_quarantine = false;
         Stores* stores = nullptr; // opens the store of a single node, unless it is null

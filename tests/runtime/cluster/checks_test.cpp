@@ -86,6 +86,14 @@ TEST_CASE("planted bugs of grains are found without the help of the program", "[
     must_find(bugs::stalls_migration, "its messages wait too long", workload);
     must_find(bugs::reminds_early, "has come early", workload);
 }
+
+TEST_CASE("the workload finds the planted bugs of a node's life cycle", "[cluster]")
+{
+    auto const workload = [](std::uint64_t seed, Planted bug) { return run_workload(seed, bug); };
+    must_find(bugs::is_ready_while_starting, "is ready before its port is open", workload);
+    must_find(bugs::places_on_starting_node, "before `main` has set a variable", workload);
+    must_find(bugs::ends_main_before_drain, "finds the child of `main` gone", workload);
+}
 #endif
 
 // The workload finds the next three bugs too, but needs dozens of seeds for each.

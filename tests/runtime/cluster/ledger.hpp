@@ -52,7 +52,7 @@ struct LedgerMsg {
 class LedgerObserver {
 public:
     virtual void report(std::string const& problem) = 0;
-    virtual void on_message() = 0;
+    virtual void on_message(std::int64_t activation) = 0;
     virtual void on_reminder() = 0;
     // Called in the grain's turn for each message that it has counted.
     virtual void on_counted(std::int64_t key, std::int64_t total) = 0;
@@ -158,7 +158,7 @@ inline janus::Behaviour Ledger::run(janus::Mailbox<LedgerMsg>& inbox)
         LedgerMsg& message = co_await inbox.next();
         // A callback belongs to the turn that it interrupts, so it may begin without a lease.
         if (janus::which(message) != LedgerMsg::Case::Ping) {
-            observer->on_message();
+            observer->on_message(activation_);
         }
         if (janus::which(message) == LedgerMsg::Case::Add) {
             add(janus::as<LedgerMsg::Add>(message));

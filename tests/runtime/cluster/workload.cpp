@@ -4,6 +4,7 @@
 
 #include "call_judge.hpp"
 #include "evacuations.hpp"
+#include "node_mains.hpp"
 
 janus::WireMessage const janus::type_info<world_test::LedgerMsg>::wire =
     janus::wire_message<world_test::LedgerMsg>();
@@ -44,7 +45,8 @@ namespace {
 class Workload final : LedgerObserver {
 public:
     Workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted)
-        : random_(janus::detail::mixed(seed)), sim_(seed, choose_settings(planted))
+        : random_(janus::detail::mixed(seed)), has_mains_(seed % 4 != 1), mains_(seed),
+          sim_(seed, choose_settings(planted))
     {
         Ledger::observer = this;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
@@ -125,6 +127,10 @@ private:
         made.faults.set("shard", made.faults.has("shard") || made.is_sharded);
         made.faults.always = true;
         made.may_end_first_node = true;
+        if (has_mains_) {
+            made.options.readiness = janus::Readiness::when_main_waits;
+            made.drain_ends_main = true;
+        }
         return made;
     }
 
@@ -140,8 +146,9 @@ private:
     {
         return !world_.network().has_cuts() && !world_.store().has_faults() &&
                world_.frozen().empty() && !world_.is_fault_due() && world_.is_stable() &&
-               std::ranges::none_of(world_.living(),
-                                    [&](auto node) { return world_.store().is_behind(node); });
+               std::ranges::none_of(world_.living(), [&](auto node) {
+                   return world_.store().is_behind(node) || !serving_.contains(node);
+               });
     }
     bool keeps_calling(std::size_t node)
     {
@@ -157,9 +164,14 @@ private:
         log();
         for (std::size_t const node : world_.living()) {
             janus::detail::Placement& placement = world_.member(node).placement();
-            if (placement.lease.is_held() && started_.insert(node).second) {
+            if (placement.lease.is_held() && started_.insert(node).second && has_mains_) {
+                mains_.start(world_, node, probing.first_key);
+            }
+            if (started_.contains(node) && !world_.node(node).runtime().is_starting &&
+                serving_.insert(node).second) {
                 start_program(node);
             }
+            report(has_mains_ ? mains_.check_readiness(world_, node) : "");
             if (is_outdone(world_, node)) {
                 outdone_.insert(node);
             }
@@ -311,7 +323,10 @@ private:
     }
     std::size_t any_node()
     {
-        std::vector<std::size_t> const living = world_.living();
+        // A starting node would accept a grain on request. The caller's own node always remains.
+        std::vector<std::size_t> living = world_.living();
+        std::erase_if(living,
+                      [this](auto node) { return world_.node(node).runtime().is_starting.load(); });
         return living[random_.below(living.size())];
     }
 
@@ -425,17 +440,20 @@ private:
 
     void report(std::string const& problem) override { judge_.report(problem); }
     bool is_over() const override { return is_over_; }
-    void on_message() override
+    void on_message(std::int64_t activation) override
     {
         auto const id = janus::detail::current_runtime().nodes->home_of({});
         std::size_t const node = (id & 0xFFFF'FFFF) - 1;
         if (!world_.store().membership().is_active(id) && !world_.store().is_behind(node)) {
             report("a grain runs on a node that is no longer a member");
         }
+        report(has_mains_ ? mains_.check_message(node, activation) : "");
     }
     void on_reminder() override
     {
         report(now() + janus::milliseconds(1) < reminder_due_ ? "a reminder has come early" : "");
+        report(janus::detail::current_runtime().is_starting ? "a starting node runs a reminder"
+                                                            : "");
         awaits_reminder_ = false;
         has_reminded_ = true;
     }
@@ -452,12 +470,15 @@ private:
     bool const is_quiet_ = one_in(4);
     bool const has_supervisors_ = one_in(3);
     std::size_t const slow_job_ = random_.below(2 * slow_jobs.size()); // half the runs have none
+    bool const has_mains_; // otherwise the nodes serve from their start, like a C++ host
+    NodeMains mains_;
     Cluster sim_;
     World& world_ = sim_.world;
     Availability availability_{world_};
     CallJudge judge_{world_, availability_};
     Duration last_fault_; // when the last scheduled fault begins
     std::set<std::size_t> started_;
+    std::set<std::size_t> serving_; // the nodes whose callers have been started
     std::set<std::size_t> outdone_; // the nodes that have had a reason to evacuate
     std::map<std::size_t, int> open_calls_;
     std::map<std::size_t, Duration> draining_since_;

@@ -96,7 +96,11 @@ std::string migrate_grains(World& world, SeededRandom& random)
     std::size_t const from = any_node(world, random);
     std::uint32_t cursor = 0;
     for (Address const grain : world.member(from).placement().next_hosted(cursor, 100)) {
-        post_to_route(grain, [target = world.peers(any_node(world, random)).self()](Route& route) {
+        std::size_t const to = any_node(world, random);
+        if (world.node(to).runtime().is_starting) {
+            continue; // on request, it would take the grain before its `main` is ready for that
+        }
+        post_to_route(grain, [target = world.peers(to).self()](Route& route) {
             route.request_migration(PlacementReason::requested, target);
         });
     }
