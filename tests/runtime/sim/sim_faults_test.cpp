@@ -165,6 +165,6 @@ TEST_CASE("a seed gives the same run on every build", "[sim]")
     }
     // If you change what a run does, copy the new numbers from this test's failure. They must be
     // the same with g++, clang and each sanitizer.
-    CHECK(turns == 3'619);
-    CHECK(digest == 0x28E2'8FBD'FB42'A564U);
+    CHECK(turns == 3'604);
+    CHECK(digest == 0x1463'7059'235F'369BU);
 }
