@@ -17,7 +17,7 @@ inline bool is_request_abandoned(Cell& cell) noexcept
         return false;
     }
     ReplySlot* const slot = served_request(cell);
-    if (slot == nullptr || slot->state.load(std::memory_order_relaxed) != ReplySlot::open) {
+    if (slot == nullptr || has_reply(*slot)) {
         return false;
     }
     // The caller sets `abandoned` and then reads `handler`. Using the opposite order here ensures

@@ -48,6 +48,12 @@ inline bool is_awaited(ReplySlot const& request) noexcept
 {
     return request.state.load() == ReplySlot::open && !request.is_abandoned();
 }
+/// Returns whether the request has been answered. The result may be outdated if another task
+/// replies.
+inline bool has_reply(ReplySlot const& request) noexcept
+{
+    return request.state.load(std::memory_order_relaxed) != ReplySlot::open;
+}
 /// Returns the request that the cell works for, or null. A task works for that of its spawner.
 inline ReplySlot* served_request(Cell const& cell) noexcept
 {

@@ -177,8 +177,7 @@ std::int64_t request_deadline(Cell const& cell, Duration timeout) noexcept
         return own;
     }
     ReplySlot const* const outer = served_request(cell);
-    bool const has_replied =
-        outer != nullptr && outer->state.load(std::memory_order_relaxed) != ReplySlot::open;
+    bool const has_replied = outer != nullptr && has_reply(*outer);
     return has_replied ? own : std::min(own, request_slot(cell.request)->deadline);
 }
 
