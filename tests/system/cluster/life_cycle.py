@@ -67,6 +67,16 @@ def join_and_drain():
         expect_equal(set(old.logged(r"an order leaves, and can mail: (\w+)")), {"true"})
 
 
+def stop_of_owner():
+    """An actor's supervisor stops after that actor."""
+    configure(store="hub.db", cluster="hub")
+    node = join("hub", *PROGRAM, "hub")
+    node.await_log("port")
+    node.drain()
+    expect_equal(node.logged(r"the hub stops, and has a link: (\w+)"), ["true"])
+    expect(node.logged("the link stops"), "the link's hook has not run")
+
+
 def readiness_of_programs():
     serve = 'http.serve(0, |_| http.response(200, ""))'
     for body, readiness in [
@@ -81,5 +91,8 @@ def readiness_of_programs():
 
 
 configure(admin=ANY_PORT)
-for check in readiness_of_programs, stored_work, joint_start, join_and_drain:
-    check()
+readiness_of_programs()
+stored_work()
+joint_start()
+join_and_drain()
+stop_of_owner()

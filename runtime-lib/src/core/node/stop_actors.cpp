@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -47,17 +48,31 @@ struct Unowned {
     std::string_view type;
 };
 
+// Returns whether the supervisor's owner is an actor that has yet to end, and may still need it.
+bool awaits_owner(RootSupervisors::Root const& root, Runtime& runtime)
+{
+    Address const owner = root.owner;
+    return owner.cell != nullptr && !owner.is_grain() && is_alive(owner) &&
+           owner.cell->phase.load(std::memory_order_relaxed) != Phase::dead &&
+           !runtime.is_stuck(*owner.cell);
+}
+
 // Returns the live ones, newest first. An actor whose turn is stuck could not be stopped.
 std::vector<Unowned> find_unowned(Runtime& runtime)
 {
     std::map<Cell const*, std::string_view> supervisors; // they all have the same ActorKind
+    std::set<Cell const*> left_out{&current_cell()};
     for (RootSupervisors::Root const& root : runtime.get<RootSupervisors>().alive()) {
         supervisors[root.address.cell] = root.name;
+        if (awaits_owner(root, runtime)) {
+            left_out.insert(root.address.cell);
+        }
     }
     std::vector<Unowned> all;
     runtime.for_each_cell([&](Cell& cell) {
         Owner const owner = cell.owner.load(std::memory_order_relaxed);
-        if (&cell != &current_cell() && cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
+        if (!left_out.contains(&cell) &&
+            cell.phase.load(std::memory_order_relaxed) != Phase::dead &&
             (owner == Owner::none || owner == Owner::function) && !runtime.is_stuck(cell)) {
             ActorKind const* const kind = cell.kind.load(std::memory_order_relaxed);
             std::string_view const type = kind != nullptr ? kind->name : "";
@@ -164,7 +179,7 @@ Task<> stop_all(Node& node)
     Duration const start = milliseconds(runtime.elapsed_milliseconds());
     Duration const time = node.time_for_stop_step();
     std::span<Unowned> rest;
-    // A stopping actor may spawn further ones.
+    // A stopping actor may spawn further ones, and leaves its supervisors behind.
     for (auto all = find_unowned(runtime); !all.empty() && rest.empty();
          all = find_unowned(runtime)) {
         rest = all;

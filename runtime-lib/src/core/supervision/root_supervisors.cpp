@@ -37,10 +37,11 @@ void RootSupervisors::add(Root root, Address starter)
     // A host starts supervisors in functions that return, so the program owns those of a function.
     bool const is_program = !starter.is_grain() &&
                             starter.cell->owner.load(std::memory_order_relaxed) == Owner::function;
+    root.owner = is_program ? Address{} : starter;
     auto const is_orphaned = std::make_shared<bool>(false);
     {
         LockGuard guard(lock_);
-        roots_[supervisor.cell] = {std::move(root), is_program ? Address{} : starter, is_orphaned};
+        roots_[supervisor.cell] = {std::move(root), is_orphaned};
     }
     if (!is_program) {
         auto ownership = std::make_unique<Ownership>(*this, supervisor, is_orphaned);
@@ -55,7 +56,7 @@ void RootSupervisors::add(Root root, Address starter)
 void RootSupervisors::remove(Address supervisor)
 {
     LockGuard guard(lock_);
-    orphans_.erase({roots_.at(supervisor.cell).owner.number, supervisor.number});
+    orphans_.erase({roots_.at(supervisor.cell).root.owner.number, supervisor.number});
     roots_.erase(supervisor.cell);
 }
 
@@ -67,7 +68,7 @@ void RootSupervisors::stop_orphan(Address supervisor)
         if (found == roots_.end() || found->second.root.address != supervisor) {
             return;
         }
-        orphans_[{found->second.owner.number, supervisor.number}] = supervisor;
+        orphans_[{found->second.root.owner.number, supervisor.number}] = supervisor;
     }
     post_signal_about(supervisor, Signal::Kind::halt, {}, 0, ExitReason{ExitReason::shutdown{}});
 }
@@ -75,7 +76,7 @@ void RootSupervisors::stop_orphan(Address supervisor)
 std::vector<Address> RootSupervisors::predecessors(Address supervisor)
 {
     LockGuard guard(lock_);
-    std::uint32_t const owner = roots_.at(supervisor.cell).owner.number;
+    std::uint32_t const owner = roots_.at(supervisor.cell).root.owner.number;
     std::vector<Address> found;
     for (auto next = orphans_.lower_bound({owner, 0});
          next != orphans_.end() && next->first.first == owner; ++next) {
@@ -90,7 +91,7 @@ void RootSupervisors::crash_owner(Address supervisor)
         LockGuard guard(lock_);
         return roots_.at(supervisor.cell);
     }();
-    if (entry.owner.cell == nullptr) {
+    if (entry.root.owner.cell == nullptr) {
         Runtime& runtime = *supervisor.cell->runtime;
         runtime.root_failed();
         // A second request would cancel what `main` does after `cluster.run()`.
@@ -107,7 +108,7 @@ void RootSupervisors::crash_owner(Address supervisor)
             throw_supervisor_failed();
         }
     });
-    post_signal(entry.owner, std::move(signal));
+    post_signal(entry.root.owner, std::move(signal));
 }
 
 std::vector<RootSupervisors::Root> RootSupervisors::alive()

@@ -29,6 +29,7 @@ public:
         Address address;
         std::string_view name; // the name of the supervisor's class
         std::shared_ptr<SupervisionTable const> table;
+        Address owner = {}; // is set by `add`, and null for the program
     };
 
     // `request_end` does what SIGTERM does.
@@ -51,7 +52,6 @@ private:
     class Ownership;
     struct Entry {
         Root root;
-        Address owner;                     // null for the program
         std::shared_ptr<bool> is_orphaned; // only the owner's turns use the flag
     };
 
