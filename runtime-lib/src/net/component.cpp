@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "http/stand_ins.hpp"
@@ -26,6 +28,21 @@ public:
             runtime.slots.emplace<ServedClients>();
             runtime.slots.emplace<NodeNetwork>(runtime, node_.options());
         }
+    }
+
+    // A signal cancels a server in `main`, but not one in a task or an actor.
+    Duration begin_draining() override
+    {
+        if (has_drained()) {
+            return {};
+        }
+        node_.runtime().get<NodeNetwork>().stop_servers();
+        return std::min(node_.options().shutdown, node_.time_for_stop_step());
+    }
+    bool has_drained() override
+    {
+        NodeNetwork* const network = node_.runtime().find<NodeNetwork>();
+        return !node_.runtime().is_ending() || network == nullptr || !network->has_servers();
     }
 
     void stop(NodeStage stage) override

@@ -3,6 +3,7 @@
 import re
 import select
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from nodes import ANY_PORT, Node, configure, fetch, join, request
@@ -77,6 +78,18 @@ def stop_of_owner():
     expect(node.logged("the link stops"), "the link's hook has not run")
 
 
+def server_in_task():
+    """A request is finished before `cluster.run()` returns."""
+    configure(store="task.db", cluster="task")
+    node = join("task", *PROGRAM, "run")
+    port = node.await_log(r"port (\d+)")
+    with ThreadPoolExecutor() as threads:
+        response = threads.submit(fetch, f"http://127.0.0.1:{port}/slow")
+        node.await_log("a slow request begins")
+        node.drain()
+        expect_equal(response.result(), "true")
+
+
 def readiness_of_programs():
     serve = 'http.serve(0, |_| http.response(200, ""))'
     for body, readiness in [
@@ -96,3 +109,4 @@ stored_work()
 joint_start()
 join_and_drain()
 stop_of_owner()
+server_in_task()

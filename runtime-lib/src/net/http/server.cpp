@@ -53,6 +53,9 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
     }
     std::shared_ptr<detail::Serving> const serving(new detail::Serving{server, handler});
     Nursery const connection_tasks = open_nursery();
+    auto& network = node.runtime().get<detail::NodeNetwork>();
+    network.add_server(*server->acceptor);
+    detail::AtExit listing(nullptr, [&](void*) { network.remove_server(*server->acceptor); });
     std::exception_ptr interrupted;
     try {
         ++server->servings;
@@ -77,6 +80,7 @@ Task<> serve_all(std::shared_ptr<HttpServer::State> server, HttpHandler handler,
     }
     auto finishing = interrupted ? finish_soon(connection_tasks) : finish(connection_tasks);
     co_await finishing;
+    listing.reset(); // the drain waits for the listed servers
     if (interrupted) {
         Task<> draining = node.drain_if_ending();
         co_await draining;

@@ -3,9 +3,11 @@
 // for them. Any thread may use it.
 
 #include <memory>
+#include <set>
 
 #include <janus/options.hpp>
 
+#include "net/acceptor.hpp"
 #include "net/network.hpp"
 
 namespace janus::detail {
@@ -33,6 +35,31 @@ public:
         return network_.get();
     }
 
+    /// An HTTP server is listed from the call of `serve` until its last request has ended.
+    void add_server(Acceptor& server)
+    {
+        LockGuard const guard(lock_);
+        servers_.insert(&server);
+    }
+    void remove_server(Acceptor& server)
+    {
+        LockGuard const guard(lock_);
+        servers_.extract(&server);
+    }
+    /// Closes the ports of the listed servers.
+    void stop_servers()
+    {
+        LockGuard const guard(lock_);
+        for (Acceptor* const server : servers_) {
+            server->stop();
+        }
+    }
+    bool has_servers()
+    {
+        LockGuard const guard(lock_);
+        return !servers_.empty();
+    }
+
     // These are copied from `Options`.
     List<String> const trusted_proxies;
     bool const uses_forwarded_header;
@@ -41,6 +68,7 @@ private:
     Runtime& runtime_;
     Lock lock_;
     std::unique_ptr<Network> network_;
+    std::multiset<Acceptor*> servers_;
 };
 
 } // namespace janus::detail
