@@ -45,6 +45,18 @@ def joint_start():
         node.crash()
 
 
+def handover():
+    """A grain that `main` has called leaves when another node serves, even if it has a task."""
+    configure(store="handover.db", cluster="handover")
+    starting = Node("starting", *PROGRAM, "setup", "held", reads_input=True)
+    starting.await_log("the setup returns 20")
+    serving = join("serving", *PROGRAM)
+    where = "janusc", "cluster", "where", "life_cycle.Shop", "main"
+    wait_until(lambda: run(*where) == "serving", "the grain has migrated")
+    starting.crash()
+    serving.crash()
+
+
 def join_and_drain():
     """`a` waits in a server, and `b` in `cluster.run()`."""
     configure(store="shop.db", cluster="shop")
@@ -107,6 +119,7 @@ configure(admin=ANY_PORT)
 readiness_of_programs()
 stored_work()
 joint_start()
+handover()
 join_and_drain()
 stop_of_owner()
 server_in_task()

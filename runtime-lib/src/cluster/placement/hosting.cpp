@@ -180,6 +180,9 @@ void Hosting::request_migration(PlacementReason reason, NodeId target, ExchangeI
 
 bool Hosting::may_rebalance() const
 {
+    if (context_.runtime().is_starting) { // the grain is here only because no node was serving
+        return true;
+    }
     return !type_.is_pinned && context_.now() >= ownership_->rebalanced_from &&
            (type_.is_movable || !holds_resources(context_.grain));
 }
