@@ -121,7 +121,8 @@ void ClusterMember::request_end()
 {
     if (!life_.is_ending.exchange(true)) {
         note_stop_request(runtime_);
-        network_.net().after(options_.cluster.drain_delay.millis(),
+        // A node that has lost its supervisor must not keep serving without it.
+        network_.net().after(runtime_.has_root_failed() ? 0 : options_.cluster.drain_delay.millis(),
                              [this] { runtime_.request_end(); });
     }
 }
