@@ -88,6 +88,7 @@ def stop_of_owner():
     node.drain()
     expect_equal(node.logged(r"the hub stops, and has a link: (\w+)"), ["true"])
     expect(node.logged("the link stops"), "the link's hook has not run")
+    expect(node.logged("the child 'link' has not stopped"), "the log does not name the link")
 
 
 def server_in_task():

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/format.h>
+
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/detail/message/envelope.hpp>
@@ -377,6 +379,12 @@ void SupervisorBody::enforce_limits(std::int64_t time)
     for (ChildOrder const order : limits_.reached(time)) {
         ChildRecord& child = children_.at(order);
         limits_.set(child, ChildRecord::never);
+        if (child.state == State::stopping) {
+            cell().runtime->warn(
+                fmt::format("{}: the child '{}' has not stopped within its `shutdown` time, and is "
+                            "killed",
+                            name_, child.spec.id().view()));
+        }
         trace(TraceEvent::Kind::child_killed, &child);
         post_to(child.address, Signal::Kind::kill, ExitReason{ExitReason::killed{}});
     }
