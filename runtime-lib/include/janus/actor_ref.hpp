@@ -59,7 +59,6 @@ public:
 
     /// Sends a message without waiting. If the mailbox is full, its `MailboxPolicy` applies. By
     /// default the message is accepted anyway, and the sender pauses before its own next message.
-    /// Like a growing value, a send panics with P006 if the turn has taken too much memory.
     template <class P>
         requires accepts<P>
     void send(P&& payload) const

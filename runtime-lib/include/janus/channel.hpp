@@ -18,7 +18,6 @@
 #include <janus/string.hpp>
 #include <janus/values/channel_error.hpp>
 #include <janus/values/unit.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus {
 
@@ -43,7 +42,7 @@ private:
         static_cast<std::optional<T>*>(into)->emplace(std::move(*static_cast<T*>(from)));
     }
 
-    std::deque<T, ValueAllocator<T>> buffer_;
+    std::deque<T> buffer_;
 };
 
 // The untyped part of a single send or receive. The operation starts when it is constructed.

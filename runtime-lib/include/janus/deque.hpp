@@ -13,7 +13,6 @@
 #include <janus/values/index.hpp>
 #include <janus/values/shared.hpp>
 #include <janus/values/stack.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus {
 
@@ -21,7 +20,7 @@ namespace janus {
 /// A position out of bounds panics with P001. The methods that return an option return null if
 /// there is no such element.
 template <class T> class Deque : public Sequence<Deque<T>, T> {
-    using Storage = std::deque<T, detail::ValueAllocator<T>>;
+    using Storage = std::deque<T>;
 
 public:
     Deque() = default;

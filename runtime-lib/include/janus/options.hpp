@@ -81,9 +81,10 @@ struct Options {
     std::optional<bool> logs_times = {};
     /// How long a worker may make no progress before it is replaced.
     Duration stuck_after = milliseconds(500);
-    /// How many MiB of new values one turn may keep alive before it panics with P006. With 0, that
-    /// is a tenth of the container's memory, but at least 2 GiB.
-    std::uint32_t turn_memory_mb = 0;
+    /// The memory of the process in MiB, or 0 for that of its container or machine. Near this
+    /// limit, idle grains are deactivated. One value may take a third of it, which holds for the
+    /// whole process. See docs/guides/capacity.md.
+    std::uint32_t memory_limit_mb = 0;
     /// How long each actor may take to stop.
     Duration shutdown = seconds(5);
     /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.

@@ -19,8 +19,6 @@ namespace janus {
 
 namespace detail {
 
-struct MemoryUser;
-
 // Makes a cell current while its actor is constructed, then starts it.
 class Spawning {
 public:
@@ -38,7 +36,6 @@ private:
     Cell* cell_;
     Cell* outer_;
     Strand* outer_strand_;
-    MemoryUser const* outer_memory_user_;
 };
 
 Runtime& current_runtime();

@@ -46,8 +46,8 @@ std::vector<detail::OptionSpec> core_options(Options& options)
     auto const set_workers = [&options](std::uint64_t count) {
         options.workers = static_cast<unsigned>(count);
     };
-    auto const set_turn_memory = [&options](std::uint64_t size) {
-        options.turn_memory_mb = static_cast<std::uint32_t>(size);
+    auto const set_memory_limit = [&options](std::uint64_t size) {
+        options.memory_limit_mb = static_cast<std::uint32_t>(size);
     };
     detail::TextTarget const set_level = [&options](std::string const& text) {
         options.log_level = *read_level(text);
@@ -85,9 +85,9 @@ std::vector<detail::OptionSpec> core_options(Options& options)
          .help = "replace a worker after this time without progress",
          .target = &options.stuck_after},
         {.position = 30,
-         .name = "--turn-memory-mb",
-         .help = "MiB of new values that one turn may keep",
-         .target = detail::NumberTarget{4, UINT32_MAX, set_turn_memory}},
+         .name = "--memory-limit-mb",
+         .help = "MiB of memory, instead of the container's limit",
+         .target = detail::NumberTarget{16, UINT32_MAX, set_memory_limit}},
         {.position = 30,
          .name = "--shutdown",
          .help = "how long an actor may take to stop",

@@ -12,7 +12,6 @@
 #include "message/runtime.hpp"
 #include "parts/purge/purge_scan.hpp"
 #include "sim/lockstep_thread.hpp"
-#include "values/memory_sampling.hpp"
 
 namespace janus::detail {
 
@@ -143,8 +142,6 @@ TurnLimits SimExecutor::next_limits()
 void SimExecutor::run_and_sample(Cell& cell, TurnLimits limits)
 {
     constexpr Duration turn_cost = microseconds(10);
-    restart_memory_sampling(
-        turns_); // so that no earlier seed decides where a turn runs out of memory
     TurnSamples* const samples = cell.runtime->turn_samples.load();
     if (samples == nullptr) {
         return run_turn(cell, limits);

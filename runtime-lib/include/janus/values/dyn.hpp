@@ -6,7 +6,6 @@
 
 #include <janus/string.hpp>
 #include <janus/values/deep_drop.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus {
 
@@ -50,8 +49,7 @@ private:
 template <class Trait, class T> Dyn<Trait> dyn(T value)
 {
     using Object = typename Trait::template Of<T>;
-    return Dyn<Trait>(
-        detail::make_shared_value<Object>(detail::make_shared_value<T>(std::move(value))));
+    return Dyn<Trait>(std::make_shared<Object>(std::make_shared<T>(std::move(value))));
 }
 
 } // namespace janus

@@ -9,7 +9,6 @@
 #include <janus/values/forward.hpp>
 #include <janus/values/intrusive_ptr.hpp>
 #include <janus/values/unit.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus {
 
@@ -56,7 +55,7 @@ private:
     struct Callable : detail::RefCounted {
         virtual R call(Arguments... arguments) = 0;
     };
-    template <class F> struct Holder final : Callable, detail::InValueMemory<Holder<F>> {
+    template <class F> struct Holder final : Callable {
         explicit Holder(F const& from) : closure(from) {}
         explicit Holder(F&& from) : closure(std::move(from)) {}
         R call(Arguments... arguments) override
@@ -69,7 +68,7 @@ private:
         }
         F closure;
     };
-    template <class F> struct Itself final : Callable, detail::InValueMemory<Itself<F>> {
+    template <class F> struct Itself final : Callable {
         explicit Itself(F&& from) : closure(std::move(from)) {}
         R call(Arguments... arguments) override
         {

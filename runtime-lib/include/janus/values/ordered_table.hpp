@@ -15,7 +15,6 @@
 #include <janus/values/journal.hpp>
 #include <janus/values/order.hpp>
 #include <janus/values/table_keys.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -48,7 +47,7 @@ template <class Entry, class KeyOf, Direction direction> class OrderedTable {
                                                      : detail::comes_before(b, a);
         }
     };
-    using Nodes = std::multiset<Node, ByKey, ValueAllocator<Node>>;
+    using Nodes = std::multiset<Node, ByKey>;
 
 public:
     struct Iterator {

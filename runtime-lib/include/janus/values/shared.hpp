@@ -9,7 +9,6 @@
 
 #include <janus/values/deep_drop.hpp>
 #include <janus/values/light_utilities.hpp>
-#include <janus/values/value_memory.hpp>
 
 namespace janus::detail {
 
@@ -55,9 +54,6 @@ public:
 
 private:
     struct Held {
-        static void* operator new(std::size_t size) { return allocate_value(size, alignof(Held)); }
-        static void operator delete(void* block) noexcept { free_value(block, alignof(Held)); }
-
         T content{};
         std::atomic<std::size_t> count{1};
     };

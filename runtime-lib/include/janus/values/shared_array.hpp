@@ -76,7 +76,6 @@ struct ArrayHeader {
 
     std::atomic<std::size_t> count{1}; // arrays and views
     std::atomic<std::uint32_t> views{0};
-    bool is_tracked = false;    // the storage comes from `allocate_tracked`
     Viewing* viewing = nullptr; // owned; allocated for the first view
     Journal journal;
     void* limit = nullptr;                   // the end of the allocated space
@@ -96,25 +95,16 @@ struct ArrayHeader {
 
     static ArrayHeader* allocate(std::size_t bytes, std::size_t alignment)
     {
-        bool const is_over_aligned = alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__;
-        void* const untracked = is_over_aligned ? nullptr : allocate_untracked(bytes);
-        char* const memory =
-            static_cast<char*>(untracked ? untracked : allocate_tracked(bytes, alignment));
+        char* const memory = static_cast<char*>(allocate_value(bytes, alignment));
         auto* const header = ::new (memory) ArrayHeader;
-        header->is_tracked = untracked == nullptr;
         header->limit = memory + bytes;
         return header;
     }
-    static void deallocate(ArrayHeader* header) noexcept
+    static void deallocate(ArrayHeader* header, std::size_t alignment) noexcept
     {
         delete header->viewing;
-        bool const was_tracked = header->is_tracked;
         header->~ArrayHeader();
-        if (was_tracked) [[unlikely]] {
-            free_tracked(header);
-        } else {
-            ::operator delete(header);
-        }
+        free_value(header, alignment);
     }
     [[noreturn]] static void refuse_length() { throw std::bad_alloc(); }
     // Returns the capacity to which an array grows.
@@ -378,14 +368,14 @@ private:
             if (is_stack_low()) [[unlikely]] {
                 auto const later = [](void* storage, std::size_t count) noexcept {
                     detail::destroy_elements(start_of(static_cast<Header*>(storage)), count);
-                    Header::deallocate(static_cast<Header*>(storage));
+                    Header::deallocate(static_cast<Header*>(storage), alignment);
                 };
                 detail::drop_iteratively(later, header, size);
                 return;
             }
         }
         detail::destroy_elements(start_of(header), size);
-        Header::deallocate(header);
+        Header::deallocate(header, alignment);
     }
     static Header* copy_of(T const* source, std::size_t count)
     {
@@ -394,7 +384,7 @@ private:
         try {
             detail::construct_elements<T const&>(start_of(made), source, count);
         } catch (...) {
-            Header::deallocate(made);
+            Header::deallocate(made, alignment);
             throw;
         }
         return made;

@@ -11,7 +11,6 @@
 #include <utility>
 
 #include <janus/values/dyn.hpp>
-#include <janus/values/value_memory.hpp>
 #include <janus/values/value_shape.hpp>
 
 namespace janus {
@@ -73,7 +72,7 @@ template <class Trait, class T> void separate_object(std::shared_ptr<Trait>& han
     std::shared_ptr<T> const& object = static_cast<Object&>(*handle).object;
     // A lent object has no owner.
     if (handle.use_count() != 1 || object.use_count() != 1) {
-        handle = detail::make_shared_value<Object>(detail::make_shared_value<T>(*object));
+        handle = std::make_shared<Object>(std::make_shared<T>(*object));
     }
     detail::separate(*static_cast<Object&>(*handle).object);
 }
@@ -81,8 +80,7 @@ template <class Trait, class T> void separate_object(std::shared_ptr<Trait>& han
 template <class Trait, class T> Dyn<Trait> separable_dyn(std::shared_ptr<T> object)
 {
     using Object = typename Trait::template Of<T>;
-    return Dyn<Trait>(detail::make_shared_value<Object>(std::move(object)),
-                      &separate_object<Trait, T>);
+    return Dyn<Trait>(std::make_shared<Object>(std::move(object)), &separate_object<Trait, T>);
 }
 
 } // namespace detail
@@ -98,7 +96,7 @@ template <class T> T separated(T value)
 /// Makes a trait object of a value that methods of the trait may change.
 template <class Trait, class T> Dyn<Trait> changeable_dyn(T value)
 {
-    return detail::separable_dyn<Trait>(detail::make_shared_value<T>(std::move(value)));
+    return detail::separable_dyn<Trait>(std::make_shared<T>(std::move(value)));
 }
 
 /// A trait object that refers to the caller's object during one call. A handle that outlives the
@@ -109,7 +107,7 @@ public:
     /// needs this, because a task may still be running it when the call is over.
     explicit LentObject(T& object, bool waits = false)
         : lent_(&object), handle_(detail::separable_dyn<Trait>(
-                              waits ? detail::make_shared_value<T>(object)
+                              waits ? std::make_shared<T>(object)
                                     : std::shared_ptr<T>(std::shared_ptr<void>(), &object)))
     {}
     LentObject(LentObject const&) = delete;
@@ -137,7 +135,7 @@ public:
             *lent = *object;
         } else if (handle_.is_shared()) {
             // The handle must release the caller's object even if `separate` panics.
-            object = detail::make_shared_value<T>(*lent);
+            object = std::make_shared<T>(*lent);
             detail::separate(*object);
         }
     }

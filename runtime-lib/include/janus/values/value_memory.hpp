@@ -1,8 +1,7 @@
 #pragma once
-// The memory of strings, collections, boxes and closures. It comes from `operator new`, but a
-// sample of the blocks is tracked, so that the runtime knows roughly how much each handler keeps
-// alive. Allocating panics with P006 if that is too much. Any thread may use these functions, and
-// may free any block. See docs/internals/scheduler.md.
+// The blocks of strings and collections, whose size the program chooses. They come from `operator
+// new`, but allocating panics with P006 if a single block is too large for the process. Any thread
+// may use these functions, and may free any block.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,40 +12,30 @@
 
 namespace janus::detail {
 
-/// Returns a block of `operator new`, or null if the caller must use `allocate_tracked` instead.
-void* allocate_untracked(std::size_t size);
-/// Returns a block that `free_tracked` frees. Its address is an odd multiple of `alignment`, which
-/// must be at least `tracked_bit`.
-void* allocate_tracked(std::size_t size, std::size_t alignment);
-/// Frees a block of `allocate_tracked`.
-void free_tracked(void* block) noexcept;
+/// Sets the memory limit of the process in bytes. One block may then take a third of that limit.
+void limit_value_blocks(std::size_t memory_limit) noexcept;
 
-/// The bit of an address by which `free_value` recognises a tracked block.
-inline constexpr std::size_t tracked_bit = 8;
-
-/// Returns a block that is aligned to 8 bytes.
+/// Returns a block with the default alignment of `operator new`.
 void* allocate_value(std::size_t size);
 /// Returns a block with any alignment.
+void* allocate_value(std::size_t size, std::align_val_t alignment);
+
+/// Returns a block that is aligned to at least `alignment`.
 [[gnu::always_inline]] inline void* allocate_value(std::size_t size, std::size_t alignment)
 {
-    return alignment > tracked_bit ? allocate_tracked(size, alignment) : allocate_value(size);
+    return alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__
+               ? allocate_value(size, std::align_val_t{alignment})
+               : allocate_value(size);
 }
 /// Frees a block that `allocate_value` has returned for the same alignment.
 [[gnu::always_inline]] inline void free_value(void* block, std::size_t alignment) noexcept
 {
-    if (alignment > tracked_bit || (reinterpret_cast<std::uintptr_t>(block) & tracked_bit) != 0)
-        [[unlikely]] {
-        free_tracked(block);
+    if (alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__) {
+        ::operator delete(block, std::align_val_t{alignment});
     } else {
         ::operator delete(block);
     }
 }
-
-/// A base class of `Self` that makes `new` and `delete` use the memory of values.
-template <class Self> struct InValueMemory {
-    static void* operator new(std::size_t size) { return allocate_value(size, alignof(Self)); }
-    static void operator delete(void* block) noexcept { free_value(block, alignof(Self)); }
-};
 
 /// Makes a standard container use the memory of values.
 template <class T> struct ValueAllocator {
@@ -62,12 +51,6 @@ template <class T> struct ValueAllocator {
     void deallocate(T* block, std::size_t) noexcept { free_value(block, alignof(T)); }
     bool operator==(ValueAllocator const&) const noexcept { return true; }
 };
-
-/// Works like `std::make_shared`, in the memory of values.
-template <class T, class From> std::shared_ptr<T> make_shared_value(From&& from)
-{
-    return std::allocate_shared<T>(ValueAllocator<T>(), std::forward<From>(from));
-}
 
 /// The slow path of `reserve_text`.
 void reserve_long_text(std::string& text, std::size_t more);

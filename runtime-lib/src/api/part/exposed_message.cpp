@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "activation/incarnation.hpp"
-#include "actor/turn_memory.hpp"
 #include "api/arguments.hpp"
 #include "api/decoding.hpp"
 #include "delivery/stored_message.hpp"
@@ -102,7 +101,6 @@ try {
 
 bool ExposedMessage::authorize(GrainActivation& grain, Caller const& caller)
 try {
-    MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
     set_caller(*envelope_, caller);
     return case_->authorize(type_->object_of(outside.body()), caller, envelope_->payload());
@@ -113,7 +111,6 @@ try {
 
 bool ExposedMessage::authorize_initial(std::string const& key, Caller const& caller)
 try {
-    MemoryScope const memory(MemoryUser::Role::handler);
     set_caller(*envelope_, caller);
     return case_->authorize(type_->make_initial(key).get(), caller, envelope_->payload());
 } catch (...) {
@@ -122,7 +119,6 @@ try {
 
 Result<ApiValue> ExposedMessage::read(GrainActivation& grain)
 {
-    MemoryScope const memory(MemoryUser::Role::handler);
     OutsideTurn const outside(grain.incarnation().state());
     return case_->read(type_->object_of(outside.body()), envelope_->payload());
 }

@@ -14,12 +14,10 @@
 #include "message/after_commit.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
-#include "message/message_memory.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "values/assertion.hpp"
-#include "values/memory_sampling.hpp"
 
 namespace janus::detail {
 
@@ -43,8 +41,6 @@ public:
         }
     }
 
-    // Charges the running handler for this object and its message. May panic with P006.
-    void charge_sender() { charge_ = charge_object(sizeof(*this) + block_size_of(*envelope_)); }
     void start(Cell& sender, Duration time) { arm(*this, sender, due_after(sender, time)); }
     // Makes the message also wait for the commit of the sender's turn. Call it before `start`.
     void hold_back(EffectBuffer& effects)
@@ -127,7 +123,6 @@ private:
 
     Address to_;
     Envelope* envelope_;
-    std::unique_ptr<MemoryCharge> charge_;
     std::atomic<bool> armed_{true};
     std::atomic<std::uint8_t> awaited_events_{1}; // the timer, and perhaps a commit
 };
@@ -188,9 +183,7 @@ void bind_message_to_incarnation(Cell& cell, Envelope& envelope)
 
 DelayedSend* send_later(Duration time, Address to, Envelope* envelope)
 {
-    auto charged = std::make_unique<DelayedSend>(to, envelope);
-    charged->charge_sender();
-    DelayedSend* const sending = charged.release();
+    auto* const sending = new DelayedSend(to, envelope);
     add_to_history(
         current_cell(), [&] { return fmt::format("sets a timer of {} ms", time.millis()); },
         envelope);

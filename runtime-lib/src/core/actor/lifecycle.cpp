@@ -11,14 +11,12 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "actor/activation.hpp"
-#include "actor/cell_memory.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/failure.hpp"
 #include "actor/interleaved.hpp"
 #include "actor/scope.hpp"
 #include "actor/signal_body.hpp"
-#include "actor/turn_memory.hpp"
 #include "message/dead_letter.hpp"
 #include "message/mailbox/backpressure.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -250,7 +248,6 @@ Turn start_incarnation(Cell& cell)
             cell.idleness.store(in_background, std::memory_order_relaxed);
             return body->begin();
         }
-        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = cell.body->on_start();
         if (hook) {
             run_next(cell, std::move(hook));
@@ -332,7 +329,6 @@ Turn deliver_down(Cell& cell)
     ColdState::Notice const& notice = cold_state.noticing;
     add_down_to_history(cell, notice.pid, notice.reason);
     try {
-        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = notice.handler ? notice.handler(notice.pid, notice.reason)
                                         : cell.body->on_down(notice.pid, notice.reason);
         if (hook) {
@@ -376,7 +372,6 @@ Turn begin_stop(Cell& cell)
     ExitReason const reason =
         cell.cold_state != nullptr ? cell.cold_state->exit_reason : ExitReason{};
     try {
-        MemoryScope const memory(MemoryUser::Role::handler);
         Behaviour hook = cell.body->on_stop(reason);
         if (hook) {
             Timer& limit = cold_state_of(cell).stop_limit;
@@ -401,7 +396,6 @@ Turn crash(Cell& cell, std::exception_ptr const& failure)
     }
     if (cell.body != nullptr && !described.refused) {
         try {
-            MemoryScope const memory(MemoryUser::Role::handler);
             cell.body->on_crash(described.error);
         } catch (...) {
             report_failed_hook(cell, "on_crash", std::current_exception());
@@ -477,7 +471,6 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     }
     now.drop_reason = outer;
     delete std::exchange(cell.cold_state, nullptr);
-    end_cell_charge(cell);
     if (Observer* const observer = cell.runtime->observer()) [[unlikely]] {
         observer->forget(cell);
     }

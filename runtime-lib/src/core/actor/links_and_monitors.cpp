@@ -9,7 +9,6 @@
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
-#include "values/memory_sampling.hpp"
 
 namespace janus::detail {
 
@@ -31,30 +30,13 @@ public:
 private:
     Cell& grain_;
     Address const other_;
-    // Each call of `link` adds an object, even for the same actor. This may panic with P006.
-    std::unique_ptr<MemoryCharge> const charge_ = charge_object(sizeof(OwnLink));
 };
-
-// The entries of a monitor in both actors, or the notification that replaces them.
-constexpr std::size_t typical_monitor_bytes = 192;
-
-// Returns an equivalent handler that keeps the charge until the notification has been delivered.
-DownHandler with_charge(DownHandler handler, std::shared_ptr<MemoryCharge> charge)
-{
-    return [handler = std::move(handler), charge = std::move(charge)](Pid pid,
-                                                                      ExitReason const& reason) {
-        return handler ? handler(pid, reason) : current_cell().body->on_down(pid, reason);
-    };
-}
 
 } // namespace
 
 void monitor_address(Address address, std::function<Behaviour(Pid, ExitReason const&)> handler)
 {
     Cell& cell = current_cell();
-    if (auto charge = charge_object(typical_monitor_bytes)) {
-        handler = with_charge(std::move(handler), std::move(charge));
-    }
     std::uint64_t const number = cell.runtime->new_monitor();
     cold_state_of(cell).watching.emplace(number, ColdState::Watched{address, std::move(handler)});
     post_signal_about(address, Signal::Kind::monitor, own_address(), number);

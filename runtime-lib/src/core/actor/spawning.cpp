@@ -1,11 +1,9 @@
 #include <janus/spawn.hpp>
 
-#include "actor/cell_memory.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/pledge.hpp"
 #include "actor/turn.hpp"
-#include "actor/turn_memory.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "scheduler/this_thread.hpp"
@@ -14,22 +12,17 @@ namespace janus::detail {
 
 namespace {
 
-constexpr MemoryUser actor_constructor{MemoryUser::Role::handler};
-// The cell, the body and the coroutine frame of a small actor.
-constexpr std::size_t typical_actor_bytes = 512;
-
 Cell& open_if_allowed(Runtime& runtime)
 {
     require(Pledge::actor_spawn);
-    return open_charged_cell(runtime, typical_actor_bytes);
+    return open_cell(runtime);
 }
 
 } // namespace
 
 Spawning::Spawning(Runtime& runtime)
     : cell_(&open_if_allowed(runtime)), outer_(this_thread().cell),
-      outer_strand_(this_thread().strand),
-      outer_memory_user_(std::exchange(scoped_memory_user, &actor_constructor))
+      outer_strand_(this_thread().strand)
 {
     if (runtime.sim_observer() != nullptr && outer_ != nullptr) [[unlikely]] {
         runtime.sim_observer()->spawns(*outer_, *cell_, true);
@@ -45,7 +38,6 @@ Spawning::~Spawning()
     }
     this_thread().strand = outer_strand_;
     this_thread().cell = outer_;
-    scoped_memory_user = outer_memory_user_;
 }
 
 Address Spawning::start(Body* body, std::exception_ptr failure)

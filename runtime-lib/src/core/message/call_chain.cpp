@@ -10,7 +10,6 @@
 #include <janus/detail/message/actor_kind.hpp>
 #include <janus/detail/message/envelope.hpp>
 
-#include "memory/memory_scope.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/mailbox/delay_predictor.hpp"
 #include "message/mailbox/waiting_requests.hpp"
@@ -45,7 +44,6 @@ void report_if_asked_by(Cell& grain, Address receiver)
                (remote != nullptr && remote->waits_for(receiver, request));
     });
     if (found != nullptr && searched <= max_searched_requests) {
-        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
         grain.runtime->warn(fmt::format(
             "deadlock: {} and {} asked each other at the same time, and waited until an ask timed "
             "out. Use `post` instead of `ask` in at least one direction",
@@ -95,7 +93,6 @@ bool may_exceed_limit(Cell const& cell, Envelope const& envelope) noexcept
 
 String cycle_text(ReplySlot const& request, Address to)
 {
-    MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
     std::string text = actor_text(*to.cell);
     for (ReplySlot const* link = &request; link != nullptr; link = link->parent) {
         if (link->waiter != nullptr) {

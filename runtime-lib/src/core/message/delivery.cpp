@@ -20,7 +20,6 @@
 #include "message/mailbox/exposed_requests.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
-#include "message/message_memory.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/observation/send_observer.hpp"
@@ -75,38 +74,24 @@ Delivery when_full(ActorKind const& kind, Level level, Limit limit) noexcept
 // table is on the heap, because it is too large for the thread-local storage of a plug-in.
 using SentEnvelopes = std::array<RecentEnvelopes, 64>;
 
-// From this level on, a send takes the slow path, which charges its sender for the message. A
-// mailbox with the default limits never gets there while backpressure works.
-constexpr Level flooded_inbox = 32'768 * one_message;
-
-struct LongSends {
-    SentEnvelopes* envelopes = nullptr;
-    // The level from which a send to a long mailbox leaves the fast path. It is 0 while `envelopes`
-    // is null, so that the fast path needs only one comparison.
-    Level slow_level = 0;
-};
-thread_local constinit LongSends long_sends;
+thread_local constinit SentEnvelopes* sent_envelopes = nullptr;
 
 // Creates the table on a thread's first call. It is null again once the thread is exiting.
 [[gnu::noinline]] void create_sent_envelopes() noexcept
 {
     struct Owner {
-        Owner() noexcept
-        {
-            long_sends.envelopes = new (std::nothrow) SentEnvelopes{};
-            long_sends.slow_level = long_sends.envelopes != nullptr ? flooded_inbox : 0;
-        }
-        ~Owner() { delete std::exchange(long_sends, {}).envelopes; }
+        Owner() noexcept { sent_envelopes = new (std::nothrow) SentEnvelopes{}; }
+        ~Owner() { delete std::exchange(sent_envelopes, nullptr); }
     };
     thread_local Owner const owner;
 }
 
 // Sets the jump pointer for prefetching. By the time an envelope in a long mailbox is read, it has
-// left the caches or is in another core's cache. `long_sends.envelopes` must exist.
+// left the caches or is in another core's cache. `sent_envelopes` must exist.
 [[gnu::always_inline]] inline void point_far_ahead(Cell const& cell, Envelope& envelope,
                                                    Level level) noexcept
 {
-    SentEnvelopes& sent = *long_sends.envelopes;
+    SentEnvelopes& sent = *sent_envelopes;
     auto& recent = sent[reinterpret_cast<std::uintptr_t>(&cell) / sizeof(Cell) % sent.size()];
     envelope.ahead = std::exchange(recent[messages_of(level) % recent.size()], &envelope);
 }
@@ -142,7 +127,7 @@ Delivery push(Cell& cell, Envelope* envelope, Limit limit) noexcept
                 return outcome;
             }
         }
-        if (total >= long_inbox && long_sends.envelopes == nullptr) {
+        if (total >= long_inbox && sent_envelopes == nullptr) {
             create_sent_envelopes();
         } else if (total >= long_inbox) {
             point_far_ahead(cell, *envelope, level);
@@ -263,8 +248,7 @@ enum class FastPath : std::uint8_t { not_taken, delivered, delivered_to_few, del
         (request == nullptr || total < MailboxAdmission::min_checked_level ||
          cell.runtime->mailbox_admission.was_quick_for(cell, request->deadline));
     if (can_accept && total >= long_inbox) [[unlikely]] {
-        // Read the backlog again, because keeping `total` would cost every message an instruction.
-        if (level + cell.backlog.load(std::memory_order_relaxed) >= long_sends.slow_level) {
+        if (sent_envelopes == nullptr) {
             return FastPath::not_taken;
         }
         point_far_ahead(cell, *envelope, level);
@@ -401,7 +385,6 @@ bool ends_loop(Cell* sender, Address& full) noexcept
         return true;
     }
     trace_send(*envelope);
-    charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     Cell* const sender = this_thread().cell;
     // A grain finishes its handler first, because its messages leave only after its commit.
@@ -426,7 +409,6 @@ bool ends_loop(Cell* sender, Address& full) noexcept
         return;
     }
     trace_send(*envelope);
-    charge_message(envelope);
     Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
     if (awaited.cell != nullptr) {
         pause_before_next_message(awaited);
@@ -493,7 +475,6 @@ Delivery post_if_capacity(Address to, Envelope* envelope)
         return Delivery::delivered;
     }
     trace_send(*envelope);
-    charge_message(envelope);
     if (to.is_grain() && to.cell->runtime->remote_actors != nullptr) {
         return post_to_grain_if_capacity(to, envelope);
     }

@@ -24,7 +24,7 @@ constexpr std::uint32_t kept_cells = 256; // the maximum number of free cells pe
 } // namespace
 
 Runtime::Runtime(Settings const& initial, ActorLife& life)
-    : Scheduler(initial), turn_memory_bytes(initial.turn_memory_bytes),
+    : Scheduler(initial), memory_limit_bytes(initial.memory_limit_bytes),
       sockets(initial.seams.sockets), life_(life),
       random_(initial.seams.random != nullptr ? initial.seams.random : &real_random_),
       tracer_(initial.seams.tracer), faults_(initial.seams.faults),

@@ -49,13 +49,13 @@ public:
     struct Settings : Scheduler::Settings {
         bool observe = false;                // count what actors do
         SpanSettings const* spans = nullptr; // null turns tracing off
-        std::int64_t turn_memory_bytes = 0;  // 0 selects the default
+        std::int64_t memory_limit_bytes = 0;
     };
 
     Runtime(Settings const& settings, ActorLife& life);
     ~Runtime();
 
-    std::int64_t const turn_memory_bytes; // see `Settings`
+    std::int64_t const memory_limit_bytes; // of the whole process
 
     // Blocks a thread that is not a worker; see `Scheduler::block_until`.
     bool block_until(std::function<bool()> const& done, std::int64_t due_milliseconds);

@@ -5,18 +5,19 @@
 
 #include <janus/detail/actor/cancellation.hpp>
 #include <janus/spawn.hpp>
+#include <janus/values/value_memory.hpp>
 
 #include "actor/describe_turn.hpp"
 #include "actor/lazy_backtraces.hpp"
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
-#include "actor/turn_memory.hpp"
 #include "node/absent_options.hpp"
 #include "node/startup.hpp"
 #include "node/stop_actors.hpp"
 #include "observe/output_log.hpp"
 #include "observe/process_output.hpp"
+#include "platform/system_memory.hpp"
 #include "scheduler/stack_guard.hpp"
 #include "seams/interrupts.hpp"
 #include "supervision/actor_tree.hpp"
@@ -55,6 +56,16 @@ std::unique_ptr<Log> log_for(Options const& options, Seams const& seams)
     return std::make_unique<OutputLog>(options.log_level, output, format);
 }
 
+std::int64_t memory_limit_for(Options const& options, Seams const& seams)
+{
+    // A seed must have the same result on every machine.
+    constexpr std::int64_t simulated_limit = std::int64_t{6} << 30;
+    if (options.memory_limit_mb != 0) {
+        return std::int64_t{options.memory_limit_mb} << 20;
+    }
+    return seams.executor != nullptr ? simulated_limit : platform::system_memory().total_bytes;
+}
+
 Runtime::Settings settings_from(Options const& options, Seams const& seams)
 {
     Runtime::Settings settings;
@@ -62,7 +73,7 @@ Runtime::Settings settings_from(Options const& options, Seams const& seams)
     settings.observe = options.observe;
     settings.shutdown_milliseconds = options.shutdown.millis();
     settings.stuck_after_milliseconds = options.stuck_after.millis();
-    settings.turn_memory_bytes = std::int64_t{options.turn_memory_mb} << 20;
+    settings.memory_limit_bytes = memory_limit_for(options, seams);
     settings.seams = seams;
     return settings;
 }
@@ -98,7 +109,6 @@ Node::Node(Options options, Seams seams, Environment environment,
             modules_.list.back()->configure(settings);
         }
     }
-    limit_turn_memory();
     runtime_ = std::make_unique<Runtime>(settings, life_of_actors());
     survive_file_size_limit();
     runtime_->arguments = options_.arguments;
@@ -149,6 +159,9 @@ void Node::start(NodeStage last)
     JANUS_ASSERT(!stopped_);
     while (started_stages_ <= static_cast<int>(last)) {
         auto const stage = static_cast<NodeStage>(started_stages_++);
+        if (stage == NodeStage::monitoring) {
+            limit_value_blocks(static_cast<std::size_t>(runtime_->memory_limit_bytes));
+        }
         if (stage == NodeStage::monitoring && options_.ends_on_signals) {
             end_on_signals();
         }

@@ -8,7 +8,7 @@ namespace janus::detail::platform {
 
 /// The memory of the process's container, or else of the machine.
 struct SystemMemory {
-    std::int64_t total_bytes = 0;
+    std::int64_t total_bytes = 0; ///< Excludes swap space.
     /// What is unused or holds only cached files. It equals `total_bytes` if that is unknown.
     std::int64_t available_bytes = 0;
 };

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "memory/charged_bytes.hpp"
 #include "platform/platform.hpp"
 #include "platform/system_memory.hpp"
 #include "scheduler/burst_memory.hpp"
@@ -29,11 +28,9 @@ constexpr std::size_t max_sets_for_other_code = 2;
 constexpr Duration max_lone_queue_wait = milliseconds(100);
 constexpr Duration start_retry_interval = milliseconds(500);
 
-std::int64_t unclaimed_bytes()
+std::int64_t available_bytes()
 {
-    platform::SystemMemory const memory = platform::system_memory();
-    return std::min(memory.available_bytes,
-                    memory.total_bytes - all_charged_bytes.load(std::memory_order_relaxed));
+    return platform::system_memory().available_bytes;
 }
 
 // Returns whether further long turns should wait for those that are running to free their memory.
@@ -41,7 +38,7 @@ bool must_wait_for_memory(Scheduler& scheduler)
 {
     thread_local constinit BurstMemory memory; // each TurnWatch has its own thread
     if (scheduler.is_stopping() ||
-        memory.allows_more(nanoseconds(scheduler.elapsed_nanoseconds()), &unclaimed_bytes)) {
+        memory.allows_more(nanoseconds(scheduler.elapsed_nanoseconds()), &available_bytes)) {
         return false;
     }
     auto const long_turns = std::ranges::count_if(scheduler.workers(), [](Worker const* worker) {

@@ -12,7 +12,6 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/stop_grace.hpp"
-#include "actor/turn_memory.hpp"
 #include "message/call_chain.hpp"
 #include "message/runtime.hpp"
 #include "supervision/root_supervisors.hpp"
@@ -39,8 +38,6 @@ public:
         reopen(cell);
         cause_.give_to(cell);
         try {
-            restart_turn_memory(cell);
-            MemoryScope const memory(MemoryUser::Role::handler);
             cell.body = factory_->make(cell);
             if (inner_ != nullptr) {
                 signal_body_of(cell)->as_supervisor()->use_table(inner_);

@@ -4,7 +4,6 @@
 #include <janus/detail/scheduler/current.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/turn_memory.hpp"
 #include "message/runtime.hpp"
 #include "seams/blocking_pool.hpp"
 #include "seams/lock.hpp"
@@ -24,10 +23,7 @@ BlockingJob::~BlockingJob() = default;
 
 void BlockingJob::start(std::shared_ptr<BlockingJob> const& self)
 {
-    run_on_blocking_pool([self, user = memory_user_of(current_cell())] {
-        MemoryScope const memory(user);
-        self->run();
-    });
+    run_on_blocking_pool([self] { self->run(); });
 }
 
 void BlockingJob::finish() noexcept

@@ -11,7 +11,6 @@
 #include "actor/cold_state.hpp"
 #include "actor/crash_report.hpp"
 #include "actor/lazy_backtraces.hpp"
-#include "memory/memory_scope.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
 #include "seams/thread_stack.hpp"
@@ -105,7 +104,6 @@ void report_failed_defer() noexcept
     if (cell == nullptr || repeated_stack_overflows() > 1) {
         return;
     }
-    MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
     if (must_cancel(*cell) && cell->cold_state->task != nullptr) {
         TaskFailure(*cell, describe_failure(std::current_exception()), TaskFailure::Kind::panic)
             .log();

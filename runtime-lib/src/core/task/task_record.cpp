@@ -6,14 +6,12 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/activation.hpp"
-#include "actor/cell_memory.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"
 #include "actor/failure.hpp"
 #include "actor/lifecycle.hpp"
 #include "actor/stop_grace.hpp"
 #include "actor/turn.hpp"
-#include "memory/memory_scope.hpp"
 #include "message/after_commit.hpp"
 #include "message/call_chain.hpp"
 #include "message/countdown.hpp"
@@ -32,8 +30,6 @@ namespace {
 // How long the program has to await a task that has panicked, before the panic is logged. Without
 // this delay, a panic that is awaited a moment later would be reported twice.
 constexpr Duration time_to_await = seconds(1);
-// The cell, the cold state, the record and the coroutine frames of a small task.
-constexpr std::size_t typical_task_bytes = 2'048;
 
 Behaviour log_unless_awaited(Cell& cell, std::weak_ptr<TaskFailure> failure)
 {
@@ -213,7 +209,6 @@ void TaskRecord::add_waiter(Cell& cell)
 
 void TaskRecord::fail(std::exception_ptr failure) noexcept
 {
-    MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
     failure_ = std::move(failure);
     try {
         std::rethrow_exception(failure_);
@@ -278,7 +273,7 @@ Address start_task(Behaviour behaviour, std::shared_ptr<TaskRecord> record,
     record->group_ = group != nullptr ? std::move(group) : loose_group(spawner);
     record->part_of_ = record->group_.get();
     record->shares_ = shares;
-    Cell& cell = open_charged_cell(*spawner.runtime, typical_task_bytes);
+    Cell& cell = open_cell(*spawner.runtime);
     cell.idleness.store(in_background, std::memory_order_relaxed);
     cell.owner.store(Owner::function, std::memory_order_relaxed);
     // A function such as `main` cannot be asked, so it needs a link only if it is part of a chain.

@@ -5,7 +5,6 @@
 
 #include <janus/detail/message/mailbox_level.hpp>
 
-#include "actor/turn_memory.hpp"
 #include "codec/encoded_fields.hpp"
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
@@ -85,7 +84,6 @@ Envelope* new_default_message(WireMessage const& type)
     void* const block = allocate_stable_block(std::size_t{payload.offset} + payload.size);
     auto* const envelope = ::new (block) Envelope(payload);
     try {
-        MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
         type.create(envelope->payload());
         return envelope;
     } catch (...) {

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "memory/memory_scope.hpp"
 #include "wire/error_hint.hpp"
 #include "wire/fields.hpp"
 #include "wire/references.hpp"
@@ -59,7 +58,6 @@ public:
 
     void answered() noexcept override
     {
-        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
         table_.send_reply(call_, encode_reply(slot_, type_, table_));
         table_.call_closed();
         drop_owner(slot_);

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "actor/turn_memory.hpp"
 #include "values/exception_text.hpp"
 
 namespace janus {
@@ -39,7 +38,6 @@ std::string ArchivedValue::save() const
 void ArchivedValue::load(std::string_view bytes)
 {
     try {
-        MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
         InputArchive archive(bytes);
         load_from(archive);
     } catch (...) {

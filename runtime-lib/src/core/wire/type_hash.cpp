@@ -1,6 +1,5 @@
 #include "wire/type_hash.hpp"
 
-#include "actor/turn_memory.hpp"
 #include "wire/wire_layout.hpp"
 
 namespace janus::detail {
@@ -22,7 +21,6 @@ void TypeHash::add(std::uint64_t number)
 
 std::uint64_t hash_of_fields(WireMessage const& type)
 try {
-    MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
     Layout const layout = layout_of_type(type);
     TypeHash hash;
     hash.add(layout.encoded());

@@ -13,7 +13,6 @@
 #include <janus/values/checked.hpp>
 #include <janus/values/stack.hpp>
 
-#include "actor/turn_memory.hpp"
 #include "wire/fields.hpp"
 #include "wire/limits.hpp"
 #include "wire/missing_fields.hpp"
@@ -460,7 +459,6 @@ bool ValueReader::expect(std::string_view name)
 void ValueReader::read_guarded(std::string_view name, void* value, WireType const& type) noexcept
 {
     try {
-        MemoryScope const memory(MemoryUser::Role::runtime); // P006 would look like bad data
         field(name, value, type);
     } catch (...) {
         fail("panics");

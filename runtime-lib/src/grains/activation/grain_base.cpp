@@ -11,7 +11,6 @@
 #include "activation/incarnation.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/cold_state.hpp"
-#include "actor/turn_memory.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/runtime.hpp"
@@ -123,9 +122,7 @@ Behaviour Grain::on_start()
 
 void Grain::restore()
 {
-    MemoryScope const memory(MemoryUser::Role::loader);
     activation_->incarnation().restore();
-    restart_turn_memory(activation_->cell());
     activation_->listeners.notify(ActivationListeners::Event::loaded);
 }
 

@@ -6,7 +6,6 @@
 #include <janus/encoding.hpp>
 
 #include "actor/cold_state.hpp"
-#include "actor/turn_memory.hpp"
 #include "http/handler_failure.hpp"
 #include "http/message_reader.hpp"
 #include "http/message_writer.hpp"
@@ -49,7 +48,6 @@ public:
             server_.acceptor->enqueue(connection_);
         } else if (owes_response_) {
             keeps_alive_ = false;
-            MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
             write_head(error_response(503, "the server is temporarily unavailable"));
         }
     }
@@ -83,7 +81,6 @@ public:
                 connection_->consume(connection_->unread().size());
                 continue;
             }
-            restart_turn_memory(current_cell());
             auto exchanging = exchange();
             co_await exchanging;
             idle_since = runtime_.coarse_milliseconds();

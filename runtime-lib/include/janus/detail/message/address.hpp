@@ -42,9 +42,9 @@ enum class Delivery : std::uint8_t { delivered, dead, full, overfull };
 // that is not delivered becomes a dead letter.
 Delivery post(Address to, Envelope* envelope) noexcept;
 // Implements `send`. Like `post`, but if the target is full, the sender pauses before it handles
-// its next message. Panics with P006 if the sender has too much memory.
+// its next message.
 void post_from_turn(Address to, Envelope* envelope);
-// Like `post`, but drops the message if the mailbox is full. Panics like `post_from_turn`.
+// Like `post`, but drops the message if the mailbox is full.
 Delivery post_if_capacity(Address to, Envelope* envelope);
 // Delivers a request. If that is impossible, the slot fails with the reason at once.
 void post_request(Address to, Envelope* envelope, ReplySlot& slot) noexcept;

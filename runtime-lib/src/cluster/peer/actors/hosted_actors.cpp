@@ -7,7 +7,6 @@
 
 #include "actor/cold_state.hpp"
 #include "actor/lifecycle.hpp"
-#include "actor/turn_memory.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/peers.hpp"
@@ -41,8 +40,6 @@ void stop_unless_down(Address child, ExitReason const& reason)
 void construct_by_type(Cell& cell, ActorType const& type, ActorArguments const& arguments)
 {
     try {
-        restart_turn_memory(cell);
-        MemoryScope const memory(MemoryUser::Role::handler);
         cell.body = type.make(cell, arguments.get());
     } catch (...) {
         cold_state_of(cell).construction_failure = std::current_exception();

@@ -8,9 +8,6 @@ namespace janus::detail {
 
 namespace {
 
-constexpr Duration handler_number_lifetime = minutes(10);
-constinit std::atomic<std::uint64_t> last_handler_number{0};
-
 bool is_handler_watched(Cell const& cell)
 {
     return (cell.handled.load(std::memory_order_relaxed) & watched_handler_bit) != 0;
@@ -43,17 +40,6 @@ int HandlerAges::watch(Cell& cell, Duration now)
         handler.max_age = default_ask_timeout;
     }
     return now - *handler.since >= handler.max_age ? ++handler.times_overdue : 0;
-}
-
-std::uint64_t HandlerAges::identify(Cell& cell, Duration now)
-{
-    LockGuard const guard(lock_);
-    Watched& handler = find_or_add(cell);
-    if (handler.number == 0 || now - handler.numbered_at >= handler_number_lifetime) {
-        handler.number = ++last_handler_number;
-        handler.numbered_at = now;
-    }
-    return handler.number;
 }
 
 HandlerAges::Backlog HandlerAges::first_backlog(Cell& cell, Backlog present)

@@ -31,9 +31,6 @@ public:
     int watch(Cell& cell, Duration now);
     /// Returns the age of the cell's handler if it is overdue, and then extends its time.
     std::optional<Duration> take_overdue(Cell const& cell, Duration now);
-    /// Returns a number for the cell's handler that is unique in the process. A handler gets a new
-    /// number every ten minutes, because one that lasts so long serves many requests.
-    std::uint64_t identify(Cell& cell, Duration now);
     /// Returns the `present` backlog of the first call that was made during the cell's handler.
     Backlog first_backlog(Cell& cell, Backlog present);
     /// Records that the cell's handler is blocked. Returns true for the handler's first call.
@@ -47,8 +44,6 @@ private:
         std::optional<Duration> since; // set by `watch`
         Duration max_age;
         int times_overdue = 0;
-        std::uint64_t number = 0; // set by `identify`
-        Duration numbered_at;
         std::optional<Backlog> first_backlog;
         bool is_blocked = false;
     };

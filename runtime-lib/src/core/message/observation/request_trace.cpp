@@ -7,14 +7,12 @@
 
 #include <janus/detail/message/actor_kind.hpp>
 
-#include "memory/memory_scope.hpp"
 #include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/grain_directory.hpp"
 #include "message/runtime.hpp"
 #include "spans/span_recorder.hpp"
 #include "values/assertion.hpp"
-#include "values/memory_sampling.hpp"
 
 namespace janus::detail {
 
@@ -45,15 +43,8 @@ namespace {
 // An actor that keeps sending to itself would otherwise extend one trace forever.
 constexpr std::uint8_t max_trace_hops = 100;
 
-struct TraceMark : ReplySlot {
-    using ReplySlot::ReplySlot;
-
-    std::unique_ptr<MemoryCharge> charge; // for the memory of the message, if that was sampled
-};
-
 constexpr ReplyOperations trace_mark_operations{
-    [](ReplySlot&, AskError) {},
-    [](ReplySlot* slot) noexcept { delete static_cast<TraceMark*>(slot); }, false};
+    [](ReplySlot&, AskError) {}, [](ReplySlot* slot) noexcept { delete slot; }, false};
 
 OwnedTrace make_trace(SpanContext context)
 {
@@ -78,7 +69,7 @@ RequestTrace* current_trace() noexcept
 
 ReplySlot* new_trace_mark()
 {
-    auto* const mark = new TraceMark(trace_mark_operations);
+    auto* const mark = new ReplySlot(trace_mark_operations);
     mark->deadline = TimerWheel::never;
     return mark;
 }
@@ -276,12 +267,6 @@ void set_sender_span(Envelope& envelope, SpanContext context)
     slot_or_new_mark(envelope).trace = make_trace(std::move(context));
 }
 
-void attach_charge(Envelope& envelope, std::unique_ptr<MemoryCharge> charge)
-{
-    JANUS_ASSERT(is_plain_send(envelope));
-    static_cast<TraceMark&>(slot_or_new_mark(envelope)).charge = std::move(charge);
-}
-
 OwnedTrace continue_trace(ReplySlot const& request)
 {
     return request.trace != nullptr ? make_trace(current_span_of(*request.trace)) : nullptr;
@@ -349,7 +334,6 @@ void abort_turn_span(std::uintptr_t request, std::string_view error_name) noexce
 {
     RequestTrace* const trace = request != 0 ? request_slot(request)->trace.get() : nullptr;
     if (trace != nullptr && is_handled_here(*trace)) {
-        MemoryScope const memory(MemoryUser::Role::runtime); // this must not panic
         AskError const* const reason = this_thread().drop_reason;
         trace->turn.fail(reason != nullptr ? reason->name() : String(error_name));
         end_handler_span(*trace);

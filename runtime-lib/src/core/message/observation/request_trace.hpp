@@ -16,8 +16,6 @@
 
 namespace janus::detail {
 
-class MemoryCharge;
-
 // -- the sender
 /// Begins the span of an ask, in a new trace if there is no current span. Any thread may call it
 /// before the request is delivered. `runtime` must be tracing.
@@ -49,9 +47,6 @@ void set_sender_span(Envelope& envelope, SpanContext context);
 /// Returns a trace for a slot that continues the work on `request`, or null if that has no trace.
 OwnedTrace continue_trace(ReplySlot const& request);
 bool is_trace_mark(ReplySlot const& slot) noexcept;
-/// Stores the charge in the trace mark of a plain send. Adds a mark without a trace if there is
-/// none.
-void attach_charge(Envelope& envelope, std::unique_ptr<MemoryCharge> charge);
 /// Returns whether the message has no slot, apart from a trace mark.
 inline bool is_plain_send(Envelope const& envelope) noexcept
 {

@@ -83,8 +83,7 @@ SystemMemory system_memory(std::string const& root)
     std::string const machine = root + "/proc/meminfo";
     SystemMemory memory{total, total};
     if (auto const kib = sum_of_entries(machine, {"MemAvailable:", "SwapFree:"})) {
-        memory = {sum_of_entries(machine, {"MemTotal:", "SwapTotal:"}).value_or(total / 1'024) *
-                      1'024,
+        memory = {sum_of_entries(machine, {"MemTotal:"}).value_or(total / 1'024) * 1'024,
                   *kib * 1'024};
     }
     std::ifstream cgroups(root + "/proc/self/cgroup");
