@@ -35,7 +35,7 @@ foreach(component IN LISTS components)
 endforeach()
 
 janus_compile_as_one(actors core/actor core/message core/scheduler core/task core/supervision
-  core/observe)
+  core/observe core/memory)
 janus_compile_as_one(values core/values core/codec)
 janus_compile_as_one(stdlib stdlib)
 janus_compile_as_one(grains grains)

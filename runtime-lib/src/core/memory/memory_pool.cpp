@@ -1,12 +1,18 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include <array>
+#include <map>
 #include <new>
 #include <utility>
 
+#include <unistd.h>
+
 #include "memory/block_checks.hpp"
 #include "memory/memory_region.hpp"
+#include "memory/unused_memory.hpp"
+#include "platform/platform.hpp"
 #include "platform/prefetch.hpp"
+#include "platform/system_memory.hpp"
 #include "seams/lock.hpp"
 
 namespace janus::detail {
@@ -60,14 +66,66 @@ struct alignas(64) Stocks {
     Stocks* next = nullptr; // in the depot
 };
 
+// Returns the pages to the system that hold only blocks of these magazines. A free block has no
+// content, so it stays in its magazine, and its page comes back when the block is next written.
+void discard_free_pages(Magazine* magazines, std::size_t block_size)
+{
+    auto const page_size = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
+    std::map<std::uintptr_t, std::size_t> free_bytes; // by the address of a page
+    for (Magazine* magazine = magazines; magazine != nullptr; magazine = magazine->next) {
+        for (std::size_t i = 0; i < magazine->count; ++i) {
+            auto const block = reinterpret_cast<std::uintptr_t>(magazine->bottom()[i]);
+            std::uintptr_t const page = block - block % page_size;
+            std::size_t const on_page = std::min<std::size_t>(block_size, page + page_size - block);
+            free_bytes[page] += on_page;
+            if (on_page < block_size) {
+                free_bytes[page + page_size] += block_size - on_page;
+            }
+        }
+    }
+    std::erase_if(free_bytes, [&](auto const& page) { return page.second < page_size; });
+    for (auto page = free_bytes.begin(); page != free_bytes.end();) {
+        std::uintptr_t const first = page->first;
+        std::size_t size = 0;
+        for (; page != free_bytes.end() && page->first == first + size; ++page) {
+            size += page_size;
+        }
+        platform::discard_pages(reinterpret_cast<void*>(first), size);
+    }
+}
+
 class Depot {
 public:
     // Returns a magazine with at least one block.
     Magazine* take_filled(std::size_t index)
     {
-        LockGuard guard(lock_);
-        Magazine* const filled = pop(filled_[index]);
-        return filled != nullptr ? filled : carve(index);
+        Shelves& shelves = shelves_[index];
+        if (LockGuard const guard(lock_); shelves.recent != nullptr || shelves.aged != nullptr) {
+            return pop(shelves.recent != nullptr ? shelves.recent : shelves.aged);
+        }
+        LockGuard const discarded_guard(shelves.discarded_lock);
+        LockGuard const guard(lock_);
+        return shelves.discarded != nullptr ? pop(shelves.discarded) : carve(index);
+    }
+    // Moves the magazines one shelf down.
+    void discard_aged(std::size_t index)
+    {
+        Shelves& shelves = shelves_[index];
+        LockGuard const discarded_guard(shelves.discarded_lock);
+        Magazine* aged = nullptr;
+        {
+            LockGuard const guard(lock_);
+            aged = std::exchange(shelves.aged, std::exchange(shelves.recent, nullptr));
+        }
+        std::size_t count = 0;
+        for (; Magazine* const magazine = pop(aged); ++count) {
+            magazine->next = std::exchange(shelves.discarded, magazine);
+        }
+        // A page may need blocks of earlier calls, so all are visited. A few do not pay for that.
+        constexpr std::size_t min_magazines = 8;
+        if (count >= min_magazines && !JANUS_SANITIZED) {
+            discard_free_pages(shelves.discarded, (index + 1) * block_class_size);
+        }
     }
     Magazine* take_empty()
     {
@@ -77,7 +135,7 @@ public:
     void give(std::size_t index, Magazine* magazine)
     {
         LockGuard guard(lock_);
-        Magazine*& list = magazine->count == 0 ? empty_ : filled_[index];
+        Magazine*& list = magazine->count == 0 ? empty_ : shelves_[index].recent;
         magazine->next = std::exchange(list, magazine);
     }
     // Returns stocks without magazines.
@@ -85,7 +143,7 @@ public:
     {
         LockGuard guard(lock_);
         Stocks* const unused = pop(unused_stocks_);
-        return unused != nullptr ? unused : ::new (memory_.cut(sizeof(Stocks))) Stocks;
+        return unused != nullptr ? unused : ::new (bookkeeping_.cut(sizeof(Stocks))) Stocks;
     }
     void give(Stocks* stocks)
     {
@@ -94,6 +152,14 @@ public:
     }
 
 private:
+    // The filled magazines of one size, by how many calls of `discard_aged` they have outlasted.
+    struct Shelves {
+        Magazine* recent = nullptr;
+        Magazine* aged = nullptr;
+        Magazine* discarded = nullptr;
+        Lock discarded_lock; // guards `discarded`, and is taken before `lock_`
+    };
+
     template <class Item> static Item* pop(Item*& list) noexcept
     {
         return list == nullptr ? nullptr : std::exchange(list, list->next);
@@ -102,14 +168,14 @@ private:
     {
         constexpr std::size_t size = (sizeof(Magazine) + 63) / 64 * 64;
         Magazine* const empty = pop(empty_);
-        return empty != nullptr ? empty : ::new (memory_.cut(size)) Magazine;
+        return empty != nullptr ? empty : ::new (bookkeeping_.cut(size)) Magazine;
     }
     Magazine* carve(std::size_t index)
     {
         Magazine* const magazine = new_empty();
         std::size_t const size = (index + 1) * block_class_size;
         auto* slab =
-            checks_addresses ? nullptr : static_cast<char*>(memory_.cut(size * magazine_size));
+            checks_addresses ? nullptr : static_cast<char*>(blocks_.cut(size * magazine_size));
         for (std::size_t i = 0; i < magazine_size; ++i) {
             // AddressSanitizer finds overruns and leaks only of separate allocations.
             magazine->bottom()[magazine_size - 1 - i] =
@@ -120,10 +186,11 @@ private:
     }
 
     Lock lock_;
-    std::array<Magazine*, block_class_count> filled_{};
+    std::array<Shelves, block_class_count> shelves_{};
     Magazine* empty_ = nullptr;
     Stocks* unused_stocks_ = nullptr;
-    MemoryRegion memory_;
+    MemoryRegion blocks_;
+    MemoryRegion bookkeeping_; // is apart from the blocks, so that it pins none of their pages
 };
 
 // The depot is never destroyed, because blocks may outlive every thread.
@@ -242,6 +309,22 @@ void free_small(void* block, std::size_t index) noexcept
         return;
     }
     *stock.top++ = block;
+}
+
+void release_unused_memory()
+{
+    for (std::size_t index = 0; index < block_class_count; ++index) {
+        depot().discard_aged(index);
+    }
+    platform::release_free_memory();
+}
+
+void release_all_free_memory()
+{
+    for (std::size_t index = 0; index < block_class_count; ++index) {
+        depot().discard_aged(index);
+    }
+    release_unused_memory();
 }
 
 void* allocate_large(std::size_t size)

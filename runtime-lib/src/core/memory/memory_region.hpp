@@ -1,5 +1,5 @@
 #pragma once
-// MemoryRegion is a bump allocator for blocks that are reused and never returned to the system.
+// MemoryRegion is a bump allocator for blocks that are reused and never unmapped.
 // Beyond its first MiB it uses 2 MiB pages where available, because a page fault costs as much as a
 // hundred messages. It is not thread-safe, so its owner must lock it.
 

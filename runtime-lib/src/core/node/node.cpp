@@ -12,6 +12,7 @@
 #include "actor/life.hpp"
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
+#include "memory/unused_memory.hpp"
 #include "node/absent_options.hpp"
 #include "node/startup.hpp"
 #include "node/stop_actors.hpp"
@@ -30,6 +31,8 @@ namespace {
 
 // This is short, because most drains have nothing to wait for or are over at once.
 constexpr Duration drain_poll_interval = milliseconds(2);
+// The memory of a burst thus returns to the system within 30 s of the burst's end.
+constexpr unsigned scans_per_release = 15'000 / HandlerAges::scan_interval.millis();
 
 // The real time would make the output of a simulation differ between runs of one seed.
 LogFormat log_format_for(Options const& options, Seams const& seams)
@@ -166,8 +169,11 @@ void Node::start(NodeStage last)
             end_on_signals();
         }
         if (stage == NodeStage::monitoring && !is_simulated()) {
-            auto const scan = [this] {
+            auto const scan = [this, scans = 0U]() mutable {
                 scan_for_blocked_handlers(*runtime_);
+                if (++scans % scans_per_release == 0) {
+                    release_unused_memory();
+                }
                 return HandlerAges::scan_interval.nanoseconds() / 1'000;
             };
             handler_scan_ = std::make_unique<WatchThread>(scan, Duration());

@@ -51,12 +51,14 @@ extern clockid_t const boot_clock;
 /// CLOCK_MONOTONIC, or a version of it that is cheaper to read and lags by at most 10 ms.
 extern clockid_t const coarse_clock;
 
-// Memory. Both functions are advice, which the system may ignore.
+// Memory. These functions are advice, which the system may ignore.
 
 /// Asks for huge pages behind a range that is aligned to them.
 void prefer_huge_pages(void* first, std::size_t size) noexcept;
 /// Makes the pages of a range present and writable, without a fault for each of them.
 void prefault(void* first, std::size_t size) noexcept;
+/// Returns whole pages to the system. They stay accessible, but may lose their content.
+void discard_pages(void* first, std::size_t size) noexcept;
 
 // Processes
 

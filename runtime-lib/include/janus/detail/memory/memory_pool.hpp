@@ -1,8 +1,8 @@
 #pragma once
 // The allocator for coroutine frames, envelopes and actor bodies. Blocks of up to 1 KiB come from
 // per-thread free lists in size classes of 32 bytes, and larger blocks from operator new. Any
-// thread may free a block. Pooled memory is never returned to the system, so that a reader that
-// loses a race still reads mapped memory.
+// thread may free a block. Pooled memory is never unmapped, so that a reader that loses a race can
+// still read it.
 
 #include <cstddef>
 #include <new>

@@ -79,6 +79,11 @@ void prefer_huge_pages(void* first, std::size_t size) noexcept
     ::madvise(first, size, MADV_HUGEPAGE);
 }
 
+void discard_pages(void* first, std::size_t size) noexcept
+{
+    ::madvise(first, size, MADV_DONTNEED);
+}
+
 void prefault(void* first, std::size_t size) noexcept
 {
     std::align(static_cast<std::size_t>(::getpagesize()), 1, first, size);

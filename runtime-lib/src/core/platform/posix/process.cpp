@@ -16,6 +16,8 @@ clockid_t const coarse_clock = CLOCK_MONOTONIC;
 
 void prefer_huge_pages(void*, std::size_t) noexcept {}
 
+void discard_pages(void*, std::size_t) noexcept {}
+
 void prefault(void*, std::size_t) noexcept {}
 
 // A child that another thread starts between these calls inherits the ends.

@@ -1,0 +1,50 @@
+// Tests that the pool returns the pages of free blocks to the system, and no others.
+
+#include <catch2.hpp>
+
+#include <algorithm>
+#include <cstring>
+#include <vector>
+
+#include <janus/detail/memory/memory_pool.hpp>
+
+#include "memory/unused_memory.hpp"
+#include "platform/platform.hpp"
+
+namespace unused_memory_test {
+
+using namespace janus::detail;
+
+TEST_CASE("the pool returns the memory of a burst, and keeps the blocks in use", "[memory]")
+{
+    if (JANUS_SANITIZED || !platform::resident_bytes()) {
+        return;
+    }
+    constexpr std::size_t size = 992; // does not divide a page
+    constexpr std::size_t count = 40'000, kept_every = 1'000;
+    std::vector<char*> blocks(count);
+    for (char*& block : blocks) {
+        block = static_cast<char*>(std::memset(allocate_block(size), 1, size));
+    }
+    // The blocks of each page are freed in two steps, as when several mailboxes drain in turn.
+    for (std::size_t const first : {0U, 1U}) {
+        release_all_free_memory();
+        std::size_t const peak = *platform::resident_bytes();
+        for (std::size_t i = first; i < count; i += 2) {
+            if (i % kept_every != 0) {
+                free_block(blocks[i], size);
+            }
+        }
+        release_unused_memory();
+        release_unused_memory();
+        if (first == 1) {
+            CHECK(*platform::resident_bytes() < peak - count * size * 3 / 4);
+        }
+    }
+    for (std::size_t i = 0; i < count; i += kept_every) {
+        CHECK(std::count(blocks[i], blocks[i] + size, 1) == size);
+        free_block(blocks[i], size);
+    }
+}
+
+} // namespace unused_memory_test
