@@ -60,6 +60,9 @@ function nodes(cluster) {
   const { response } = cluster;
   const mayDrain = (node) => response.has_token && response.cluster !== null && node.status === "active";
   const load = ({ now, report }) => now ? meter(now.cores / report.workers, format.percent(now.cores)) : "–";
+  const memory = ({ report }) => !report?.memory_bytes ? "–" : [
+    meter(report.memory_bytes / report.memory_limit_bytes, format.bytes(report.memory_bytes)),
+    h("small", { class: "minor" }, report.is_memory_short ? "near its limit of " : "of ", format.bytes(report.memory_limit_bytes))];
   const uptime = (node) => node.isLive ? format.span(node.report?.uptime_ms) : ["ended ", ago(cluster, node.ended_at_ms)];
   return card("Nodes", `This page is served by ${response.served_by || "a node that is joining"}.`,
     table(cluster.nodes, (node) => node.id, [
@@ -67,7 +70,7 @@ function nodes(cluster) {
       { title: "Status", cell: (node) => badge(...statusOf(node)) },
       { title: "Version", class: "minor", cell: version },
       { title: "CPU", class: "number minor", cell: load },
-      { title: "Memory", class: "number minor", cell: (node) => format.bytes(node.report?.memory_bytes || null) },
+      { title: "Memory", class: "number minor", cell: memory },
       { title: "Grains", class: "number", cell: (node) => format.count(node.grains) },
       { title: "Calls/s", class: "number", cell: (node) => format.rate(node.now?.calls) },
       { title: "Uptime", class: "number minor", cell: uptime },

@@ -87,6 +87,8 @@ void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 
     append(MetricType::gauge, "janus_workers", "Threads that run the turns of actors.",
            runtime.worker_count());
+    append(MetricType::gauge, "janus_memory_limit_bytes", "Memory that the process may use.",
+           runtime.memory_limit_bytes);
     append(MetricType::counter, "janus_log_lines_dropped_total",
            "Lines that were dropped because the log was not being read.", dropped_log_lines());
     append(MetricType::counter, "process_cpu_seconds_total", "User and system CPU time.",

@@ -193,6 +193,8 @@ json::object NodeReporter::counts()
             {"cpu_ms", process_cpu_time().millis()},
             {"workers", runtime.worker_count()},
             {"memory_bytes", platform::resident_bytes().value_or(0)},
+            {"memory_limit_bytes", runtime.memory_limit_bytes},
+            {"is_memory_short", node_.grains.memory_guard.is_short()},
             {"is_store_away", node_.grains.outage().is_any_shard_away(StoreAccess::write)},
             {"latency_bounds_seconds",
              json::value_from(runtime.get<GrainMetrics>().grain_turn_duration.values().bounds)},

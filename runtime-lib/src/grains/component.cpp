@@ -17,8 +17,10 @@
 #include "parts/queries/columns_part.hpp"
 #include "parts/reminders/grain_reminders.hpp"
 #include "parts/workflows/workflows.hpp"
+#include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "quarantine/quarantine_part.hpp"
+#include "seams/threads.hpp"
 #include "store/purge_period.hpp"
 #include "store/store_address.hpp"
 
@@ -44,6 +46,7 @@ public:
             attach_host();
         } else if (stage == NodeStage::services && hosts_grains) {
             start_scans();
+            watch_memory();
         } else if (stage == NodeStage::main && hosts_grains && program_has_durable_grains()) {
             // An unusable store ends the program before `main` has any effect.
             if (host_->store().is_shared() && quarantine() != nullptr) {
@@ -59,6 +62,8 @@ public:
                              std::min(node_.options().shutdown, node_.time_for_stop_step()));
         } else if (stage == NodeStage::services) {
             stop_grains();
+            memory_watch_.reset();
+            host_->memory_guard.poll(0); // ends any wait for memory
             if (quarantine() != nullptr) {
                 quarantine()->flush();
             }
@@ -68,6 +73,7 @@ public:
                 node_.record_lost_work();
             }
         } else if (stage == NodeStage::objects) {
+            memory_watch_.reset();
             host_.reset();
         }
     }
@@ -135,6 +141,18 @@ private:
         }
     }
 
+    // A simulation must not depend on the memory of its process.
+    void watch_memory()
+    {
+        auto const poll = [this] {
+            auto const used = static_cast<std::int64_t>(platform::resident_bytes().value_or(0));
+            return host_->memory_guard.poll(used).nanoseconds() / 1'000;
+        };
+        if (!node_.is_simulated()) {
+            memory_watch_ = std::make_unique<WatchThread>(poll, Duration());
+        }
+    }
+
     // A program that does not need the scan itself does not open the store for it.
     bool scans_from_start() const { return host_->routes != nullptr || needs_scan(*host_); }
 
@@ -172,6 +190,7 @@ private:
 
     Node& node_;
     std::unique_ptr<GrainHost> host_;
+    std::unique_ptr<WatchThread> memory_watch_;
 };
 
 void check_type_names()

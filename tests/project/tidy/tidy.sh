@@ -227,7 +227,7 @@ api: values codec json encoding seams observe message actor task wire node store
 otlp: values codec seams observe spans encoding json transport net http
 sim: values seams scheduler message actor store grain supervision peer membership placement node
 sim: codec task wire session roles program spans foreign
-node: values platform seams observe scheduler message actor task wire supervision
+node: values platform seams observe memory scheduler message actor task wire supervision
 roles: values platform seams message actor wire supervision node grain transport peer membership
 roles: placement rebalancing group session client store net
 admin: values platform codec seams observe message actor task encoding json store schema grain

@@ -81,6 +81,20 @@ TEST_CASE("an idle grain has no cell or route on its host or on its callers", "[
     CHECK(sim.finish() == "");
 }
 
+TEST_CASE("no node keeps anything of a grain that was deactivated for memory", "[cluster]")
+{
+    IdleGrains sim;
+    for (int polls = 0; polls < 20; ++polls) {
+        sim.host(1).memory_guard.poll(sim.host(1).runtime().memory_limit_bytes / 4 * 3);
+        sim.pass(janus::milliseconds(100));
+    }
+    CHECK(sim.hibernating(1) == 0);
+    CHECK(sim.cells() == 0);
+    CHECK(sim.host(0).cached_location_count() == 0);
+    sim.write_to_all();
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("a cached location expires, and its grain hibernates again", "[cluster]")
 {
     IdleGrains sim;

@@ -9,22 +9,10 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "message/observation/turn_sample.hpp"
 #include "placement/activation_trials.hpp"
-#include "task/task_group.hpp"
 
 namespace janus::detail {
 
 namespace {
-
-// Returns whether the grain holds a monitor, link, task, timer or transient field, which would end
-// with its activation.
-bool holds_resources(GrainActivation const& grain)
-{
-    ColdState const& cold_state = *grain.cell().cold_state;
-    auto const* const tasks = static_cast<TaskGroup const*>(cold_state.loose_tasks.get());
-    return grain.is_active() &&
-           (grain.type().has_transient_state || !cold_state.watching.empty() ||
-            !cold_state.resources.have_ended() || (tasks != nullptr && !tasks->is_empty()));
-}
 
 // Returns whether the grain only waits for a message, and nothing would end with its activation.
 bool is_quiet(GrainActivation const& grain)

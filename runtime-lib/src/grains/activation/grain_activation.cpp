@@ -21,6 +21,7 @@
 #include "message/observation/request_trace.hpp"
 #include "message/observation/simulation_observer.hpp"
 #include "message/runtime.hpp"
+#include "task/task_group.hpp"
 
 namespace janus::detail {
 
@@ -48,6 +49,26 @@ Incarnation::Purpose purpose_of_first_message(GrainContext const& grain)
     }
     PartKind const* const kind = kind_for_request(*cell.queue);
     return kind != nullptr && kind->screens(grain.type()) ? screening : use;
+}
+
+// Fails the asks if waiting would not help. A grain that migrates here is already in memory.
+bool must_wait_for_memory(GrainContext const& grain)
+{
+    GrainRoute* const route = grain.route();
+    MemoryGuard::Admission const admission = grain.host().memory_guard.admission();
+    if (admission == MemoryGuard::Admission::open || grain.host().is_stopping() ||
+        (route != nullptr && (!route->is_settled() || route->transferred_state()))) {
+        return false;
+    }
+    if (admission == MemoryGuard::Admission::refusing) {
+        refuse_asks_if(grain.cell(), AskError{AskError::Overloaded{}}, [&](Envelope& message) {
+            if (is_ask(message)) {
+                grain.runtime().get<GrainMetrics>().memory_refusals.increment();
+            }
+            return true;
+        });
+    }
+    return true;
 }
 
 } // namespace
@@ -190,7 +211,10 @@ GrainActivation::Step GrainActivation::begin_incarnation()
     auto const reads_row = [this] {
         return type().persist != Persist::never && (route() == nullptr || !route()->has_row());
     };
-    if (is_needed() && reads_row() && !pass_store_gate(*this, store_permit_) && is_needed()) {
+    // A grain waits for memory with its permit, so that the gate pauses the senders behind it.
+    bool const lacks_memory = must_wait_for_memory(*this);
+    if (is_needed() && ((reads_row() && !pass_store_gate(*this, store_permit_)) || lacks_memory) &&
+        is_needed()) {
         return Step::wait;
     }
     if (!is_needed()) {
@@ -402,6 +426,7 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
         former_commits_ = incarnation_->committer().queue();
         incarnation_.reset();
+        idle_since.store(not_active, std::memory_order_relaxed);
         runtime().get<GrainMetrics>().grains.add(-1, type().name);
     }
     if (phase == Phase::starting) {
@@ -507,6 +532,15 @@ bool is_supervised(GrainActivation const& grain)
     return grain.is_marked_supervised &&
            (!grain.cell().cold_state->monitors.empty() ||
             (grain.route() != nullptr && grain.route()->has_watchers()));
+}
+
+bool holds_resources(GrainActivation const& grain)
+{
+    ColdState const& cold_state = *grain.cell().cold_state;
+    auto const* const tasks = static_cast<TaskGroup const*>(cold_state.loose_tasks.get());
+    return grain.is_active() &&
+           (grain.type().has_transient_state || !cold_state.watching.empty() ||
+            !cold_state.resources.have_ended() || (tasks != nullptr && !tasks->is_empty()));
 }
 
 void interrupt(GrainActivation& grain)

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "activation/activation_listeners.hpp"
+#include "activation/memory_guard.hpp"
 #include "activation/turn_metrics.hpp"
 #include "actor/activation.hpp"
 #include "commit/grain_context.hpp"
@@ -94,6 +95,8 @@ public:
 
     GrainParts parts;
     ActivationListeners listeners;
+    /// When the grain was activated or last ended a message. Any thread may read it.
+    std::atomic<Duration> idle_since{not_active};
     /// A supervisor sets this for the present or next incarnation; see `is_supervised`.
     bool is_marked_supervised = false;
 
@@ -120,6 +123,9 @@ private:
 /// Returns true if the grain must not be deactivated for idleness or to save memory. A supervisor
 /// that is killed or lost cannot remove its mark, so the mark needs a monitor too.
 bool is_supervised(GrainActivation const& grain);
+/// Returns whether the grain holds a monitor, link, task, timer or transient field, which would end
+/// with its activation.
+bool holds_resources(GrainActivation const& grain);
 /// Deactivates the grain, if it is active, before its next message.
 void interrupt(GrainActivation& grain);
 /// Requests deactivation if the mailbox is empty and the idle timeout will have expired at `time`,

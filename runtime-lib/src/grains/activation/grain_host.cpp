@@ -265,7 +265,7 @@ bool GrainHost::is_under_memory_pressure() noexcept
 {
     return (counts_.cells.load(std::memory_order_relaxed) >
                 GrainThresholds::max_cells.as_signed() ||
-            runtime_.should_inject(Faults::Site::memory_pressure)) &&
+            memory_guard.is_short() || runtime_.should_inject(Faults::Site::memory_pressure)) &&
            runtime_.observer() == nullptr && !is_stopping();
 }
 

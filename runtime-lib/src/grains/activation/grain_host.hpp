@@ -17,6 +17,7 @@
 #include <janus/store.hpp>
 
 #include "activation/grain_route.hpp"
+#include "activation/memory_guard.hpp"
 #include "activation/name_table.hpp"
 #include "activation/types/foreign_types.hpp"
 #include "commit/completion_queue.hpp"
@@ -66,7 +67,7 @@ public:
     // Releases a grain's cell, and must run in that cell's turn. Returns false if a message or a
     // signal has just arrived. `pack` returns the Hibernation or CachedLocation to keep, if any.
     bool try_release(Cell& cell, std::function<NameRecord::State()> const& pack = {});
-    // Returns true if so many grains have a cell that the idle ones should hibernate.
+    // Returns true if idle grains should hibernate, because many have a cell or memory is short.
     bool is_under_memory_pressure() noexcept;
     Store& store() override;
     // Returns the store of a node in a cluster. Throws StoreError.
@@ -125,6 +126,8 @@ public:
     Runtime& runtime() override { return runtime_; }
     /// Returns the grain types of the program that this node runs.
     std::vector<GrainType const*> types() const;
+
+    MemoryGuard memory_guard{*this};
 
     /// This is set before the first lookup. It is null outside a cluster.
     GrainRoutes* routes = nullptr;

@@ -23,9 +23,9 @@ constexpr Duration hibernation_retry_delay = milliseconds(1);
 // for a control message from another node, such as the end of a subscription.
 void IdleTracker::resume(Duration timeout_at)
 {
-    idle_since_ = timeout_at - grain_.type().idle_timeout;
+    idle_since_.store(timeout_at - grain_.type().idle_timeout, std::memory_order_relaxed);
     Duration const now = grain_.now();
-    bool const was_used_recently = now - idle_since_ <= max_regular_gap;
+    bool const was_used_recently = now - idle_since() <= max_regular_gap;
     hibernates_at_ = now + (was_used_recently ? max_regular_gap : min_time_to_hibernation);
 }
 
@@ -42,7 +42,8 @@ void IdleTracker::end_message()
         return;
     }
     Duration const now = grain_.now();
-    Duration const gap = now - std::exchange(idle_since_, now);
+    Duration const gap = now - idle_since();
+    idle_since_.store(now, std::memory_order_relaxed);
     Duration const soonest = now + min_time_to_hibernation;
     hibernates_at_ = gap > max_regular_gap ? soonest : std::max(hibernates_at_, soonest + gap * 2);
 }

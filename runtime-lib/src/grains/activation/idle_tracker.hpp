@@ -12,14 +12,17 @@ namespace janus::detail {
 
 class IdleTracker {
 public:
-    explicit IdleTracker(GrainContext const& grain) : grain_(grain) {}
+    /// Keeps the beginning of the idle time in `idle_since`, where other threads can read it.
+    IdleTracker(GrainContext const& grain, std::atomic<Duration>& idle_since)
+        : grain_(grain), idle_since_(idle_since)
+    {}
 
     /// Starts the idle timeout when the grain has been activated.
-    void start() { idle_since_ = grain_.now(); }
+    void start() { idle_since_.store(grain_.now(), std::memory_order_relaxed); }
     /// Continues the idle timeout of a grain that has hibernated.
     void resume(Duration timeout_at);
     /// Returns when the idle timeout expires, unless a message arrives before then.
-    Duration timeout_at() const { return idle_since_ + grain_.type().idle_timeout; }
+    Duration timeout_at() const { return idle_since() + grain_.type().idle_timeout; }
 
     /// Reports that the grain is about to take a message.
     void begin_message() { has_taken_message_ = true; }
@@ -52,12 +55,16 @@ public:
     /// Delays the next step `hibernate` by a second, because the grain cannot hibernate yet.
     void postpone_hibernation();
 
+    /// MemoryGuard sets this. The grain's next idle moment resets it, and may deactivate the grain.
+    bool is_memory_wanted = false;
+
 private:
+    Duration idle_since() const { return idle_since_.load(std::memory_order_relaxed); }
     bool has_reached(Duration time) const;
 
     GrainContext const& grain_;
+    std::atomic<Duration>& idle_since_;
     Timer timer_;
-    Duration idle_since_;
     Duration hibernates_at_; // applies only under memory pressure
     bool has_taken_message_ = false;
     bool is_deactivation_requested_ = false;

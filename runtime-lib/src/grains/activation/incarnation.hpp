@@ -90,7 +90,7 @@ private:
     GrainActivation& grain_;
     GrainState state_;
     Committer committer_;
-    IdleTracker idle_{grain_};
+    IdleTracker idle_{grain_, grain_.idle_since};
     TurnScheduler scheduler_{grain_, state_, committer_, idle_};
     // This exists until `on_activate` has returned.
     std::unique_ptr<std::variant<LoadTask, LoadedRow>> load_;

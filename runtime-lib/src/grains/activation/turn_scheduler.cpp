@@ -272,6 +272,15 @@ TurnScheduler::Step TurnScheduler::step_for_deactivation()
     if (grain_.parts.need(PartNeed::to_finish)) {
         return Step::proceed;
     }
+    if (idle_.is_memory_wanted) [[unlikely]] {
+        idle_.is_memory_wanted = false;
+        if (!idle_.is_deactivation_requested() && may_leave() && !holds_resources(grain_) &&
+            !committer_.awaits_interval() && !grain_.parts.need(PartNeed::to_stay_active)) {
+            grain_.host().memory_guard.count_deactivation();
+            idle_.set_reason(DeactivationReason::memory);
+            return Step::sleep;
+        }
+    }
     // Grains with pending work could activate each other without end, and without any turn.
     if (!idle_.is_deactivation_requested() &&
         grain_.runtime().should_inject(Faults::Site::grain_deactivates) &&

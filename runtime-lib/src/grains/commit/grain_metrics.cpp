@@ -32,6 +32,10 @@ GrainMetrics::GrainMetrics(MetricFamily::Registry& registry)
       purged_rows(registry, "janus_purged_rows_total",
                   "Rows that the purge has deleted, or from which it has removed a part.",
                   {MetricLabel{"action", {"deleted", "trimmed"}}}),
+      memory_deactivations(registry, "janus_memory_deactivations_total",
+                           "Idle grains that were deactivated because memory was short."),
+      memory_refusals(registry, "janus_memory_refusals_total",
+                      "Asks that were refused because there was no memory to activate a grain."),
       clock_difference(registry, "janus_clock_difference_seconds",
                        "How far the machine's clock is ahead of the database server's clock.")
 {}

@@ -23,7 +23,9 @@ std::size_t StoreGate::max_holders() const noexcept
 {
     constexpr Duration target_delay = milliseconds(250);
     constexpr std::int64_t min_permits = 32;
-    std::int64_t const max_permits = GrainThresholds::max_store_permits.as_signed();
+    std::int64_t const max_permits = std::clamp<std::int64_t>(
+        gates_.max_permits_.load() / static_cast<std::int64_t>(gates_.shard_count()), 1,
+        GrainThresholds::max_store_permits.as_signed());
     Duration const each = load_.time_per_request();
     std::int64_t const permits =
         each == Duration() ? max_permits / 2 : target_delay.nanoseconds() / each.nanoseconds();

@@ -123,6 +123,8 @@ public:
     /// Counts the listings of `LimitedReads`, which need all shards.
     RequestLimit& listings() noexcept { return listings_; }
     void release(StorePermit& permit) noexcept { (*this)[permit.shard].release(permit); }
+    /// Limits the permits of all shards together, although each shard keeps at least one.
+    void limit_permits(std::int64_t count) noexcept { max_permits_.store(count); }
     /// Calls `StoreGate::close` for each gate.
     void close() noexcept;
     /// Returns whether `cell` is the `congested_cell` of a gate.
@@ -140,6 +142,7 @@ private:
     std::deque<StoreGate> others_;
     RequestLimit listings_;
     std::atomic<std::size_t> count_{1};
+    std::atomic<std::int64_t> max_permits_{INT64_MAX};
     Lock lock_;
     std::optional<Duration> last_congestion_; // when senders last began to pause
 };

@@ -107,6 +107,7 @@ struct GrainType {
     bool has_migration_hook = false;
     bool has_deactivation_hook = false; // `on_deactivate` or `on_stop`
     PartCode const* part_code = nullptr;
+    bool is_durable = false; // it has fields that are stored, or would be without `Persist::never`
 };
 
 // A part that needs code of the grain class `T` specialises this template in its own header.

@@ -325,7 +325,8 @@ inline constexpr GrainType grain_type_of{grain_name_of<T>(),
                                          UpgradedStateVaries<T>,
                                          HasMigrationHook<T>,
                                          HasDeactivationHook<T>,
-                                         PartCodeOf<T>::table};
+                                         PartCodeOf<T>::table,
+                                         is_durable<T>()};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

@@ -1,0 +1,73 @@
+#pragma once
+// MemoryGuard keeps a node within its memory limit. Near the limit it deactivates the grains that
+// have been idle for longest, in rounds. Activations wait if they outrun it, and are refused if it
+// finds nothing to deactivate. See docs/internals/grains.md. One thread calls `poll`, and any
+// thread may call the other functions.
+
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <optional>
+
+#include <janus/values/time_values.hpp>
+
+namespace janus::detail {
+
+class GrainHost;
+
+/// Is the `GrainActivation::idle_since` of a grain that is not active.
+inline constexpr Duration not_active = milliseconds(-1);
+
+class MemoryGuard {
+public:
+    /// Says what happens to the messages that need a new activation.
+    enum class Admission : std::uint8_t { open, waiting, refusing };
+
+    explicit MemoryGuard(GrainHost& host) : host_(host) {}
+
+    /// Takes the next step, given the memory that the process uses. Returns when to call it again.
+    Duration poll(std::int64_t used_bytes);
+
+    Admission admission() const noexcept { return admission_.load(); }
+    /// Returns whether the memory has been near its limit in the last seconds.
+    bool is_short() const noexcept { return is_short_.load(std::memory_order_relaxed); }
+    /// Reports that a grain is deactivated at the guard's request.
+    void count_deactivation() noexcept;
+
+private:
+    struct Candidate {
+        Duration idle_since;
+        std::uint32_t generation;
+    };
+    struct Round {
+        Duration began_at;
+        std::int64_t goal = 0; // the value of `deactivations_` that ends the round
+        bool has_surveyed = false;
+        Duration batch_deadline = {};
+    };
+
+    std::int64_t percent_of_limit(std::int64_t percent) const;
+    std::int64_t affordable_loads(std::int64_t used_bytes) const;
+    void update_admission(std::int64_t used_bytes, Duration now);
+    void begin_round(std::int64_t used_bytes, Duration now);
+    void continue_round(Duration now);
+    void survey();
+    bool request_batch(Duration now);
+
+    GrainHost& host_;
+    std::atomic<Admission> admission_{Admission::open};
+    std::atomic<bool> is_short_{false};
+    std::atomic<std::int64_t> deactivations_{0};
+    std::atomic<std::int64_t> unhandled_requests_{0};
+    // The grains of the last survey that have had no request yet, with the longest idle first.
+    std::deque<Candidate> candidates_;
+    std::int64_t surveyed_grains_ = 0; // includes those that are no candidates
+    std::optional<Round> round_;
+    Duration next_round_at_;
+    Duration short_until_;
+    Duration refuses_from_;
+    Duration next_warning_at_;
+    std::int64_t polled_deactivations_ = 0; // `deactivations_` at the last poll
+};
+
+} // namespace janus::detail

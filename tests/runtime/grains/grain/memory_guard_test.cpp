@@ -1,0 +1,169 @@
+// Tests what a node does near its memory limit. Each test reports the memory to the guard itself.
+
+#include <catch2.hpp>
+
+#include "../../sim/sample_cluster.hpp"
+#include "activation/grain_host.hpp"
+#include "message/runtime.hpp"
+#include "sample_grains.hpp"
+
+namespace memory_guard_test {
+
+using sample::AccountMsg;
+
+enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, stateless };
+
+// The keys of the grains that have been deactivated with the reason `memory`, in order.
+inline std::vector<std::int64_t> evicted;
+inline int activations = 0;
+
+template <Kind kind> class Cached {
+public:
+    explicit Cached(std::int64_t key) : key_(key) {}
+
+    janus::Behaviour run(janus::Mailbox<AccountMsg>& inbox)
+    {
+        for (;;) {
+            AccountMsg& message = co_await inbox.next();
+            ++count_;
+            if (kind == Kind::with_timer) {
+                janus::send_after(janus::minutes(10), janus::grain<Cached>(key_),
+                                  AccountMsg::Deposit{1});
+            }
+            if (janus::which(message) == AccountMsg::Case::Balance) {
+                janus::as<AccountMsg::Balance>(message).reply.send(count_);
+            }
+        }
+    }
+    void on_activate() { ++activations; }
+    void on_deactivate(janus::DeactivationReason reason)
+    {
+        if (reason == janus::DeactivationReason::memory) {
+            evicted.push_back(key_);
+        }
+    }
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& boost::serialization::make_nvp("count", count_);
+    }
+
+private:
+    std::int64_t const key_;
+    std::int64_t count_ = 0;
+};
+
+constexpr std::array<std::string_view, 6> type_names{"memory.A", "memory.B", "memory.C",
+                                                     "memory.D", "memory.E", "memory.F"};
+
+} // namespace memory_guard_test
+
+template <memory_guard_test::Kind kind>
+struct janus::actor_traits<memory_guard_test::Cached<kind>> {
+    using Kind = memory_guard_test::Kind;
+    using message = sample::AccountMsg;
+    using key = std::tuple<std::int64_t>;
+    static constexpr std::string_view name =
+        memory_guard_test::type_names[static_cast<std::size_t>(kind)];
+    static constexpr bool hibernates = true;
+    static constexpr bool durable = kind != Kind::stateless;
+    static constexpr bool has_transient_state = kind == Kind::transient;
+    static constexpr janus::Persist persist = kind == Kind::in_memory ? janus::Persist::never
+                                              : kind == Kind::lazy    ? janus::Persist::interval
+                                                                      : janus::Persist::turn;
+    static constexpr std::int64_t persist_interval_ms = 60'000;
+};
+
+namespace memory_guard_test {
+
+struct Node : world_test::Cluster {
+    Node() : Cluster(1, 1)
+    {
+        evicted.clear();
+        activations = 0;
+    }
+
+    janus::detail::GrainHost& host() { return janus::detail::host_of(world.node(0).runtime()); }
+    template <Kind kind = Kind::plain> auto grain(std::int64_t key)
+    {
+        return world.node(0).grain<Cached<kind>>(key);
+    }
+    template <Kind kind = Kind::plain> auto ask(std::int64_t key)
+    {
+        return grain<kind>(key).ask_blocking(AccountMsg::Balance{});
+    }
+    // Polls the guard for some time. The function returns the percentage of the limit in use.
+    void poll(janus::Duration time, std::function<std::int64_t()> const& percent)
+    {
+        constexpr janus::Duration step = janus::milliseconds(10);
+        for (; time > janus::Duration(); time = time - step) {
+            host().memory_guard.poll(host().runtime().memory_limit_bytes / 100 * percent());
+            pass(step);
+        }
+    }
+};
+
+TEST_CASE("near the memory limit, the longest idle grains are deactivated", "[grain][memory]")
+{
+    Node node;
+    for (std::int64_t const key : {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 0}) {
+        REQUIRE(node.ask(key).is_ok());
+        node.pass(janus::seconds(1));
+    }
+    node.poll(janus::seconds(1), [] { return 69; });
+    CHECK(evicted.empty());
+    node.poll(janus::seconds(1), [] { return 75 - 5 * std::ssize(evicted); });
+    std::ranges::sort(evicted);
+    CHECK(evicted == std::vector<std::int64_t>{1, 2, 3});
+    CHECK(node.ask(1).unwrap() == 2);
+
+    // The others hibernate now, and the survey that has found the grain 4 idle is outdated.
+    CHECK(node.ask(4).unwrap() == 2);
+    evicted.clear();
+    node.poll(janus::milliseconds(500), [] { return 75; });
+    std::ranges::sort(evicted);
+    CHECK(evicted == std::vector<std::int64_t>{0, 5, 6, 7, 8, 9});
+}
+
+TEST_CASE("a full node spares what it would lose, and then refuses activations", "[grain][memory]")
+{
+    Node node;
+    REQUIRE(node.ask<Kind::with_timer>(1).is_ok());
+    REQUIRE(node.ask<Kind::transient>(2).is_ok());
+    REQUIRE(node.ask<Kind::in_memory>(3).is_ok());
+    REQUIRE(node.ask<Kind::lazy>(4).is_ok());
+    REQUIRE(node.ask<Kind::stateless>(5).is_ok());
+    node.poll(janus::milliseconds(500), [] { return 90; });
+    CHECK(evicted == std::vector<std::int64_t>{5});
+    CHECK(!node.log.has("refuses to activate grains"));
+
+    node.grain(6).tell(AccountMsg::Deposit{1});
+    node.poll(janus::seconds(1), [] { return 90; });
+    CHECK(node.log.has("refuses to activate grains"));
+    auto const refused = node.ask(7);
+    REQUIRE(refused.is_error());
+    CHECK(janus::which(refused.error()) == janus::AskError::Case::Overloaded);
+    CHECK(node.ask<Kind::in_memory>(3).unwrap() == 2);
+
+    node.poll(janus::milliseconds(10), [] { return 50; });
+    CHECK(node.ask(6).unwrap() == 2); // the send has waited
+    CHECK(node.ask(7).unwrap() == 1);
+}
+
+TEST_CASE("an ask that outruns the deactivations waits for them", "[grain][memory]")
+{
+    Node node;
+    REQUIRE(node.ask(1).is_ok());
+    node.host().memory_guard.poll(node.host().runtime().memory_limit_bytes);
+    auto const asking = [&]() -> janus::Task<bool> {
+        auto reply = janus::grain<Cached<Kind::plain>>(2).ask(AccountMsg::Balance{});
+        auto sleeping = janus::sleep(janus::milliseconds(100));
+        co_await sleeping;
+        bool const has_waited = activations == 1;
+        node.host().memory_guard.poll(0);
+        auto const result = co_await reply;
+        co_return has_waited&& result.is_ok();
+    };
+    CHECK(node.world.node(0).run(asking));
+}
+
+} // namespace memory_guard_test
