@@ -71,11 +71,15 @@ spec:
             periodSeconds: 1
           volumeMounts:
             - { name: tls, mountPath: /etc/shop/tls, readOnly: true }
+            - { name: scratch, mountPath: /var/tmp }
       volumes:
         # The secret has the keys ca.crt, tls.crt and tls.key. Its certificate names the URI
         # spiffe://DOMAIN/janus/shop. Mount it without subPath, so that renewals reach the pod.
         - name: tls
           secret: { secretName: shop-tls }
+        # The keys of inactive grains move here from the memory; see docs/guides/capacity.md.
+        - name: scratch
+          emptyDir: {}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

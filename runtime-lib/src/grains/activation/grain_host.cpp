@@ -75,7 +75,10 @@ void compare_clocks(Store& store, Runtime& runtime)
 
 GrainHost::GrainHost(Runtime& runtime, Stores* stores, std::string where, std::string program)
     : runtime_(runtime), stores_(stores), store_name_{std::move(where), std::move(program)},
-      outage_(runtime)
+      outage_(runtime), archive_([this](std::string const& problem) {
+          report_once(LogLevel::warning, problem + "; they stay in memory until TMPDIR or /var/tmp "
+                                                   "is a writable folder with free space");
+      })
 {
     for (std::uint32_t shard = 0; shard < NameTable::shards; ++shard) {
         shards_.emplace_back(archive_, shard);

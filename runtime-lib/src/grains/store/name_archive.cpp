@@ -26,19 +26,19 @@ using ArchivePage = std::array<std::uint64_t, words_per_page>;
 // A file without a name, which disappears with the process. Errors throw std::system_error.
 class ScratchFile {
 public:
-    // The default folder is /var/tmp, because /tmp may be held in memory.
+    // /tmp comes last, because it may be held in memory. An image may have only its working folder.
     ScratchFile()
     {
-        char const* folder = std::getenv("TMPDIR");
-        if (folder == nullptr) {
-            folder = ::access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
+        char const* const chosen = std::getenv("TMPDIR");
+        for (char const* const folder :
+             {chosen != nullptr ? chosen : "", "/var/tmp", ".", "/tmp"}) {
+            std::string path = std::string(folder) + "/janus-XXXXXX";
+            if (*folder != '\0' && (descriptor_ = ::mkostemp(path.data(), O_CLOEXEC)) >= 0) {
+                ::unlink(path.c_str());
+                return;
+            }
         }
-        std::string path = std::string(folder) + "/janus-XXXXXX";
-        descriptor_ = ::mkostemp(path.data(), O_CLOEXEC);
-        if (descriptor_ < 0) {
-            fail(errno);
-        }
-        ::unlink(path.c_str());
+        fail(errno);
     }
     ~ScratchFile() { ::close(descriptor_); }
     ScratchFile(ScratchFile const&) = delete;
@@ -253,7 +253,7 @@ private:
     std::map<std::uint32_t, std::uint64_t> generation_pages_;
 };
 
-NameArchive::NameArchive() = default;
+NameArchive::NameArchive(Report report_failure) : report_failure_(std::move(report_failure)) {}
 NameArchive::~NameArchive() = default;
 
 bool NameArchive::add(std::span<Entry const> entries)
@@ -271,7 +271,8 @@ bool NameArchive::add(std::span<Entry const> entries)
             file_->add(page_number, on_page);
         }
         return true;
-    } catch (std::system_error const&) {
+    } catch (std::system_error const& error) {
+        report_failure_(error.what());
         return false;
     }
 }

@@ -4,6 +4,7 @@
 // runs. Any thread may use the archive. Calls block on file access.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,7 +23,10 @@ public:
         std::string key;
     };
 
-    NameArchive();
+    using Report = std::function<void(std::string const& problem)>;
+
+    /// `report_failure` is called whenever `add` fails.
+    explicit NameArchive(Report report_failure = [](std::string const&) {});
     ~NameArchive();
 
     // Adds the entries that are not archived yet. Returns false if the file cannot be written. Some
@@ -34,6 +38,7 @@ public:
 private:
     class File;
 
+    Report const report_failure_;
     Lock lock_;
     std::unique_ptr<File> file_; // created by the first `add`
 };

@@ -42,7 +42,8 @@ TEST_CASE("the archive tells names apart whose hashes are equal", "[store]")
 TEST_CASE("the archive loses no name, wherever the disk becomes full", "[store]")
 {
     janus::detail::survive_file_size_limit();
-    NameArchive archive;
+    int reports = 0;
+    NameArchive archive([&](std::string const&) { ++reports; });
     Entries added;
     int failures = 0;
     for (unsigned max_bytes = 0; added.size() < 5'000; max_bytes += 1'001) {
@@ -58,7 +59,17 @@ TEST_CASE("the archive loses no name, wherever the disk becomes full", "[store]"
         }
     }
     CHECK(failures > 100);
+    CHECK(reports == failures);
     CHECK(has_all(archive, added));
+}
+
+TEST_CASE("the archive uses another folder if TMPDIR cannot be written", "[store]")
+{
+    char const* const before = std::getenv("TMPDIR");
+    std::string const former = before != nullptr ? before : "";
+    ::setenv("TMPDIR", "/nonexistent", 1);
+    CHECK(NameArchive().add(Entries{{1, 1, "Account", "ann"}}));
+    before != nullptr ? ::setenv("TMPDIR", former.c_str(), 1) : ::unsetenv("TMPDIR");
 }
 
 } // namespace name_archive_test
