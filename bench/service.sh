@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Measures a durable counter behind HTTP. `./dev bench service` calls this script. The parts are
 # the scripts in service/: peers, cluster, overload, memory and sql. Without a PART, all run.
-# The part million, which is a long form of memory, runs only if it is named.
+# The parts million, which is a long form of memory, and limit run only if they are named.
 #   service.sh BUILD [--against OLDER] [--rounds N] [--json FILE] [--svg FILE] [PART...]
 set -euo pipefail
 
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$here/workloads.sh"
-read_parts "--against --rounds --json --svg" "peers cluster overload memory sql million" "$@"
+read_parts "--against --rounds --json --svg" "peers cluster overload memory sql million limit" "$@"
 ((${#parts[@]} > 0)) || parts=(peers cluster overload memory sql)
 
 for part in "${parts[@]}"; do
