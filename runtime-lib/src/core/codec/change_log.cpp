@@ -38,6 +38,13 @@ std::string_view passed(std::string_view before, ByteCursor const& cursor)
     return before.substr(0, before.size() - cursor.rest().size());
 }
 
+void insert_varint(std::string& out, std::size_t at, u128 number)
+{
+    std::string encoded;
+    append_varint(encoded, number);
+    out.insert(at, encoded);
+}
+
 // Accumulates all changes to one field. The views point into the stored bytes.
 struct FieldChanges {
     std::string_view replaced;                         // empty if the snapshot's field is kept
@@ -115,13 +122,13 @@ bool FieldChanges::write_field(std::string& out, std::string_view field)
     ByteCursor from(field);
     u128 const key = from.varint();
     std::string_view const before = from.counted();
-    std::string body;
+    append_varint(out, key);
+    std::size_t const start = out.size();
     if (from.failed() || static_cast<WireKind>(key & 7) != WireKind::bytes ||
-        !(fields.empty() ? write_collection(body, before) : write_record(body, before))) {
+        !(fields.empty() ? write_collection(out, before) : write_record(out, before))) {
         return false;
     }
-    append_varint(out, key);
-    append_counted(out, body);
+    insert_varint(out, start, out.size() - start);
     return true;
 }
 
@@ -133,10 +140,10 @@ bool FieldChanges::write_collection(std::string& out, std::string_view collectio
     if (header >> 3 > from.rest().size()) {
         return false;
     }
-    std::string all;
+    std::size_t const start = out.size();
     u128 count = 0;
     auto const take = [&](std::int64_t number, std::string_view element) {
-        all += element;
+        out += element;
         count += element.empty() ? 0U : 1U;
         if (numbers != nullptr && !element.empty()) {
             numbers->push_back(number);
@@ -156,8 +163,7 @@ bool FieldChanges::write_collection(std::string& out, std::string_view collectio
     for (; changed != elements.end(); ++changed) {
         take(changed->first, changed->second);
     }
-    append_varint(out, count << 3 | (header & 7));
-    out += all;
+    insert_varint(out, start, count << 3 | (header & 7));
     return !from.failed() && from.at_end();
 }
 
@@ -252,6 +258,7 @@ Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* nu
         sum.report_numbers_to(*numbers, {});
     }
     std::string folded;
+    folded.reserve(stored.size());
     bool const is_whole = is_readable && sum.write_record(folded, snapshot);
     stored = std::move(folded);
     return is_whole ? Folded::changes : Folded::damaged;

@@ -71,6 +71,17 @@ void StateWriter::close_counted(std::size_t start)
     bytes_.insert(start, length);
 }
 
+void StateWriter::write_text(std::string_view text)
+{
+    constexpr std::size_t min_large_text = 4'096;
+    failed_ = failed_ || depth_ >= detail::max_nesting;
+    if (text.size() >= min_large_text && bytes_.size() + text.size() >= bytes_.capacity()) {
+        // Without room to spare, the next field would copy the whole text again.
+        bytes_.reserve(bytes_.size() + text.size() + text.size() / 32);
+    }
+    detail::append_counted(bytes_, text);
+}
+
 bool StateWriter::descend()
 {
     ++depth_;

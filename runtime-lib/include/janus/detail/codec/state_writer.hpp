@@ -113,6 +113,9 @@ public:
     // Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& element);
 
+    // Makes room for `size` bytes in all, so that the output is not copied while it grows.
+    void reserve(std::size_t size) { bytes_.reserve(size); }
+
     bool failed() const { return failed_; }
     std::string const& bytes() const { return bytes_; }
     std::string take() { return std::move(bytes_); }
@@ -122,6 +125,7 @@ private:
 
     // Inserts a length prefix before the bytes that were appended since `start`.
     void close_counted(std::size_t start);
+    void write_text(std::string_view text);
     bool descend();
     void ascend() { --depth_; }
 
@@ -180,6 +184,8 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
         append_varint(bytes_, zigzag(value.nanoseconds()));
     } else if constexpr (std::is_same_v<T, Timestamp>) {
         append_varint(bytes_, zigzag(value.micros()));
+    } else if constexpr (TextShape<T>) {
+        write_text(value.view());
     } else {
         std::size_t const start = bytes_.size();
         if (descend()) {
@@ -194,9 +200,7 @@ template <class T> detail::WireKind StateWriter::write_value(T const& value)
 template <class T> void StateWriter::write_body(T const& value)
 {
     using namespace detail;
-    if constexpr (TextShape<T>) {
-        bytes_ += value.view();
-    } else if constexpr (SequenceShape<T>) {
+    if constexpr (SequenceShape<T>) {
         write_sequence(value);
     } else if constexpr (TupleShape<T>) {
         write_tuple(value);
