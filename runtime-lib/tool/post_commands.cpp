@@ -30,7 +30,7 @@ using PostTable = SortedMap<PostNumber, StoredPost> StoredPosts::*;
 Option<StoredPosts> posts_in(StoreRow const& row)
 {
     Option<StoredPosts> posts;
-    OldState(row.bytes).read("@posts", posts);
+    OldState({row.bytes}).read("@posts", posts);
     return posts;
 }
 

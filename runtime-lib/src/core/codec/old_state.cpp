@@ -8,7 +8,12 @@ namespace janus {
 
 std::string_view OldState::find(std::uint32_t tag) const
 {
-    return detail::find_encoded_field(bytes_, tag).bytes;
+    for (std::string_view const record : records_) {
+        if (auto const field = detail::find_encoded_field(record, tag); !field.bytes.empty()) {
+            return field.bytes;
+        }
+    }
+    return {};
 }
 
 bool OldState::has(String const& name) const

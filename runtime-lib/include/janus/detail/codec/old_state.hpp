@@ -19,10 +19,12 @@ namespace janus {
 
 class OldState {
 public:
-    // `unread` holds field tags, and must outlive this object. A field is removed from it when
-    // `get` or `read` has understood all of it.
-    explicit OldState(std::string bytes, std::vector<std::uint32_t>* unread = nullptr)
-        : bytes_(std::move(bytes)), unread_(unread)
+    // A field is taken from the first of the encoded `records` that has it. `unread` holds field
+    // tags, and a tag is removed when `get` or `read` has understood all of that field. The bytes
+    // of the records and `unread` must outlive this object.
+    explicit OldState(std::vector<std::string_view> records,
+                      std::vector<std::uint32_t>* unread = nullptr)
+        : records_(std::move(records)), unread_(unread)
     {}
 
     bool has(String const& name) const;
@@ -64,7 +66,7 @@ private:
     void note_read(std::string_view name, StateReader const& reader) const;
     [[noreturn]] static void refuse(std::string_view name);
 
-    std::string bytes_;
+    std::vector<std::string_view> records_;
     std::vector<std::uint32_t>* unread_;
 };
 

@@ -77,7 +77,7 @@ RowDecoder::RowDecoder(GrainType const& type, StateTypes const* types, StoreRow 
 RowDecoder::KeptFields RowDecoder::find_kept_fields() const
 {
     if (types_ == nullptr) {
-        return {{}, row_.bytes};
+        return {{}, {row_.bytes}};
     }
     throw_if_unreadable(type_, find_migration_problem(*types_, stored_, row_.revision));
     KeptFields kept;
@@ -97,8 +97,11 @@ RowDecoder::KeptFields RowDecoder::find_kept_fields() const
         }
         if (!find_conflict(LayoutType(stored_).member(tag), {types_->fields, field->type},
                            LayoutUse::state)) {
-            (is_read && types_->is_assignable(tag) ? kept.optional : kept.required) +=
-                stored->bytes;
+            if (is_read && types_->is_assignable(tag)) {
+                kept.optional.push_back(stored->bytes);
+            } else {
+                kept.required += stored->bytes;
+            }
         }
     }
     return kept;
@@ -149,19 +152,17 @@ StateTypes::Step const* RowDecoder::step_from(std::uint32_t revision) const
 OldState RowDecoder::old_state_for(std::uint32_t revision, std::string_view fields)
 {
     StateTypes::Step const* const step = step_from(revision);
-    std::string results;
-    std::string defaults;
+    std::vector<std::string_view> records{row_.bytes}; // after the results, before the defaults
     for (FieldCursor from(fields); auto const field = from.next();) {
         if (types_ == nullptr ? std::ranges::count(unread_, field->tag) == 0
                               : written_.contains(field->tag)) {
-            results += field->bytes;
+            records.insert(records.begin(), field->bytes);
         } else if (step != nullptr && LayoutType(step->reads).has_member(field->tag) &&
                    std::ranges::count(step->tests, field->tag) == 0) {
-            defaults += field->bytes;
+            records.push_back(field->bytes);
         }
     }
-    // The first field with a tag counts.
-    return OldState(results + row_.bytes + defaults, &unread_);
+    return OldState(std::move(records), &unread_);
 }
 
 void RowDecoder::note_writes_of_step(std::uint32_t revision)

@@ -41,11 +41,7 @@ public:
         if (row_.revision >= type_.revision) {
             return false;
         }
-        KeptFields const kept = find_kept_fields();
-        StateReader reader(std::string_view(kept.required), Unknown::skip);
-        object.decode(reader);
-        throw_if_unreadable(type_, reader.reason());
-        object.adopt(OldState(kept.optional, &unread_));
+        read_kept_fields(object);
         std::string const adopted = unread_.empty() ? "" : encode();
         std::string fields; // the encoded object, after the latest step
         for (std::uint32_t revision = row_.revision; revision < type_.revision;) {
@@ -96,9 +92,17 @@ private:
     // The encoded fields that both the row and the program have.
     struct KeptFields {
         std::string required;
-        std::string optional; // a step reads these, so they need not fit their new types
+        std::vector<std::string_view> optional; // a step reads these, so they need not fit
     };
 
+    template <class Object> void read_kept_fields(Object& object)
+    {
+        KeptFields const kept = find_kept_fields();
+        StateReader reader(std::string_view(kept.required), Unknown::skip);
+        object.decode(reader);
+        throw_if_unreadable(type_, reader.reason());
+        object.adopt(OldState(kept.optional, &unread_));
+    }
     KeptFields find_kept_fields() const;
     void check_step(std::uint32_t from, std::uint32_t to) const;
     void check_unread_fields_unchanged(std::string_view before, std::string_view after) const;

@@ -167,11 +167,14 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
         return; // `restore_transferred_state` has begun before it applied the unsaved changes
     }
     StoreRow& row = loaded.result.row;
-    if (row.bytes.size() >= GrainThresholds::huge_state_bytes() && loaded.has_own_layout &&
-        row.revision == grain.type().revision && state.unstored_values == UnstoredValues::none) {
+    if (row.bytes.size() < GrainThresholds::huge_state_bytes()) {
+        state.begin(row.bytes);
+    } else if (loaded.has_own_layout && row.revision == grain.type().revision &&
+               state.unstored_values == UnstoredValues::none) {
         state.row.contents.adopt(state, std::move(row.bytes));
     } else {
-        state.begin(row.bytes);
+        std::string().swap(row.bytes); // the first write is a snapshot, so nothing is compared
+        state.begin({});
     }
 }
 
