@@ -6,6 +6,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <janus/detail/values/components.hpp>
@@ -135,6 +136,35 @@ struct LoadResult {
     StoreFailure failure = {};      ///< Why the request failed.
 };
 
+/// Holds the bytes of a write. Copies of a large write can share them, also between threads.
+class StoreBytes {
+public:
+    StoreBytes() = default;
+    /// Takes the bytes over.
+    StoreBytes(std::string bytes) : own_(std::move(bytes)) {}
+    /// Copies a C string.
+    StoreBytes(char const* bytes) : own_(bytes) {}
+
+    /// Returns the bytes.
+    std::string const& str() const { return shared_ ? *shared_ : own_; }
+    /// Returns their number.
+    std::size_t size() const { return str().size(); }
+    /// Returns the bytes for changing them, which does not affect any copy.
+    std::string& edit()
+    {
+        if (shared_) [[unlikely]] {
+            own_ = *std::exchange(shared_, nullptr);
+        }
+        return own_;
+    }
+    /// Makes all later copies share the bytes.
+    void share() { shared_ = std::make_shared<std::string const>(std::move(edit())); }
+
+private:
+    std::string own_;
+    std::shared_ptr<std::string const> shared_;
+};
+
 /// Describes one conditional write to a row.
 struct StoreWrite {
     StoreKey key;                  ///< The row to write.
@@ -150,7 +180,7 @@ struct StoreWrite {
     bool appends = false;
     /// Covers all bytes of the row after this write; 0 means no checksum.
     std::uint64_t checksum = 0;
-    std::string bytes = {}; ///< The snapshot, or the change to append.
+    StoreBytes bytes = {}; ///< The snapshot, or the change to append.
     /// Replaces the exposed fields of the row, also if the write appends. `erase` ignores it.
     StoreColumns columns = {};
     /// Makes the purge examine the row at this time at the latest, because a part of the row is

@@ -173,7 +173,7 @@ bool GrainRows::write_row(SqliteStatement& statement, StoreWrite const& write, b
     statement.bind(7, write.stored_at.millis()).bind(9, stored_checksum(write));
     statement.bind(10, write.next_reminder.millis());
     write.erase ? statement.bind_null(8)
-                : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes);
+                : statement.bind_blob(8, is_piece ? std::string_view() : write.bytes.str());
     bind_json(statement, 13, columns_after(write).indexed);
     bind_json(statement, 14, columns_after(write).plain);
     if (write.expect_etag != 0) {
@@ -244,7 +244,7 @@ CommitResult GrainRows::write(StoreWrite const& write)
         had_bytes_in_row = !first && file_.connection().changes() == 0;
     }
     if (is_piece) {
-        run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes));
+        run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes.str()));
     }
     // SQLite does not merge the pages of rows that have shrunk, so each would need its own write.
     if (is_piece && had_bytes_in_row) {
@@ -258,7 +258,7 @@ bool GrainRows::try_extend_last_piece(StoreWrite const& write)
 {
     return write.bytes.size() < large_value &&
            run(bind_key(extend_piece_, write.key)
-                   .bind_blob(3, write.bytes)
+                   .bind_blob(3, write.bytes.str())
                    .bind(4, std::uint64_t{large_value - write.bytes.size()}));
 }
 

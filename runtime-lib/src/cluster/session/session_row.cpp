@@ -94,7 +94,7 @@ PolledTask<SessionRow::Written> SessionRow::write(CopyLocation location)
     if (!write.erase) {
         location.newer = location_.newer;
         write.bytes = encode(location).unwrap();
-        write.checksum = checksum_of(write.bytes);
+        write.checksum = checksum_of(write.bytes.str());
     }
     auto const commit = [&write](Store& store, auto done) { store.commit(write, done); };
     PolledTask<CommitResult> committing = call_with_retries<CommitResult>(commit);

@@ -22,10 +22,20 @@ namespace janus::detail {
 
 namespace {
 
+std::string& bytes_of(StoreWrite& write)
+{
+    return write.bytes.edit();
+}
+
+std::string& bytes_of(ReplicaWrite& write)
+{
+    return write.bytes;
+}
+
 template <class Write> void merge_write(Write& earlier, Write&& later)
 {
     if (later.appends) {
-        later.bytes = std::move(earlier.bytes) + later.bytes;
+        later.bytes = std::move(bytes_of(earlier)) + bytes_of(later);
         later.appends = earlier.appends;
     }
     earlier = std::move(later);
@@ -210,6 +220,9 @@ void CommitQueue::prepare_replicas(std::size_t first)
 void CommitQueue::write_row()
 {
     in_flight_.row->expect_etag = etag_;
+    if (in_flight_.row->bytes.size() >= large_value) {
+        in_flight_.row->bytes.share();
+    }
     if (Runtime& runtime = grain_.runtime();
         runtime.get<GrainMetrics>().commit_duration.is_enabled()) {
         sent_at_ = nanoseconds(runtime.elapsed_nanoseconds());

@@ -156,7 +156,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
 void GrainState::extend_write(StoreWrite& write)
 {
     StoreWrite const later = take_write(Moment::mid_turn, true).value();
-    write.bytes = later.appends ? write.bytes + later.bytes : later.bytes;
+    write.bytes = (later.appends ? write.bytes.str() : std::string()) + later.bytes.str();
     write.appends = write.appends && later.appends;
     write.checksum = later.checksum;
     write.next_reminder = write.next_reminder.or_earlier(later.next_reminder);

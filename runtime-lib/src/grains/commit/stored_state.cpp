@@ -87,23 +87,23 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
     write.appends = may_append(next.size(), min_state_bytes) && !(next.empty() && log_->is_open);
     if (write.appends) {
         write.bytes = change_of(next, std::exchange(log_->is_open, true));
-        log_->changes += write.bytes;
+        log_->changes += write.bytes.str();
         ++log_->count;
         log_->written = std::move(next);
     } else {
         snapshot_ = log_ != nullptr || next.empty() ? state.encoded() : std::move(next);
         log_ = nullptr;
         constexpr std::size_t usual_trailer_bytes = 128; // so that `add_trailer` copies nothing
-        write.bytes.reserve(snapshot_.size() + usual_trailer_bytes);
-        write.bytes = snapshot_;
+        write.bytes.edit().reserve(snapshot_.size() + usual_trailer_bytes);
+        write.bytes.edit() = snapshot_;
     }
-    write.checksum = checksum_ = checksum_of(write.bytes, write.appends ? checksum_ : 0);
+    write.checksum = checksum_ = checksum_of(write.bytes.str(), write.appends ? checksum_ : 0);
     advance_baseline(state, moment);
 }
 
 void StoredState::add_trailer(StoreWrite& write, std::string_view trailer)
 {
-    write.bytes += trailer;
+    write.bytes.edit() += trailer;
     write.checksum = checksum_ = checksum_of(trailer, checksum_);
 }
 

@@ -120,7 +120,7 @@ void replace_ledger(Store& store, StoreRow const& read, AttemptLedger const& led
         StateWriter writer;
         writer.write_record(stored);
         write.bytes = writer.take();
-        write.checksum = checksum_of(write.bytes);
+        write.checksum = checksum_of(write.bytes.str());
     }
     if (read.owner == store.owner()) {
         return store.commit(std::move(write), std::move(done));

@@ -17,7 +17,7 @@ BatchingStore::Request empty_commit_request()
 void recycle_request(BatchingStore::Request& request)
 {
     StoreWrite const& write = request.write;
-    std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.capacity() +
+    std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.str().capacity() +
                                    write.columns.indexed.capacity() +
                                    write.columns.plain.capacity();
     if (request.call == BatchingStore::Call::commit &&

@@ -23,9 +23,9 @@ inline CommitResult commit_to(StoreRow& row, StoreWrite const& write)
     }
     row.has_state = !write.erase;
     if (write.appends) {
-        row.bytes += write.bytes;
+        row.bytes += write.bytes.str();
     } else {
-        row.bytes = write.erase ? std::string() : write.bytes;
+        row.bytes = write.erase ? std::string() : write.bytes.str();
     }
     row.columns = columns_after(write);
     row.checksum = write.checksum;

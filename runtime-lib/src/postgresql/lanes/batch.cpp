@@ -290,7 +290,7 @@ void Batch::queue_commits(Group const& commits)
         revisions.add(write.revision);
         times.add(static_cast<std::uint64_t>(write.stored_at.millis()));
         checksums.add(stored_checksum(write));
-        bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes);
+        bytes.add(write.erase ? Pipeline::Value(nullptr) : write.bytes.str());
         reminders.add(static_cast<std::uint64_t>(write.next_reminder.millis()));
         indexed.add(json_or_null(columns_after(write).indexed));
         plain.add(json_or_null(columns_after(write).plain));
@@ -319,7 +319,7 @@ void Batch::queue_alone(Request& request)
         queue(write.appends ? "append" : "replace",
               {type, key, owner_, write.expect_etag, write.epoch, write.write_id, write.revision,
                static_cast<std::uint64_t>(write.stored_at.millis()), stored_checksum(write),
-               write.erase ? Pipeline::Value(nullptr) : write.bytes, reminder,
+               write.erase ? Pipeline::Value(nullptr) : write.bytes.str(), reminder,
                json_or_null(columns_after(write).indexed),
                json_or_null(columns_after(write).plain)},
               [&request](Rows const& written) {

@@ -112,7 +112,8 @@ void SessionCheck::stored(StoreWrite const& write)
         MembershipView const& membership = world->store().membership();
         history.is_lost = history.is_lost || (!membership.is_live(history.primary) &&
                                               !membership.is_live(history.backup));
-    } else if (Option<CopyLocation> const location = decode_record<CopyLocation>(write.bytes)) {
+    } else if (Option<CopyLocation> const location =
+                   decode_record<CopyLocation>(write.bytes.str())) {
         history.primary = location->primary;
         history.backup = location->backup;
     }

@@ -137,9 +137,9 @@ void StateCheck::on_commit(GrainContext const& grain, GrainState& state, Commit 
     if (auto const& write = commit.row) {
         row.write_id = write->write_id;
         if (write->appends) {
-            row.bytes += write->bytes;
+            row.bytes += write->bytes.str();
         } else if (!write->erase) {
-            row.bytes = write->bytes;
+            row.bytes = write->bytes.str();
         }
         // An activation ignores the fields in a row that exists only for its posts.
         if (!write->erase && write->revision != no_fields_revision) {

@@ -53,7 +53,7 @@ private:
         if (row.has_fields()) {
             StoreRow& written = result_.snapshot.rows[name_of(grain)] = row;
             state.unstored_values = UnstoredValues::seen; // This forces a write of the whole state.
-            written.bytes = state.take_write(Moment::at_rest, true).value().bytes;
+            written.bytes = state.take_write(Moment::at_rest, true).value().bytes.str();
             written.checksum = checksum_of(written.bytes);
             written.revision = std::max(row.revision, grain.type().revision);
             ++written.etag;

@@ -112,7 +112,7 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
             continue;
         }
         StoreWrite write;
-        write.bytes = json;
+        write.bytes = std::string(json);
         write.checksum = checksum_of(json);
         write.key = {std::string(schema_type),
                      std::string(type) + ' ' + std::to_string(write.checksum)};
@@ -123,7 +123,7 @@ void detail::publish_schemas(Store& store, std::int64_t now_milliseconds)
             }
             write.expect_etag = found.row.etag;
             write.epoch = found.row.epoch;
-            if (found.row.bytes == write.bytes && found.row.checksum == write.checksum) {
+            if (found.row.bytes == write.bytes.str() && found.row.checksum == write.checksum) {
                 renew_if_superseded(store, std::move(write), found.row.stored_at);
             } else { // a damaged record is replaced
                 store.commit(std::move(write), [](CommitResult) {});
