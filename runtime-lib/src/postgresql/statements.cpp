@@ -67,19 +67,25 @@ void prepare_claims(Preparer const& prepare)
         WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND owner = $3 AND etag = 0)");
 }
 
+// `read` returns a large state in consecutive rows of 1 MiB, because libpq grows its buffer to the
+// size of the largest row, and never shrinks it. OFFSET 0 makes the server join the bytes only
+// once.
 void prepare_reads(Preparer const& prepare)
 {
     prepare("read", R"(
         SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
+            substr(whole, generate_series(1, greatest(length(whole), 1), 1048576), 1048576),
+            next_reminder, place, indexed_fields::text, plain_fields::text, deleted, length(whole)
+        FROM (SELECT owner, etag, epoch, write_id, revision, stored_at, checksum,
             CASE WHEN owner = reader OR reader = 0 THEN bytes || coalesce((
                 SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END,
-            next_reminder, place, indexed_fields::text, plain_fields::text,
+                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END AS whole,
+            next_reminder, place, indexed_fields, plain_fields,
             (SELECT d.etag FROM janus_changes d WHERE d.type = '' AND d.key = 'deleted'
-                 /*+AND d.bucket = ?*/ ORDER BY d.etag DESC LIMIT 1)
+                 /*+AND d.bucket = ?*/ ORDER BY d.etag DESC LIMIT 1) AS deleted
         FROM unnest($1::text[], $2::bytea[], $3::int8[]) WITH ORDINALITY r(type, key, reader, place)
         LEFT JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key
-        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/)");
+        /*+AND g.bucket = ? WHERE length(r.key) * 0 = 0*/ OFFSET 0) found)");
     prepare("owners", R"(
         SELECT owner FROM unnest($1::text[], $2::bytea[]) r(type, key)
         JOIN janus_grains g ON g.type = ANY (ARRAY[r.type]) AND g.key = r.key

@@ -18,10 +18,18 @@ using Array = Pipeline::Array;
 // For a larger write, the copies into and out of an array outweigh a statement of its own.
 constexpr std::size_t max_grouped_bytes = 16'384;
 
-StoreRow row_in(Pipeline::Rows const& found, int row)
+// Advances `next` past all rows that hold a piece of this state.
+StoreRow take_row(Pipeline::Rows const& found, int& next)
 {
+    int const row = next;
+    std::size_t const size = found.number(13, row);
+    std::string bytes;
+    bytes.reserve(size);
+    do {
+        bytes += found.bytes(7, next++);
+    } while (bytes.size() < size && next < found.count());
     return {.has_state = !found.is_null(7, row),
-            .bytes = std::string(found.bytes(7, row)),
+            .bytes = std::move(bytes),
             .etag = found.number(1, row),
             .epoch = found.number(2, row),
             .write_id = found.number(3, row),
@@ -264,9 +272,9 @@ void Batch::queue_reads(Group const& reads)
     }
     queue("read", {rows.types, rows.keys, readers}, [this, reads](Rows const& found) {
         note_deleted(Timestamp::from_microseconds(static_cast<std::int64_t>(found.number(12))));
-        for (int row = 0; row < found.count(); ++row) {
+        for (int row = 0; row < found.count();) {
             Request& one = *reads[found.number(9, row) - 1];
-            one.load_result.row = row_in(found, row);
+            one.load_result.row = take_row(found, row);
             one.load_result.row.checksum = written_checksum(one.write.key, one.load_result.row);
         }
     });
