@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <janus/values/hashers.hpp>
+
 #include "codec/encoded_fields.hpp"
 #include "codec/unknown_field_keeper.hpp"
 #include "values/assertion.hpp"
@@ -70,6 +72,25 @@ bool try_take_path(FieldPath& paths, Path const& path)
     return true;
 }
 
+// The secret keeps a caller from finding a value whose change would go unnoticed.
+std::uint64_t keyed_digest(std::string_view bytes)
+{
+    FixedHasher hasher;
+    hasher.add(SeededHasher::of_process().finish());
+    hasher.add_bytes(bytes);
+    return hasher.finish();
+}
+
+template <class Text> Text const& text_of(Part const& part)
+{
+    return *static_cast<Text const*>(part.value);
+}
+
+bool is_same_text(std::string_view known, std::string_view live)
+{
+    return known.size() == live.size() && (known.data() == live.data() || known == live);
+}
+
 // Each element of a collection with its position.
 using PlacedElements = std::vector<std::pair<std::string_view, std::size_t>>;
 
@@ -127,6 +148,58 @@ std::int64_t Baseline::StoredNumbers::of(Journal::Number number) const
     return number < 0 ? begin_ + number : by_position_[static_cast<std::size_t>(number)];
 }
 
+// Takes `encoded` over if it matches a digest, because comparing is faster than hashing.
+bool Baseline::Known::has_encoding(std::string& encoded)
+{
+    if (std::string const* const whole = std::get_if<std::string>(&field)) {
+        return *whole == encoded;
+    }
+    Digest const* const digest = std::get_if<Digest>(&field);
+    if (digest == nullptr || *digest != Digest{keyed_digest(encoded)}) {
+        return false;
+    }
+    field = std::move(encoded);
+    return true;
+}
+
+void Baseline::trim()
+{
+    for (Known& known : parts_) {
+        if (auto const* const whole = std::get_if<std::string>(&known.field);
+            whole != nullptr && whole->size() > sizeof known.field) {
+            known.field = Digest{keyed_digest(*whole)};
+        }
+    }
+    trimmable_bytes_ = 0;
+}
+
+std::optional<std::string> Baseline::number_elements(LiveState& state,
+                                                     ElementNumbers& numbers) const
+{
+    std::string operations;
+    FieldPath paths = paths_;
+    std::size_t seen = 0;
+    for_each_part(state, [&](Path const& path, Part const& part) {
+        Known const* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
+        Journal const* const journal = known ? journal_since(known->baseline, part) : nullptr;
+        if (journal == nullptr) {
+            return;
+        }
+        std::vector<std::int64_t> stored = part.offsets(part.value);
+        bool is_from_zero = true;
+        for (std::int64_t position = 0; std::int64_t& number : stored) {
+            number = known->numbers.of(journal->front() + number);
+            is_from_zero &= number == position++;
+        }
+        if (stored.empty()) { // the encoding may leave an empty collection out
+            append_replace(operations, path, written_field({}, path, part));
+        } else if (!is_from_zero) {
+            numbers[path] = std::move(stored);
+        }
+    });
+    return seen == parts_.size() ? std::optional(std::move(operations)) : std::nullopt;
+}
+
 // A collection that gets no journal here is replaced as a whole by the next change.
 void Baseline::restart_journals(LiveState& state, std::string_view folded,
                                 ElementNumbers const& numbers)
@@ -158,6 +231,7 @@ void Baseline::restart_journals(LiveState& state, std::string_view folded,
 void Baseline::advance(LiveState& state)
 {
     std::size_t seen = 0;
+    trimmable_bytes_ = 0;
     UnknownFields const& all_unknown = state.unknown_fields();
     for_each_part(state, [&](Path const& path, Part const& part) {
         if (seen == parts_.size()) {
@@ -178,23 +252,32 @@ void Baseline::advance(LiveState& state)
         UnknownFields const* const unknown = unknown_at(all_unknown, path);
         bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
         known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
-        known.field = known.baseline == 0 ? written_field(all_unknown, path, part) : std::string();
+        if (part.is_string) {
+            known.field = text_of<String>(part);
+        } else if (part.is_bytes) {
+            known.field = text_of<Bytes>(part);
+        } else {
+            std::string field = known.baseline == 0 ? written_field(all_unknown, path, part) : "";
+            trimmable_bytes_ += field.size();
+            known.field.emplace<std::string>(std::move(field)); // frees the old buffer
+        }
     });
 }
 
-std::optional<std::string> Baseline::changes(LiveState& state) const
+std::optional<std::string> Baseline::changes(LiveState& state, std::size_t max_field_bytes)
 {
     std::string operations;
     FieldPath paths = paths_; // a hand-written `serialize` may visit different fields each time
     std::size_t seen = 0;
     bool failed = false;
+    trimmable_bytes_ = 0;
     UnknownFields const& all_unknown = state.unknown_fields();
     for_each_part(state, [&](Path const& path, Part const& part) {
         failed = failed || !try_take_path(paths, path);
         if (failed) {
             return;
         }
-        Known const& known = parts_[seen++];
+        Known& known = parts_[seen++];
         if (Journal const* const journal = journal_since(known.baseline, part)) {
             for (Journal::Number const number : journal->noted()) {
                 StateWriter writer(static_cast<int>(path.size()));
@@ -206,12 +289,34 @@ std::optional<std::string> Baseline::changes(LiveState& state) const
                 }
                 failed = failed || writer.failed();
             }
-        } else {
-            std::string const field = written_field(all_unknown, path, part);
-            if (field != known.field) {
-                append_replace(operations, path, field);
+            return;
+        }
+        if (auto* const string = std::get_if<String>(&known.field);
+            string != nullptr && part.is_string && is_same_text(*string, text_of<String>(part))) {
+            if (string->view().data() != text_of<String>(part).view().data()) {
+                *string = text_of<String>(part); // shares the equal string that an undo has decoded
             }
-            failed = failed || field.empty();
+            return;
+        }
+        if (auto const* const bytes = std::get_if<Bytes>(&known.field);
+            bytes != nullptr && part.is_bytes &&
+            is_same_text(bytes->view(), text_of<Bytes>(part).view())) {
+            return;
+        }
+        if ((part.is_string && text_of<String>(part).view().size() > max_field_bytes) ||
+            (part.is_bytes && text_of<Bytes>(part).view().size() > max_field_bytes)) {
+            failed = true;
+            return;
+        }
+        std::string field = written_field(all_unknown, path, part);
+        failed = field.empty();
+        trimmable_bytes_ += part.is_string || part.is_bytes ? 0 : field.size();
+        if (known.has_encoding(field)) {
+            return;
+        }
+        failed = failed || field.size() > max_field_bytes;
+        if (!failed) {
+            append_replace(operations, path, field);
         }
     });
     return failed || seen != parts_.size() ? std::nullopt : std::optional(std::move(operations));

@@ -1,10 +1,11 @@
 #pragma once
-// Baseline remembers enough of a state to work out later what has changed. It keeps the encoding of
-// each plain field, and starts a journal in each collection. Not thread-safe.
+// Baseline remembers enough of a state to work out later what has changed. It starts a journal in
+// each collection, shares each text, and keeps the encoding of any other field. Not thread-safe.
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include <janus/detail/codec/state_parts.hpp>
@@ -22,6 +23,8 @@ public:
     virtual void show(StateParts& parts) = 0;
     // Returns the unknown fields of the present state. Throws like `encoded`.
     virtual UnknownFields const& unknown_fields() = 0;
+    // Returns true if the state equals its last write whenever a turn that may be undone begins.
+    virtual bool begins_turns_unchanged() const = 0;
 
 protected:
     ~LiveState() = default;
@@ -35,8 +38,19 @@ public:
     void advance(LiveState& state);
 
     // Returns the operations that turn the baseline into `state`; see change_log.hpp. Returns
-    // nothing if only a new snapshot can express the difference.
-    std::optional<std::string> changes(LiveState& state) const;
+    // nothing if only a new snapshot can express the difference, or if a field of more than
+    // `max_field_bytes` has changed.
+    std::optional<std::string> changes(LiveState& state, std::size_t max_field_bytes);
+
+    // Relates a new encoding of `state` to the row, so that later changes can be folded into it.
+    // Fills in `numbers`, and returns the operations that must precede those changes.
+    // Returns nothing if the state has other parts than the baseline.
+    std::optional<std::string> number_elements(LiveState& state, ElementNumbers& numbers) const;
+
+    // Returns about how much memory `trim` would free.
+    std::size_t trimmable_bytes() const { return trimmable_bytes_; }
+    // Replaces the encodings of fields with their digests, until the next comparison.
+    void trim();
 
     // Starts new journals in the collections that have just been decoded again from `folded`, which
     // must be the state of the baseline. `numbers` comes from folding it.
@@ -56,15 +70,21 @@ private:
         std::int64_t end_ = 0;   // follows the highest number
     };
 
+    enum class Digest : std::uint64_t {};
+
     struct Known {
+        bool has_encoding(std::string& encoded);
+
         std::uint64_t baseline = 0; // the baseline of the part's journal, or 0 if it has none
-        std::string field;          // the encoded field, if the part has no journal
+        // A part without a journal has its encoding, the digest of that, or a copy of its text.
+        std::variant<std::string, Digest, String, Bytes> field;
         StoredNumbers numbers;
     };
 
     // Both are in the order of the visit, because looking each path up would miss the CPU's cache.
     std::vector<Known> parts_;
     std::vector<std::uint32_t> paths_; // the length of each path, followed by its tags
+    std::size_t trimmable_bytes_ = 0;
 };
 
 } // namespace janus::detail

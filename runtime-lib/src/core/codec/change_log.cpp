@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include <janus/detail/codec/codec_format.hpp>
@@ -56,7 +57,7 @@ struct FieldChanges {
     void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path);
     bool write_record(std::string& out, std::string_view record);
     bool write_field(std::string& out, std::string_view field);
-    bool write_collection(std::string& out, std::string_view collection) const;
+    bool write_collection(std::string& out, std::string_view collection);
 };
 
 bool FieldChanges::add(std::string_view operations)
@@ -86,6 +87,9 @@ bool FieldChanges::add(std::string_view operations)
 
 void FieldChanges::report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
 {
+    if (!replaced.empty()) {
+        all.erase(path);
+    }
     if (!elements.empty()) {
         numbers = &all[path];
     }
@@ -132,7 +136,7 @@ bool FieldChanges::write_field(std::string& out, std::string_view field)
     return true;
 }
 
-bool FieldChanges::write_collection(std::string& out, std::string_view collection) const
+bool FieldChanges::write_collection(std::string& out, std::string_view collection)
 {
     ByteCursor from(collection);
     u128 const header = from.varint();
@@ -149,15 +153,27 @@ bool FieldChanges::write_collection(std::string& out, std::string_view collectio
             numbers->push_back(number);
         }
     };
-    auto changed = elements.begin();
-    for (std::int64_t number = 0; number < static_cast<std::int64_t>(header >> 3); ++number) {
+    auto const next_element = [&] {
         std::string_view const before = from.rest();
         from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
+        return passed(before, from);
+    };
+    auto unread = static_cast<std::int64_t>(header >> 3);
+    if (numbers != nullptr && !numbers->empty()) {
+        JANUS_ASSERT(std::ssize(*numbers) == unread);
+        for (std::int64_t const number : std::exchange(*numbers, {})) {
+            elements.try_emplace(number, next_element());
+        }
+        unread = 0;
+    }
+    auto changed = elements.begin();
+    for (std::int64_t number = 0; number < unread; ++number) {
+        std::string_view const element = next_element();
         for (; changed != elements.end() && changed->first < number; ++changed) {
             take(changed->first, changed->second);
         }
         if (changed == elements.end() || changed->first != number) {
-            take(number, passed(before, from));
+            take(number, element);
         }
     }
     for (; changed != elements.end(); ++changed) {

@@ -36,8 +36,8 @@ std::string change_of(std::string_view operations, bool supersedes);
 /// Returns the field `@layout`, which follows a snapshot and precedes its changes.
 std::string layout_trailer(std::string_view layout);
 
-/// Holds the numbers that the elements of collections had before folding, by the path of the
-/// collection. The elements of a collection without an entry were numbered from 0.
+/// Holds the numbers that the elements of collections have in the row, by the path of the
+/// collection. The elements of a collection without an entry are numbered from 0.
 using ElementNumbers = std::map<std::vector<std::uint32_t>, std::vector<std::int64_t>>;
 
 /// Returns whether a stored state has changes, and so may hold values that these have removed.
@@ -46,7 +46,8 @@ bool has_changes(std::string_view stored);
 enum class Folded : std::uint8_t { nothing, changes, damaged };
 
 // Replaces `stored` with a single snapshot that includes all its changes. A trailer is not a
-// change, and is moved to `layout`.
+// change, and is moved to `layout`. `numbers` gives the numbers of the snapshot's elements, and
+// receives those of the result.
 Folded fold_changes(std::string& stored, std::string* layout = nullptr,
                     ElementNumbers* numbers = nullptr);
 

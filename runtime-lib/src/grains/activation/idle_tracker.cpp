@@ -82,13 +82,26 @@ Activation::Step IdleTracker::wait(bool may_hibernate)
         hibernates_at_ = grain_.now() + hibernation_retry_delay;
         return Activation::Step::hibernate;
     }
-    Duration const due = may_hibernate ? std::min(timeout_at(), hibernates_at_) : timeout_at();
+    wake_by(may_hibernate ? std::min(timeout_at(), hibernates_at_) : timeout_at());
+    return Activation::Step::proceed;
+}
+
+bool IdleTracker::try_wait_out(Duration idle_time)
+{
+    if (has_reached(idle_since_ + idle_time)) {
+        return true;
+    }
+    wake_by(idle_since_ + idle_time);
+    return false;
+}
+
+void IdleTracker::wake_by(Duration due)
+{
     if (timer_.fired.load(std::memory_order_acquire) || timer_.cell == nullptr ||
         due.millis() < timer_.due) {
         disarm(timer_);
         arm(timer_, grain_.cell(), due.millis());
     }
-    return Activation::Step::proceed;
 }
 
 // Nothing wakes the cell when the supervisor's node is lost.

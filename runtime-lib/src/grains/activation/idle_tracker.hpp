@@ -50,6 +50,8 @@ public:
     /// Returns `hibernate` if the time for that has come. Otherwise it arms the timer that wakes
     /// the grain for the next decision.
     Activation::Step wait(bool may_hibernate);
+    /// Returns true if the grain has been idle for this time. Otherwise it arms the timer for that.
+    bool try_wait_out(Duration idle_time);
     /// Wakes a supervised grain after an idle timeout, to check that it is still supervised.
     void wait_supervised();
     /// Delays the next step `hibernate` by a second, because the grain cannot hibernate yet.
@@ -61,6 +63,7 @@ public:
 private:
     Duration idle_since() const { return idle_since_.load(std::memory_order_relaxed); }
     bool has_reached(Duration time) const;
+    void wake_by(Duration due);
 
     GrainContext const& grain_;
     std::atomic<Duration>& idle_since_;

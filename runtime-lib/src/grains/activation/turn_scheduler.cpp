@@ -332,6 +332,7 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
     if (Step const step = step_for_deactivation(); step != Step::proceed) {
         return step;
     }
+    may_hibernate = may_hibernate && try_trim_state();
     Step const step =
         idle_.wait(grain_.host().is_under_memory_pressure() && may_hibernate &&
                    !grain_.parts.need(PartNeed::cell) && fits_hibernation(grain_, state_));
@@ -340,6 +341,22 @@ TurnScheduler::Step TurnScheduler::step_to_next_message(bool may_hibernate)
         return Step::wait_for_message;
     }
     return step;
+}
+
+// Returns false while the grain has yet to free the copies of a large state.
+bool TurnScheduler::try_trim_state()
+{
+    std::size_t const bytes = state_.row.contents.trimmable_bytes();
+    if (bytes == 0 || bytes < GrainThresholds::min_trimmed_bytes()) {
+        return true;
+    }
+    if (!idle_.try_wait_out(milliseconds(GrainThresholds::min_trim_delay_ms.as_signed() +
+                                         static_cast<std::int64_t>(bytes / 1'000)))) {
+        return false;
+    }
+    JANUS_ASSERT(!committer_.is_atomic());
+    state_.row.contents.trim();
+    return true;
 }
 
 // Returns true if the grain has committed all its changes, and only a message can make it run

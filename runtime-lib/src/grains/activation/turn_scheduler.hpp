@@ -58,6 +58,7 @@ private:
     bool has_drained();
     Step step_for_deactivation();
     Step step_to_next_message(bool may_hibernate);
+    bool try_trim_state();
     bool awaits_only_messages() const;
 
     GrainActivation& grain_;

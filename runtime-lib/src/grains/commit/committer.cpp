@@ -43,6 +43,7 @@ try {
 Committer::Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
     : grain_(grain), state_(state), parts_(parts), session_(parts.find<GrainSession>())
 {
+    state.is_workflow = grain.type().part_code != nullptr;
     if (session_ != nullptr) {
         session_->attach(state);
     }
@@ -153,6 +154,7 @@ void Committer::begin_atomic_turn()
         atomic_effects_ = std::make_unique<AtomicEffects>();
         undo_check_ = UndoCheck::make_if_wanted(grain_, state_);
     }
+    state_.row.contents.prepare_roll_back(state_);
     if (undo_check_) {
         undo_check_->before_turn();
     }
@@ -165,6 +167,9 @@ void Committer::begin_atomic_turn()
 void Committer::end_atomic_turn()
 {
     AtomicEffects& atomic = *std::exchange(effects_.atomic, nullptr);
+    if (undo_check_) {
+        undo_check_->after_turn();
+    }
     atomic.at_wait.release();
     atomic.at_end.release();
     // They go first, because `merge` expects the effects without a number at the front.

@@ -27,6 +27,9 @@ std::string GrainState::encoded()
 std::string GrainState::encode(Bookkeeping bookkeeping)
 {
     StateWriter writer;
+    if (std::size_t const expected = row.contents.expected_bytes(); expected != 0) {
+        writer.reserve(expected);
+    }
     auto next = hidden.begin();
     auto const write_hidden_fields_below = [&](int rank) {
         for (; next != hidden.end() && next->rank < rank; ++next) {

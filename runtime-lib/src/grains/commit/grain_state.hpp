@@ -45,6 +45,7 @@ public:
     std::string encoded() override;
     void show(StateParts& parts) override;
     UnknownFields const& unknown_fields() override;
+    bool begins_turns_unchanged() const override { return !is_workflow; }
     /// Takes the unknown fields from the reader that has just decoded `object`.
     void keep_unknown_fields(StateReader& reader);
 
@@ -124,6 +125,7 @@ public:
     /// Counts the messages and other turns that have begun, and wraps around.
     std::uint32_t turns_begun = 0;
     UnstoredValues unstored_values = UnstoredValues::none;
+    bool is_workflow = false; ///< A segment begins with the unwritten outcome of its step.
 
 private:
     struct Erasure {

@@ -52,7 +52,6 @@ void UndoCheck::before_turn()
     // after an undo.
     bool const extends_commit = state_.hidden.any(
         [](HiddenField const& field) { return !field.is_bookkeeping() && field.is_changed(); });
-    before_.reset();
     budget_bytes_ += budget_bytes_per_turn;
     if (budget_bytes_ > 0 && !extends_commit) {
         before_ = encode();

@@ -22,6 +22,7 @@ public:
     void before_turn();
     /// Reports a difference to the StateObserver, and aborts the process if there is no observer.
     void after_undo() const;
+    void after_turn() { before_.reset(); }
 
 private:
     // Encoding a growing state before every turn would take quadratic time. A small state is always

@@ -84,6 +84,13 @@ struct GrainThresholds {
     static constexpr Threshold max_recent_attempts{256, 1, Threshold::pacing};
     /// A larger ledger of attempts removes its stale entries sooner.
     static constexpr Threshold max_stale_attempts{4'096, 0, Threshold::pacing};
+
+    // -- the copies of an idle grain's state
+    /// Smaller copies are not worth the cell that the grain keeps until it has freed them.
+    static constexpr Threshold min_trimmed_bytes{16 << 10, 1};
+    /// A grain frees them after this idle time, and another millisecond for each kilobyte. Making
+    /// them again then takes a negligible share of the time.
+    static constexpr Threshold min_trim_delay_ms{10'000, 0};
 };
 
 } // namespace janus::detail

@@ -39,6 +39,7 @@ struct Scheduler final : LiveState {
     }
     void show(StateParts& parts) override { reminders.show(parts); }
     janus::UnknownFields const& unknown_fields() override { return unknown; }
+    bool begins_turns_unchanged() const override { return true; }
 
     void commit(Moment moment = Moment::at_rest)
     {
@@ -103,9 +104,21 @@ TEST_CASE("after any changes the row has the reminders in their order", "[grain]
         Reminder one{job(below(60)), now + below(50), below(2) * 7};
         if (std::int64_t const choice = below(200); choice == 0) {
             grain.reminders.clear();
-        } else if (choice == 1) {
-            janus::StateReader reader{std::string_view(grain.stored.rewind())};
-            grain.reminders.read(reader);
+        } else if (choice < 8) {
+            grain.commit();
+            if (grain.stored.trimmable_bytes() != 0) {
+                grain.stored.trim();
+            }
+            grain.stored.prepare_roll_back(grain);
+            grain.reminders.set_after(one, now);
+            grain.commit();
+            grain.stored.prepare_roll_back(grain);
+            grain.reminders.forget(one.name);
+            grain.stored.roll_back(grain, [&](std::string_view written) {
+                janus::StateReader reader{written};
+                grain.reminders.read(reader);
+            });
+            REQUIRE(bytes_of(grain.load()) == bytes_of(grain.reminders));
         } else if (choice < 20) {
             grain.reminders.set({one.name, one.due, 0, CronRule{"* * * * *", "UTC"}}, now);
         } else if (choice < 140) {

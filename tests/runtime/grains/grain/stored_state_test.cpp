@@ -34,9 +34,12 @@ struct Values {
     janus::Deque<janus::Option<std::int64_t>> deque;
     Numbers list;
     Inner inner;
+    janus::Bytes bytes;
+    janus::Option<Numbers> option;
     String ballast = String("x").repeat(4'000);
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
+        archive& make_nvp("bytes", bytes) & make_nvp("option", option);
         archive& make_nvp("map", map) & make_nvp("set", set) & make_nvp("deque", deque);
         archive& make_nvp("list", list) & make_nvp("inner", inner) & make_nvp("ballast", ballast);
     }
@@ -61,6 +64,13 @@ public:
         values = {};
         read(loaded.bytes);
         stored_.begin(*this, loaded.bytes);
+    }
+    void begin_turn() { stored_.prepare_roll_back(*this); }
+    void idle()
+    {
+        if (stored_.trimmable_bytes() != 0) {
+            stored_.trim();
+        }
     }
     void roll_back()
     {
@@ -91,6 +101,7 @@ public:
         return with_unknown_fields(known_fields(), unknown_fields());
     }
     void show(StateParts& parts) override { values.serialize(parts, 0); }
+    bool begins_turns_unchanged() const override { return true; }
     janus::UnknownFields const& unknown_fields() override
     {
         if (unknown_.limits_changes()) {
@@ -155,8 +166,33 @@ void change(Values& v, Values& copy, SeededRandom& random)
         [&] { v.map.retain([n](auto const& entry) { return std::get<0>(entry) != n; }); },
         [&] { v.map.update(n, [](Inner const& old) { return Inner{old.list, "updated"}; }); },
         [&] { v.map.get_or_insert(n, {}); },
+        [&] { in(v.bytes) ? void(++v.bytes[n]) : v.bytes.push(1); },
+        [&] { v.option = Numbers{n << 50, n << 51, n << 52, n << 53, n << 54}; },
     };
     ways[(random.next() >> 32) % std::size(ways)]();
+}
+
+// Changes the state and commits it. `choice` is below 100, and selects what else happens.
+template <class State>
+void run_turn(Kept<State>& grain, State& copy, SeededRandom& random, std::uint64_t choice)
+{
+    if (choice % 7 == 3) {
+        grain.idle();
+    }
+    std::string const before = grain.encoded();
+    if (choice % 4 == 2) {
+        grain.begin_turn();
+    }
+    for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
+        change(grain.values, copy, random);
+    }
+    if (choice == 1) {
+        grain.wake();
+    } else if (choice % 8 == 2) {
+        grain.roll_back();
+        REQUIRE(grain.encoded() == before);
+    }
+    grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
 }
 
 TEST_CASE("after any changes the store has the state", "[grain][changes]")
@@ -170,11 +206,7 @@ TEST_CASE("after any changes the store has the state", "[grain][changes]")
         grain.commit();
         for (int turn = 0; turn < 400; ++turn) {
             std::uint64_t const choice = (random.next() >> 32) % 100;
-            for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
-                change(grain.values, copy, random);
-            }
-            choice == 1 ? grain.wake() : choice % 8 == 2 ? grain.roll_back() : void();
-            grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
+            run_turn(grain, copy, random, choice);
             CAPTURE(seed, turn);
             REQUIRE(grain.is_stored());
         }
@@ -310,11 +342,7 @@ TEST_CASE("after any changes the store has the sorted map and the queue", "[grai
     grain.commit();
     for (int turn = 0; turn < 1'000; ++turn) {
         std::uint64_t const choice = (random.next() >> 32) % 100;
-        for (std::uint64_t i = choice == 0 ? 600 : random.next() >> 62; i > 0; --i) {
-            change(grain.values, copy, random);
-        }
-        choice == 1 ? grain.wake() : choice % 8 == 2 ? grain.roll_back() : void();
-        grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
+        run_turn(grain, copy, random, choice);
         restarted.row = grain.row;
         restarted.wake();
         CAPTURE(turn);
@@ -353,6 +381,10 @@ TEST_CASE("a rollback is exact, and the next commit costs what has changed", "[g
         grain.commit();
         for (std::int64_t n = 0; n < 20; ++n) {
             std::string const before = grain.encoded();
+            if (n % 3 == 0) {
+                grain.idle();
+            }
+            grain.begin_turn();
             n % 5 == 0 ? void(grain.values = {}) : remove(grain.values, 300);
             grain.roll_back();
             REQUIRE(grain.encoded() == before);

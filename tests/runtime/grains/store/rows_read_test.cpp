@@ -325,7 +325,7 @@ private:
                    [](StoreWrite& w) { w.next_reminder = RowTime(first_reminder + middle); });
         each_write("append much", [](StoreWrite& w) {
             w.appends = true;
-            w.bytes.resize(janus::large_value);
+            w.bytes.edit().resize(janus::large_value);
         });
         each_write("append little", [](StoreWrite& w) { w.appends = true; });
         each_write("schedule a purge",

@@ -59,6 +59,30 @@ struct JournalAccess {
         return true;
     }
 
+    // Returns the `offset` of each element, in the order in which the collection is encoded.
+    template <class C> static std::vector<std::int64_t> offsets(void const* place)
+    {
+        C const& all = *static_cast<C const*>(place);
+        std::vector<std::int64_t> found;
+        found.reserve(static_cast<std::size_t>(all.len()));
+        if constexpr (ListShape<C> || DequeShape<C>) {
+            while (std::ssize(found) < all.len()) {
+                found.push_back(std::ssize(found));
+            }
+        } else if constexpr (OrderedShape<C>) {
+            for (auto const& node : all.table_.get()->nodes_) {
+                found.push_back(static_cast<std::int64_t>(node.number));
+            }
+        } else {
+            for (auto const& slot : all.table_.get()->slots()) {
+                if (slot.entry) {
+                    found.push_back(slot.number);
+                }
+            }
+        }
+        return found;
+    }
+
     // Starts a journal and returns its baseline, or 0 if this collection cannot have a journal.
     // With `renumber`, the elements are numbered from 0 again. Shared storage is copied, which
     // invalidates references to the elements.
@@ -108,12 +132,15 @@ public:
     struct Part {
         void* value;
         void (*write)(StateWriter& writer, std::uint32_t tag, void const* value);
-        // The remaining members are null unless the part is a collection. See JournalAccess.
+        // The next four members are null unless the part is a collection. See JournalAccess.
         Journal const* (*journal)(void const* value) = nullptr;
         bool (*write_element)(StateWriter& writer, void const* value,
                               std::int64_t offset) = nullptr;
         std::uint64_t (*begin_journal)(void* value, bool renumber) = nullptr;
+        std::vector<std::int64_t> (*offsets)(void const* value) = nullptr;
         bool is_sorted = false; // the order in which the elements are stored does not matter
+        bool is_string = false;
+        bool is_bytes = false;
     };
     // The tags of the fields that lead to a part, ending with the part's own tag.
     using Path = std::vector<std::uint32_t>;
@@ -141,9 +168,13 @@ public:
             const_cast<T&>(value).serialize(*this, 0u);
         } else if constexpr (SequenceShape<T> && !ArrayShape<T>) {
             visit(path_, {const_cast<T*>(&value), &write<T>, &JournalAccess::journal<T>,
-                          &JournalAccess::write<T>, &JournalAccess::begin<T>, OrderedShape<T>});
+                          &JournalAccess::write<T>, &JournalAccess::begin<T>,
+                          &JournalAccess::offsets<T>, OrderedShape<T>});
         } else {
-            visit(path_, {const_cast<T*>(&value), &write<T>});
+            visit(path_, {.value = const_cast<T*>(&value),
+                          .write = &write<T>,
+                          .is_string = std::is_same_v<T, String>,
+                          .is_bytes = std::is_same_v<T, Bytes>});
         }
         path_.pop_back();
     }

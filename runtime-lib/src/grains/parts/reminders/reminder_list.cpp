@@ -2,6 +2,8 @@
 #include <janus/codec.hpp>
 #include <janus/list.hpp>
 
+#include <algorithm>
+
 namespace janus::detail {
 
 namespace {
@@ -94,6 +96,14 @@ StateParts::Part ReminderList::as_part() const
     };
     part.begin_journal = [](void* list, bool renumber) {
         return static_cast<ReminderList*>(list)->begin_journal(renumber);
+    };
+    part.offsets = [](void const* list) {
+        std::vector<std::int64_t> offsets;
+        for (auto const& [due, position] : reminder_list_at(list).by_time_) {
+            offsets.push_back(static_cast<std::int64_t>(position));
+        }
+        std::ranges::sort(offsets);
+        return offsets;
     };
     return part;
 }
