@@ -21,7 +21,8 @@ run_with_pipes() { exec "${@:2}" <>"$1.in" 1<>"$1.out"; } # NODE COMMAND...
 start() { # NODE PROGRAM [OPTION...]
     rm -f "$1.in" "$1.out"
     mkfifo "$1.in" "$1.out"
-    start_node "$1" run_with_pipes "$1" env -u JANUS_NODE "./$2" --store "$store" --workers 1 "${@:3}"
+    start_node "$1" run_with_pipes "$1" env -u JANUS_NODE \
+        "./$2" --store "$store" --workers 1 "${@:3}"
     ask "$1" 0 0 read
 }
 
@@ -39,7 +40,8 @@ titles=()
 mark() { before[$1]=$(kilobytes "$1" "$2"); } # NODE FIELD
 record() { # NODE FIELD STATE_BYTES TITLE
     [[ $side != now ]] || titles+=("$4")
-    figures[$side/$4]=$(awk "BEGIN { printf \"%.2f\", ($(kilobytes "$1" "$2") - ${before[$1]}) * 1024 / $3 }")
+    local grown=$(($(kilobytes "$1" "$2") - ${before[$1]}))
+    figures[$side/$4]=$(awk "BEGIN { printf \"%.2f\", $grown * 1024 / $3 }")
 }
 
 # The first grains fill the buffers and caches of the node, and are not counted.
@@ -64,7 +66,8 @@ weigh_huge() { # STORE_NAME SHAPE ID
     begin() { kill_nodes && start a "$1" && mark a VmHWM; }
     begin "$side" && ask a "$3" 1 fill "$2" $size && ask a "$3" 1 add && peak a written
     begin "$side" && ask a "$3" 1 read && peak a loaded
-    ask a "$3" 1 add && ask a "$3" 1 fill "$2" $((size - 1000)) && peak a "loaded, changed, replaced"
+    ask a "$3" 1 add && ask a "$3" 1 fill "$2" $((size - 1000))
+    peak a "loaded, changed, replaced"
     kill_nodes
     for node in a b; do
         start $node "$side" --cluster bench --listen 127.0.0.1:0 --node $node
