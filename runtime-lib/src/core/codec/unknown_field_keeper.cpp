@@ -71,7 +71,8 @@ struct RecordSignature {
 // Finds the places of the unknown fields after one change of a state.
 class StateChange {
 public:
-    UnknownFields run(UnknownFields const& unknown, std::string_view before, std::string_view after)
+    UnknownFields run(UnknownFields const& unknown, std::string_view before, std::string_view after,
+                      std::string_view outgoing)
     {
         UnknownFields result;
         result.bytes = unknown.bytes;
@@ -80,7 +81,7 @@ public:
             follow_field(tag, inner, before, after, result);
         }
         if (!refused) {
-            check_removals(before, after);
+            check_removals(before, after, outgoing);
         }
         return result;
     }
@@ -242,9 +243,14 @@ private:
     }
 
     // A value that is gone may have been edited or moved, unless no value of its type is new.
-    void check_removals(std::string_view before, std::string_view after)
+    void check_removals(std::string_view before, std::string_view after, std::string_view outgoing)
     {
         for (auto& [signature, removals] : removals_) {
+            for (std::string_view const value : signature.find_values(outgoing)) {
+                if (removals.counts.contains(value)) {
+                    refused = removals.variable;
+                }
+            }
             for (std::string_view const value : signature.find_values(before)) {
                 --removals.counts[value];
             }
@@ -284,13 +290,14 @@ UnknownFieldKeeper::UnknownFieldKeeper(UnknownFields read, std::string known,
     }
 }
 
-std::optional<std::uint32_t> UnknownFieldKeeper::follow(std::string_view known)
+std::optional<std::uint32_t> UnknownFieldKeeper::follow(std::string_view known,
+                                                        std::string_view outgoing)
 {
     if (!limits_changes() || known == known_) {
         return std::nullopt;
     }
     StateChange change;
-    UnknownFields moved = change.run(fields_, known_, known);
+    UnknownFields moved = change.run(fields_, known_, known, outgoing);
     if (!change.refused) {
         fields_ = std::move(moved);
         std::string(limits_changes() ? known : "").swap(known_);

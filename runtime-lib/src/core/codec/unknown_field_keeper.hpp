@@ -26,8 +26,10 @@ public:
     bool limits_changes() const { return !fields_.nested.empty(); }
 
     /// Makes `known` the present state. If that change is refused, this returns the tag of a
-    /// top-level field that has caused the refusal, and has no effect.
-    [[nodiscard]] std::optional<std::uint32_t> follow(std::string_view known);
+    /// top-level field that has caused the refusal, and has no effect. A removed value counts as
+    /// moved if the encoded messages in `outgoing` hold it.
+    [[nodiscard]] std::optional<std::uint32_t> follow(std::string_view known,
+                                                      std::string_view outgoing = {});
     /// Drops the unknown fields inside one member of a top-level struct, because its value is gone.
     /// Returns whether there were any.
     bool forget(std::uint32_t field, std::uint32_t member);

@@ -17,6 +17,17 @@ namespace {
 // Hidden fields are encoded in the order of their ranks, before or after the grain's own fields.
 constexpr int rank_of_own_fields = 0;
 
+void follow_own_fields(GrainState& state, std::string_view own)
+{
+    StateWriter outgoing;
+    for (auto const& field : state.hidden) {
+        if (state.unknown.limits_changes() && field->is_outgoing()) {
+            field->write(outgoing);
+        }
+    }
+    follow_or_refuse(state.unknown, own, state.types, outgoing.bytes());
+}
+
 } // namespace
 
 std::string GrainState::encoded()
@@ -54,7 +65,7 @@ std::string GrainState::encode(Bookkeeping bookkeeping)
     }
     std::string bytes = writer.take();
     std::string_view const own = std::string_view(bytes).substr(own_begin, own_end - own_begin);
-    follow_or_refuse(unknown, own, types);
+    follow_own_fields(*this, own);
     bytes.replace(own_begin, own.size(), with_unknown_fields(own, unknown.fields()));
     return bytes;
 }
@@ -64,7 +75,7 @@ UnknownFields const& GrainState::unknown_fields()
     if (unknown.limits_changes()) {
         StateWriter writer;
         object->encode(writer);
-        follow_or_refuse(unknown, writer.bytes(), types);
+        follow_own_fields(*this, writer.bytes());
     }
     return unknown.fields();
 }

@@ -38,6 +38,9 @@ public:
     /// Returns about how many bytes the encoding has at least, without encoding the field.
     virtual std::size_t min_bytes() const { return 0; }
 
+    /// Returns true if the field holds messages and replies that other grains have yet to get.
+    virtual bool is_outgoing() const { return false; }
+
     /// These two add nothing to the encoding while the field is empty.
     virtual void write(StateWriter& writer) const = 0;
     virtual void show(StateParts& parts) const = 0;

@@ -36,9 +36,10 @@ UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes
     return {std::move(read), std::move(known), types->in_place};
 }
 
-void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types)
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
+                      std::string_view outgoing)
 {
-    if (auto const tag = keeper.follow(known)) {
+    if (auto const tag = keeper.follow(known, outgoing)) {
         std::string const message =
             fmt::format("{} {}, so this version cannot change, replace or move that value. The "
                         "change was not stored. Declare those fields, or drop them in a `migrate`",

@@ -18,6 +18,7 @@ inline constexpr std::string_view refused_change_reason =
 UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes const* types);
 
 /// Calls `keeper.follow`, and throws `StorageFailed` if that refuses the change.
-void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types);
+void follow_or_refuse(UnknownFieldKeeper& keeper, std::string_view known, StateTypes const* types,
+                      std::string_view outgoing = {});
 
 } // namespace janus::detail
