@@ -157,10 +157,15 @@ std::string tables_text(cpp::Unit const& unit)
     std::string instances;
     std::string schemas;
     auto const add_schema = [&](auto const& grain) {
+        std::string const stored =
+            grain.revision == "1" && grain.stored_types.empty()
+                ? ""
+                : ",\n    " + filled_list_text(grain.revision + ", {", grain.stored_types, "}", 4);
         schemas += "\n" + render("grain_schema.cpp.in",
                                  {{"grain", grain.name},
                                   {"name", grain.stored_name},
-                                  {"schema", wrap_json(join_json_rows(grain.schema))}});
+                                  {"schema", wrap_json(join_json_rows(grain.schema))},
+                                  {"stored", stored}});
     };
     for (cpp::Actor const& actor : unit.actors) {
         if (actor.is_opaque()) {

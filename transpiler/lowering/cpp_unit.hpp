@@ -202,9 +202,10 @@ struct Actor {
     std::string revision;
     std::string persist; // empty for the default, which persists after every turn
     std::string persist_interval_ms;
-    bool refuses_unknown = false;        // stored state with unknown fields is rejected
-    std::string schema;                  // JSON; empty unless it is a grain that stores something
-    std::vector<std::string> secret_key; // "true" or "false" for each part; empty without secrets
+    bool refuses_unknown = false;          // stored state with unknown fields is rejected
+    std::string schema;                    // JSON; empty unless it is a grain that stores something
+    std::vector<std::string> stored_types; // as string literals; see `stored_types_of`
+    std::vector<std::string> secret_key;   // "true" or "false" for each part; empty without secrets
     std::string stored_name;
     std::optional<View> view;
     std::optional<Api> api;
@@ -266,6 +267,8 @@ struct ImportedSchema {
     std::string name; // of the C++ variable
     std::string stored_name;
     std::string schema;
+    std::string revision;
+    std::vector<std::string> stored_types;
 };
 
 struct Unit {

@@ -294,7 +294,8 @@ private:
                 unit_.imported_schemas.push_back(
                     {fmt::format("imported_{}_{}", unit_.imported_schemas.size() + 1,
                                  module_.names.simple(&actor)),
-                     actor.options.stored_name, std::move(schema)});
+                     actor.options.stored_name, std::move(schema),
+                     std::to_string(actor.options.revision), stored_types_of(program, actor)});
             }
         }
     }

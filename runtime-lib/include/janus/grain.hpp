@@ -9,6 +9,7 @@
 // other task gets copies, and sends its grain a message.
 
 #include <cstdint>
+#include <initializer_list>
 #include <source_location>
 #include <string>
 #include <utility>
@@ -111,7 +112,11 @@ auto grain_key_tuples(String type, String prefix = {}, Option<Key> after = {},
 class GrainSchema {
 public:
     /// Registers the schema of `type`. Call it before `main`, with string literals.
-    GrainSchema(std::string_view type, std::string_view json);
+    /// `stored_types` has the `type_info` names of the structs and sums that the grain stores,
+    /// whose values lose no field between two versions. It also has "TYPE.field" for each of their
+    /// fields whose default may vary.
+    GrainSchema(std::string_view type, std::string_view json, std::uint32_t revision = 1,
+                std::initializer_list<std::string_view> stored_types = {});
 };
 
 /// Asks a grain to deactivate, and returns at once. The grain first handles the messages in its

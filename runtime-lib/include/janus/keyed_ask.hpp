@@ -25,8 +25,11 @@ JANUS_NEEDS_GRAINS void post_call_with_key(ReplySlotOf<Bytes>& slot, Address gra
 // Blocks until the encoded reply or the timeout. Panics on a worker thread.
 JANUS_NEEDS_GRAINS Result<Bytes> call_blocking_with_key(Address grain, Envelope* message,
                                                         String key, Duration timeout);
-// Returns false if the bytes are not a value of that type.
-bool load_reply(std::string_view bytes, void* value, WireType const& type);
+// A browser gets only the fields that this version knows, whatever the others hold.
+enum class ReplyFor : bool { program, browser };
+// Returns the caller's error if the bytes are not a value of that type.
+Option<AskError> load_reply(std::string_view bytes, void* value, WireType const& type,
+                            ReplyFor user = ReplyFor::program);
 
 template <class M, class P>
 using ResultOfAsk = decltype(std::declval<ActorRef<M>>().ask(std::declval<P>()).await_resume());
@@ -38,8 +41,9 @@ template <class Outcome> Outcome decode_keyed_reply(Result<Bytes> const& reply)
     }
     using Value = typename Outcome::value_type;
     auto value = detail::default_to_decode<Value>();
-    if (!detail::load_reply(reply->view(), &value, wire_type<Value>)) {
-        return Outcome(AskError{AskError::NoReply{}});
+    if (Option<AskError> const error =
+            detail::load_reply(reply->view(), &value, wire_type<Value>)) {
+        return Outcome(*error);
     }
     return Outcome(std::move(value));
 }

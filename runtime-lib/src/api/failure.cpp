@@ -181,7 +181,8 @@ ApiValue value_in(ApiReply const& reply, ApiCase const& api_case)
     }
     std::shared_ptr<void> value = api_case.reply->make();
     Bytes const* const bytes = reply.reply.reply();
-    if (bytes == nullptr || !load_reply(bytes->view(), value.get(), api_case.reply->wire)) {
+    if (bytes == nullptr ||
+        load_reply(bytes->view(), value.get(), api_case.reply->wire, ReplyFor::browser).is_some()) {
         throw ApiFailure{500, "Internal", "another version has made the reply", !is_view};
     }
     return value;

@@ -400,6 +400,7 @@ private:
             made_.expiry_ms = std::to_string(*actor_.options.expiry_ms);
         }
         made_.schema = schema_of(module_.program, actor_);
+        made_.stored_types = stored_types_of(module_.program, actor_);
         if (std::ranges::any_of(actor_.parameters, holds_secret)) {
             for (Local const* const part : actor_.parameters) {
                 made_.secret_key.emplace_back(part->is_secret ? "true" : "false");

@@ -63,6 +63,7 @@ struct Field {
     std::string_view json_name = {}; // from `@json`; if empty, `name`
     bool is_secret = false;          // @secret
     bool is_private = false;         // only the file of the struct may name the field
+    bool default_varies = false;     // `initial` may differ at another time or on another node
 };
 
 struct TypeParameter {

@@ -1,8 +1,8 @@
 #pragma once
-// Encodes and decodes messages. As in stored state, fields are identified by name, so unknown
-// fields are skipped. A message that lacks a field without a default is refused. Decoding untrusted
-// bytes neither crashes nor allocates more than a small multiple of their size. These functions may
-// be called on any thread that owns the envelope.
+// Encodes and decodes messages. As in stored state, fields are identified by name, and ValueReader
+// says which ones may be unknown or missing. Decoding untrusted bytes neither crashes nor allocates
+// more than a small multiple of their size. These functions may be called on any thread that owns
+// the envelope.
 
 #include <cstdint>
 #include <string>

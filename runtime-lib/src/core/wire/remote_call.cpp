@@ -35,7 +35,7 @@ bool RemoteCall::reply(std::string_view bytes, ReferenceTable& table)
         }
         if (reader.failed()) {
             slot_->state.store(ReplySlot::open, std::memory_order_release);
-            fail(AskError{AskError::NoReply{}});
+            fail(reader.error_of_reply());
         } else {
             publish_reply_now(*slot_);
         }

@@ -49,7 +49,7 @@ public:
     bool is_abandoned() const noexcept { return slot_->is_abandoned(); }
 
     // Decodes the reply that the other node sent, and passes it to the caller. If the bytes are
-    // invalid, returns false and fails the call with `NoReply`.
+    // invalid, returns false and fails the call with `NoReply` or `UnknownField`.
     bool reply(std::string_view bytes, ReferenceTable& table);
     // Drops the other node's copy of the `Reply`, for example because that node is lost. The caller
     // gets the error only if that copy was the last. The object is empty afterwards.

@@ -77,7 +77,8 @@ double with_same_digits(float number)
 }
 
 ValueReader::ValueReader(std::string_view bytes, ReferenceTable& table)
-    : table_(table), record_{bytes}, rest_(bytes), memory_max_(memory_allowed_for(bytes.size()))
+    : table_(table), message_(bytes), record_{bytes}, rest_(bytes),
+      memory_max_(memory_allowed_for(bytes.size()))
 {
     skipped = SkippedDefaults::panicking;
     if (bytes.size() > max_message_bytes) {
@@ -127,6 +128,7 @@ void ValueReader::charge(std::size_t bytes)
         if (found.tag == tag) {
             return true;
         }
+        record_.has_passed_field = true;
     }
     rest_ = ByteCursor(record_.bytes);
     while (rest_.rest().size() > begun && next(found)) {
@@ -149,7 +151,9 @@ void ValueReader::charge(std::size_t bytes)
         fail(cannot_travel);
     } else if (find(tag, found)) {
         ByteCursor from(found.value);
+        std::uint32_t const outer = std::exchange(holder_, tag);
         read_value(found.kind, from, value, type);
+        holder_ = outer;
     } else if (computed_default != nullptr) {
         computed_default(value); // See `default_to_decode`.
     } else if (!failed() && !may_be_missing(name, value, type)) {
@@ -195,13 +199,26 @@ void ValueReader::add_field_to_reason(std::string_view name)
     }
 }
 
-template <class Read> void ValueReader::read_record(OpenRecord record, Read read)
+template <class Read> bool ValueReader::read_record(OpenRecord record, Read read)
 {
     OpenRecord const outer = std::exchange(record_, record);
     ByteCursor const rest = std::exchange(rest_, ByteCursor(record.bytes));
     read();
+    bool const may_have_more = record_.has_passed_field || !rest_.at_end();
     record_ = outer;
     rest_ = rest;
+    return may_have_more;
+}
+
+void ValueReader::check_unknown_fields(std::string_view record, void const* value,
+                                       WireType const& type)
+{
+    if (!required_) {
+        required_.emplace(message_);
+    }
+    if (!failed() && required_->is_missing_any(holder_, record, value, type)) {
+        fail(lacks_required_field);
+    }
 }
 
 void ValueReader::read_value(WireKind kind, ByteCursor& from, void* value, WireType const& type)
@@ -298,6 +315,9 @@ void ValueReader::read_enum(std::string_view body, void* value, WireType const& 
     if (!type.enumeration->read(from, bits)) {
         return fail(unknown_case);
     }
+    if (!from.at_end()) {
+        check_unknown_fields(from.rest(), value, type);
+    }
     constexpr WireKind kind = WireKind::unsigned_number;
     store_integer(value, {.kind = kind, .size = type.size}, kind, bits);
 }
@@ -321,9 +341,12 @@ void ValueReader::read_counted(std::string_view body, void* value, WireType cons
     case WireForm::actor:
         return read_actor(body, value, type);
     case WireForm::pid:
-        return read_record({body}, [&] { read_pid(*static_cast<Pid*>(value)); });
+        read_record({body}, [&] { read_pid(*static_cast<Pid*>(value)); });
+        return;
     default:
-        return read_record({body, type.defaults}, [&] { type.show(value, *this); });
+        if (read_record({body, type.defaults}, [&] { type.show(value, *this); })) {
+            check_unknown_fields(body, value, type);
+        }
     }
 }
 
@@ -417,7 +440,10 @@ void ValueReader::read_sum(std::string_view body, void* value, WireType const& t
         return fail(cannot_travel);
     }
     auto const index = static_cast<std::size_t>(known - type.cases.begin());
-    read_record({from.rest(), type.defaults, index}, [&] { type.make(value, index, *this); });
+    auto const read = [&] { type.make(value, index, *this); };
+    if (read_record({from.rest(), type.defaults, index}, read) && !type.name.empty()) {
+        check_unknown_fields(from.rest(), value, type);
+    }
 }
 
 void ValueReader::read_actor(std::string_view body, void* value, WireType const& type)
@@ -445,6 +471,13 @@ void ValueReader::read_pid(Pid& pid)
     read("#1", pid.node);
     read("#2", pid.number);
     pid.node = pid.node == table_.this_node() ? 0 : pid.node;
+}
+
+AskError ValueReader::error_of_reply() const
+{
+    return reason_.ends_with(lacks_required_field)
+               ? AskError{AskError::Failed{String("UnknownField")}}
+               : AskError{AskError::NoReply{}};
 }
 
 bool ValueReader::expect(std::string_view name)

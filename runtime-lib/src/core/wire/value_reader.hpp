@@ -1,17 +1,20 @@
 #pragma once
 // ValueReader decodes what ValueWriter wrote, even if the two nodes have different versions of the
-// types. Unknown fields are skipped, and a field may be missing only if it has a default. No input
-// makes it crash or allocate more than a small multiple of the input's size; `failed()` reports
-// invalid input. A reader is not thread-safe.
+// types. An unknown field is skipped unless the writer requires it (see RequiredFields), and a
+// field may be missing only if it has a default. No input makes it crash or allocate more than a
+// small multiple of the input's size; `failed()` reports invalid input. It is not thread-safe.
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include <janus/detail/codec/codec_format.hpp>
 #include <janus/detail/wire/wire_type.hpp>
+
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -37,6 +40,7 @@ public:
 
     // Lets `f32` and `f64` read each other's numbers as the same literal, so that 0.1 stays 0.1.
     void convert_floats_by_digits() { converts_by_digits_ = true; }
+    void skip_all_unknown_fields() { required_.emplace(); }
 
     // Makes the reader fail, and returns false, if the field is missing.
     bool expect(std::string_view name);
@@ -62,6 +66,8 @@ public:
     bool failed() const { return !reason_.empty(); }
     void fail(std::string_view reason);
     std::string const& reason() const { return reason_; }
+    // Returns the error for a caller whose reply the reader has refused.
+    AskError error_of_reply() const;
     // Returns an estimate of the heap memory that the decoded values use, in bytes.
     std::size_t memory() const { return memory_; }
 
@@ -75,6 +81,7 @@ private:
         std::string_view bytes;
         FieldDefaults const* defaults = nullptr; // null if every field may be missing
         std::size_t case_index = 0;              // if the fields belong to a case of a sum
+        bool has_passed_field = false; // `find` has passed a field that it was not looking for
     };
     bool next(Field& found);
     bool find(std::uint32_t tag, Field& found);
@@ -95,10 +102,14 @@ private:
     void read_pid(Pid& pid);
     void read_actor(std::string_view body, void* value, WireType const& type);
     void read_reply(u128 number, void* value, ReplyWireType const& reply);
-    // Runs `read` on the fields of `record`.
-    template <class Read> void read_record(OpenRecord record, Read read);
+    // Runs `read` on the fields of `record`. Returns whether it may have left any of them out.
+    template <class Read> bool read_record(OpenRecord record, Read read);
+    void check_unknown_fields(std::string_view record, void const* value, WireType const& type);
 
     ReferenceTable& table_;
+    std::string_view const message_;
+    std::optional<RequiredFields> required_; // read only when the versions differ
+    std::uint32_t holder_ = 0;               // the tag of the innermost field
     std::vector<Call> calls_;
     std::string reason_;
     OpenRecord record_; // the record that is being read

@@ -38,10 +38,16 @@ void ValueWriter::field(std::string_view name, void* value, WireType const& type
         return;
     }
     std::size_t const key = bytes_.size();
-    append_varint(bytes_, std::uint64_t{field_tag(name)} << 3);
+    std::uint32_t const tag = field_tag(name);
+    append_varint(bytes_, std::uint64_t{tag} << 3);
+    Place const owner = std::exchange(place_, {tag});
     auto const kind = static_cast<unsigned>(write_value(value, type));
+    place_ = owner;
     // The kind sits in the low bits of the key's first byte.
     bytes_[key] = static_cast<char>(static_cast<unsigned char>(bytes_[key]) | kind);
+    if (owner.defaults != nullptr) {
+        required_.add(owner.holder, tag, std::string_view(bytes_).substr(key), *owner.defaults);
+    }
     if (failed() && name.front() != '#' && reason_.front() != '`') {
         reason_ = '`' + std::string(name) + "` " + reason_;
     }
@@ -205,6 +211,9 @@ void ValueWriter::write_body(void const* value, WireType const& type)
     default:
         break;
     }
+    if (!type.name.empty()) {
+        place_.defaults = required_.begin_value(value, type);
+    }
     type.show(value, *this);
     in_sequence_ = false;
 }
@@ -257,6 +266,7 @@ void ValueWriter::finish()
         }
         write(wire_field::calls, numbers);
     }
+    required_.append_to(bytes_);
     if (calls_.size() > max_message_calls) {
         fail(too_many_calls);
     } else if (bytes_.size() > max_message_bytes) {

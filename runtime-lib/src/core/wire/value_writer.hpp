@@ -14,6 +14,7 @@
 #include <janus/detail/wire/wire_type.hpp>
 
 #include "wire/remote_call.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -43,12 +44,17 @@ public:
     std::size_t depth() const { return depth_; }
     bool failed() const { return !reason_.empty(); }
     std::string const& reason() const { return reason_; }
-    // Writes the list of calls and any padding. Call it after all other fields.
+    // Writes the lists of calls and of required fields, and any padding. Call it last.
     void finish();
     std::string take_bytes() { return std::move(bytes_); }
     std::vector<RemoteCall> take_calls() { return std::move(calls_); }
 
 private:
+    struct Place {
+        std::uint32_t holder = 0;              // the tag of the innermost field
+        std::string const* defaults = nullptr; // null unless the value's type is stored
+    };
+
     void fail(std::string_view reason);
     // Returns the kind with which the value was encoded.
     WireKind write_value(void const* value, WireType const& type);
@@ -67,6 +73,8 @@ private:
     std::vector<RemoteCall> calls_;
     std::unordered_map<ReplySlot const*, std::size_t> places_; // of the calls
     WireKind element_kind_ = WireKind::null;                   // kind of the last element written
+    RequiredFields required_;
+    Place place_; // of the value that is being written
     bool in_sequence_ = false;
     std::size_t depth_ = 0;
     std::size_t memory_ = 0; // the bytes that the receiver will allocate for collections and boxes

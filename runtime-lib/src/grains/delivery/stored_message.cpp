@@ -135,17 +135,22 @@ Option<Bytes> try_store_reply(void const* value, WireType const& type)
     return bytes.empty() ? none : Option<Bytes>(Bytes(std::string_view(bytes)));
 }
 
-bool load_reply(std::string_view bytes, void* value, WireType const& type)
+Option<AskError> load_reply(std::string_view bytes, void* value, WireType const& type,
+                            ReplyFor user)
 {
     if (&type == &wire_type<Unit> && bytes == encoded_acknowledgement()) {
-        return true;
+        return none;
     }
     NoReferences references;
     ValueReader reader(bytes, references);
+    if (user == ReplyFor::browser) {
+        reader.skip_all_unknown_fields();
+    }
     if (reader.expect(wire_field::content)) {
         reader.read_guarded(wire_field::content, value, type);
     }
-    return !reader.failed() && find_misread_part(bytes, value, type).empty();
+    bool const is_read = !reader.failed() && find_misread_part(bytes, value, type).empty();
+    return is_read ? none : Option<AskError>(reader.error_of_reply());
 }
 
 std::string text_of_message(StoredMessage const& message)

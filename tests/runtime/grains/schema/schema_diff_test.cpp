@@ -176,7 +176,7 @@ Exchange exchange_samples(Version const& writer, Version const& reader)
         } else {
             exchange.sent.compare(sample, object, false);
         }
-        if (load_reply(bytes.view(), &object.state, type)) {
+        if (load_reply(bytes.view(), &object.state, type).is_none()) {
             exchange.stored.compare(sample, object, false);
         } else {
             exchange.stored.refuses_some = true;

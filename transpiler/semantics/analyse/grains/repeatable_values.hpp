@@ -23,4 +23,7 @@ inline bool has_repeatable_initial_value(Program const& program, Actor const& gr
     return !find_variation(program, grain, field);
 }
 
+/// Returns whether the default of a field of a struct or a case may vary in that way.
+bool default_may_vary(Program const& program, Field const& field);
+
 } // namespace janus::semantics

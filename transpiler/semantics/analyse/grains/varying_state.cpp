@@ -101,6 +101,15 @@ void warn_of_varying_constant(Program const& program, Actor const& grain, Field 
 
 void find_varying_state(Program& program)
 {
+    auto const mark_defaults = [&](auto& owner) {
+        for (Field& field : owner.fields) {
+            field.default_varies = default_may_vary(program, field);
+        }
+    };
+    std::ranges::for_each(program.structs, mark_defaults);
+    for (Variants& type : program.variants) {
+        std::ranges::for_each(type.cases, mark_defaults);
+    }
     for (Actor& grain : program.actors) {
         if (!grain.grain || grain.options.persist == Persist::never) {
             continue;

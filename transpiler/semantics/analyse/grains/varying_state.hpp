@@ -7,7 +7,7 @@
 
 namespace janus::semantics {
 
-/// Sets `Actor::state_variation` and `Local::reports_use`.
+/// Sets `Actor::state_variation`, `Field::default_varies` and `Local::reports_use`.
 void find_varying_state(Program& program);
 
 /// Reports W0032 for each `let` of a grain whose value is random or depends on the time.

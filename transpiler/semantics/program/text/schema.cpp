@@ -48,7 +48,8 @@ public:
     using Bound = std::map<TypeRef, std::string>;
 
     std::map<std::string, std::string> declared;
-    bool marks_defaults = false; // only messages depend on which fields have defaults
+    bool marks_defaults = false;        // only messages depend on which fields have defaults
+    std::set<std::string> stored_types; // see `stored_types_of`
 
     std::string type(TypeRef written, Bound const& bound)
     {
@@ -266,8 +267,23 @@ private:
         return json_string(name);
     }
 
+    template <class Fields> void add_stored_type(Entity const& entity, Fields const& all)
+    {
+        std::string name = declared_name(entity);
+        std::ranges::replace(name, '/', '.');
+        stored_types.insert(json_string(name));
+        for (Field const& field : all) {
+            if (field.default_varies) {
+                stored_types.insert(json_string(fmt::format("{}.{}", name, field.name)));
+            }
+        }
+    }
+
     std::string definition(Struct const& entity, Bound const& bound)
     {
+        if (!entity.builtin) {
+            add_stored_type(entity, entity.fields);
+        }
         return formed("struct", fields(entity.fields, bound));
     }
 
@@ -289,6 +305,9 @@ private:
     {
         Texts cases;
         for (Case const& one : entity.cases) {
+            if (!entity.builtin && !entity.payload_free && entity.kind != VariantsKind::message) {
+                add_stored_type(entity, one.fields);
+            }
             cases.push_back(
                 entity.payload_free
                     ? formed(one.name,
@@ -528,6 +547,17 @@ std::string schema_of(Program const& program, Actor const& grain)
     return grain_schema(program, grain, writer, is_published ? "" : "\n  \"unpublished\": true,");
 }
 
+std::vector<std::string> stored_types_of(Program const& program, Actor const& grain)
+{
+    SchemaWriter writer;
+    session_member(grain, writer);
+    if (stores_something(grain)) {
+        writer.fields(grain.state, {});
+        arguments_member(program, grain, writer);
+    }
+    return {writer.stored_types.begin(), writer.stored_types.end()};
+}
+
 std::string schema_with_messages_of(Program const& program, Actor const& grain,
                                     source::SourceSet const& sources)
 {
@@ -538,10 +568,13 @@ std::string schema_with_messages_of(Program const& program, Actor const& grain,
         grain.workflow ? workflow_member(*grain.workflow->translated, sources,
                                          [&](TypeRef type) { return writer.type(type, {}); })
                        : "";
+    Texts const stored = stored_types_of(program, grain);
+    std::string const stored_types =
+        stored.empty() ? "" : fmt::format("\n  \"stored_types\": {},", json_array(stored));
     return grain_schema(program, grain, writer,
                         fmt::format("\n  \"stores\": {}, \"work\": {}, \"messages\": {},",
                                     stores_something(grain), work_of(program, grain), messages) +
-                            instances_member(program, grain) + workflow +
+                            instances_member(program, grain) + stored_types + workflow +
                             places_member("edited", grain.edited) + writer.errors_member(program));
 }
 

@@ -8,6 +8,7 @@
 //!               view: {name, columns: [[name, column type, role, since, origin, stored_as]…]},
 //!               steps: [step…], refuses_unknown: true, unpublished: true,
 //!               in_place: [[stored name…]…], edited: [[stored name…]…],
+//!               stored_types: [see `stored_types_of`…],
 //!               is_workflow: true, workflow: see workflow_schema.hpp,
 //!               errors: ["union", [stored name, type]…],
 //!               instances: [stored name of an instance of a generic grain…],
@@ -24,8 +25,8 @@
 //!
 //! `work` accompanies `messages`. It says whether the grain can handle reminders and posts, and
 //! whether some grain may post to it. `in_place` and `edited` are those of `Actor`, and `edited`,
-//! `instances` and `workflow` also accompany `messages`. The driver adds `api`; see
-//! api/openapi.hpp.
+//! `instances`, `stored_types` and `workflow` also accompany `messages`. The driver adds `api`;
+//! see api/openapi.hpp.
 #pragma once
 
 #include "semantics/program/program.hpp"
@@ -54,6 +55,10 @@ bool stores_something(Actor const& actor);
 /// The program keeps it in its store unless it is `unpublished`. Returns an empty string for a
 /// grain that has nothing to store, transfer or replicate.
 std::string schema_of(Program const& program, Actor const& grain);
+
+/// Returns the quoted names of the structs and unions in the grain's rows and its session, and
+/// "TYPE.field" for each of their fields whose default may vary.
+std::vector<std::string> stored_types_of(Program const& program, Actor const& grain);
 
 /// Returns the whole schema of a grain, which includes every type that its messages can reach.
 /// It has the member `session` only if the grain has session fields.

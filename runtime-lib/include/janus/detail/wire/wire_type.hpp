@@ -80,6 +80,8 @@ inline constexpr std::size_t no_part = static_cast<std::size_t>(-1);
 struct FieldDefaults {
     std::span<std::string_view const> fields; // each is "field" or "Case.field"
     std::span<std::string_view const> cases;  // the names of a sum's cases
+    // Passes a `placeholder` of the type to the visitor, as an element.
+    void (*show_placeholder)(PartVisitor& visitor) = nullptr;
 };
 
 // What JSON needs to know about a struct, a sum or an enum.
@@ -119,6 +121,7 @@ struct WireType {
     // `show` passes the same members of every value, or of every value with the same case.
     bool has_fixed_fields = false;
     JsonNames const* json = &no_json_names;
+    std::string_view name = {}; // of a struct or sum with `type_info`, unless it is a message
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -454,12 +457,21 @@ inline constexpr std::array<std::uint32_t, sizeof...(Messages)> case_tags<OneOf<
 template <class T, class E>
 inline constexpr std::array<std::uint32_t, 2> case_tags<Result<T, E>>{1, 2};
 
+template <class T> void show_placeholder_of([[maybe_unused]] PartVisitor& visitor)
+{
+    if constexpr (HasDefault<T>) {
+        T value = janus::placeholder<T>();
+        visitor.element(&value, wire_type<T>);
+    }
+}
+
 template <class T> constexpr FieldDefaults describe_defaults()
 {
     FieldDefaults described{detail::span_of(type_info<T>::defaults), {}};
     if constexpr (Sum<T>) {
         described.cases = detail::span_of(type_info<T>::cases);
     }
+    described.show_placeholder = &show_placeholder_of<T>;
     return described;
 }
 
@@ -583,6 +595,9 @@ template <class T> constexpr WireType describe_wire_type()
     }
     if constexpr (form == Form::record || form == Form::sum) {
         type.defaults = defaults_of<T>();
+        if constexpr (HasTypeInfo<T> && !requires { &type_info<T>::wire; }) {
+            type.name = type_info<T>::name;
+        }
     } else if constexpr (form == Form::enumeration) {
         type.enumeration = &enum_names<T>;
     }

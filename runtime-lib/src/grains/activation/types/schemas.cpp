@@ -8,6 +8,7 @@
 #include "schema/schema.hpp"
 #include "schema/state_types.hpp"
 #include "store/checksum.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus {
 
@@ -90,9 +91,11 @@ detail::StateTypes const* detail::state_types_of(GrainType const& type)
     return found == all->end() ? nullptr : &found->second;
 }
 
-GrainSchema::GrainSchema(std::string_view type, std::string_view json)
+GrainSchema::GrainSchema(std::string_view type, std::string_view json, std::uint32_t revision,
+                         std::initializer_list<std::string_view> stored_types)
 {
     program_schemas().emplace_back(type, json);
+    detail::declare_stored_types(type, revision, stored_types);
 }
 
 std::string_view detail::schema_of(std::string_view type)

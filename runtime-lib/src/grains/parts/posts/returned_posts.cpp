@@ -9,6 +9,7 @@
 #include "message/observation/request_trace.hpp"
 #include "observe/recent_events.hpp"
 #include "parts/posts/grain_ids.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -79,6 +80,12 @@ void ReturnedPosts::try_to_choose(PostNumber number)
         loaded.reason = "it keeps crashing";
     } else {
         loaded = load_message(grain_.runtime(), post.message, type.returned_protocols());
+    }
+    // The post stays in the outbox, and the grain's next activation chooses it again.
+    if (loaded.reason.ends_with(lacks_required_field)) {
+        attempt_ = {};
+        return grain_.runtime().warn(
+            fmt::format("a returned post waits in {}, because {}", grain_.text(), loaded.reason));
     }
     if (loaded.envelope == nullptr) {
         grain_.runtime().get<GrainMetrics>().posts.increment("dead");

@@ -15,6 +15,7 @@
 #include "parts/workflows/workflow_part.hpp"
 #include "store/grain_thresholds.hpp"
 #include "values/error_text.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::detail {
 
@@ -293,12 +294,16 @@ void enter_effect(std::string_view name, std::unique_ptr<StepEffect> effect, std
 Option<Error> read_step_outcome(void* value, WireType const& type)
 {
     StepOutcome const& outcome = ended_step().outcome;
-    if (outcome.error.is_none() && &type != &wire_type<Unit> &&
-        (outcome.value.view().empty() || !load_reply(outcome.value.view(), value, type))) {
-        throw WorkflowStuck{"this version expects another type of result from that step",
+    if (outcome.error.is_some() || &type == &wire_type<Unit>) {
+        return outcome.error;
+    }
+    if (Option<AskError> const error = load_reply(outcome.value.view(), value, type)) {
+        throw WorkflowStuck{holds<AskError::NoReply>(*error)
+                                ? "this version expects another type of result from that step"
+                                : fmt::format("the result of that step {}", lacks_required_field),
                             StuckCause::other_version};
     }
-    return outcome.error;
+    return none;
 }
 
 void complete_workflow()
