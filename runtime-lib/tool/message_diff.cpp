@@ -1,8 +1,11 @@
 #include "message_diff.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "state_diff.hpp"
 
@@ -122,10 +125,84 @@ Difference describe_member(LayoutDifference const& change)
                    : "is gone; old nodes will use its default"};
 }
 
+// Returns whether `stored_types` of the grain has the name of a type, or of one of its fields.
+bool lists_stored_type(json::value const& grain, std::string_view name, std::string_view field = {})
+{
+    std::string entry(name.substr(0, name.find_first_of("['")));
+    std::ranges::replace(entry, '/', '.');
+    entry += field.empty() ? "" : fmt::format(".{}", field);
+    json::value const* const listed = grain.as_object().if_contains("stored_types");
+    return listed != nullptr && std::ranges::count(listed->as_array(), json::value(entry)) != 0;
+}
+
+bool can_hold(Type const& type, std::string const& name, std::set<std::string>& seen)
+{
+    if (type.form() == "actor" || (type.has_name() && !seen.insert(type.name()).second)) {
+        return false;
+    }
+    if (type.is_sequence() || type.form() == "option" || type.form() == "reply") {
+        return can_hold(type.element(), name, seen);
+    }
+    return type.name() == name || std::ranges::any_of(type.members(), [&](Member const& one) {
+               return can_hold(one.type, name, seen);
+           });
+}
+
+// Lists the cases of a grain's protocols whose message or reply can hold the named type.
+std::string calls_with(Type const& messages, std::string const& name)
+{
+    std::vector<std::string> calls;
+    for (Protocol const& protocol : messages.protocols()) {
+        for (Member const& call : protocol.type.members()) {
+            if (std::set<std::string> seen; can_hold(call.type, name, seen)) {
+                calls.push_back(protocol.names.front() + '.' + call.name);
+            }
+        }
+    }
+    return calls.empty() ? "calls with it" : fmt::to_string(fmt::join(calls, ", "));
+}
+
+// Words a field with a default if the version that lacks it cannot skip it; see RequiredFields.
+std::optional<Difference> describe_required(LayoutDifference const& change, Type const& before,
+                                            Type const& now, ProgramSchemas const& program)
+{
+    bool const is_new = change.kind == LayoutDifference::Kind::added;
+    bool is_stored = false;
+    bool varies = false;
+    for (json::value const& grain : is_new ? program.newer : program.older) {
+        if (!lists_stored_type(grain, change.owner)) {
+            continue;
+        }
+        if (!is_new && std::ranges::any_of(program.newer, [&](json::value const& later) {
+                return later.at("name") == grain.at("name") &&
+                       later.at("revision").as_int64() > grain.at("revision").as_int64();
+            })) {
+            return std::nullopt;
+        }
+        is_stored = true;
+        varies = varies || lists_stored_type(grain, change.owner, change.member.name);
+    }
+    if (!is_stored || !change.is_of_field()) {
+        return std::nullopt;
+    }
+    std::string const text = fmt::format(
+        "is {}, and `{}` is stored, so {} nodes refuse {}. {} can then fail, or wait as a post or "
+        "a "
+        "step; to avoid that, {}{}",
+        is_new ? "new" : "gone", change.owner, is_new ? "old" : "new",
+        varies ? "every value, because its default varies"
+               : "a value in which it is not the default",
+        calls_with(is_new ? now : before, change.owner),
+        is_new ? "add the field in one release and set it in the next"
+               : "raise the @revision of a grain that stores it, and drop it in a `migrate`",
+        is_new && varies ? ", with a constant default" : "");
+    return Difference{false, change.place, text, Difference::Refusal::possible};
+}
+
 } // namespace
 
 void compare_messages(std::string const& place, Type const& before, Type const& now,
-                      std::vector<Difference>& all)
+                      std::vector<Difference>& all, ProgramSchemas const& program)
 {
     using enum LayoutDifference::Kind;
     for (LayoutDifference const& one : compare_types(place, before, now, LayoutUse::message)) {
@@ -135,7 +212,10 @@ void compare_messages(std::string const& place, Type const& before, Type const& 
             all.push_back(
                 {false, one.place, "old nodes merge keys that differ only in new fields"});
         } else if (one.kind != renamed && one.reader != LayoutForm::actor) {
-            all.push_back(describe_member(one));
+            Difference const plain = describe_member(one);
+            all.push_back(plain.loses_data
+                              ? plain
+                              : describe_required(one, before, now, program).value_or(plain));
         } else if (one.kind == removed || (one.kind == added && one.counterpart.empty())) {
             all.push_back(describe_protocol(one, one.path.empty()));
         }

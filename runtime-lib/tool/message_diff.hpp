@@ -12,9 +12,15 @@
 
 namespace janus::tool {
 
+// The schemas of all grains of both versions, which say what the program stores.
+struct ProgramSchemas {
+    json::array older;
+    json::array newer;
+};
+
 // Compares two types, such as the protocols of a grain, and all types that they can reach.
 void compare_messages(std::string const& place, Type const& before, Type const& now,
-                      std::vector<Difference>& all);
+                      std::vector<Difference>& all, ProgramSchemas const& program = {});
 // Compares the error types that an `Error` can hold, and reports only errors.
 void compare_errors(Type const& before, Type const& now, std::vector<Difference>& all);
 

@@ -127,7 +127,7 @@ Difference missing_grain(Schema const& before, json::array const& older, json::a
 }
 
 void compare_grain(Schema const& before, Schema const& now, StoreCensus const* census,
-                   std::vector<Difference>& all)
+                   ProgramSchemas const& program, std::vector<Difference>& all)
 {
     compare_keys(before, now, all);
     if (before.stores()) {
@@ -137,11 +137,12 @@ void compare_grain(Schema const& before, Schema const& now, StoreCensus const* c
     if (before.has_session()) {
         compare_sessions(before, now, all);
     }
-    compare_messages(now.name(), before.messages(), now.messages(), all);
+    compare_messages(now.name(), before.messages(), now.messages(), all, program);
 }
 
 // Each instance of a generic grain has rows of its own, and its arguments are part of its types.
-void compare_instances(Schema const& before, Schema const& now, std::vector<Difference>& all)
+void compare_instances(Schema const& before, Schema const& now, ProgramSchemas const& program,
+                       std::vector<Difference>& all)
 {
     for (json::value const& instance : instances_of_grain(before)) {
         if (std::ranges::count(instances_of_grain(now), instance) == 0) {
@@ -161,7 +162,7 @@ void compare_instances(Schema const& before, Schema const& now, std::vector<Diff
                 Schema newer = now;
                 older.bind(parameter.key(), argument.key());
                 newer.bind(parameter.key(), argument.key());
-                compare_grain(older, newer, nullptr, all);
+                compare_grain(older, newer, nullptr, program, all);
             }
         }
     }
@@ -187,6 +188,7 @@ std::vector<Difference> differences(json::array const& older, json::array const&
                                     StoreCensus const* census)
 {
     std::vector<Difference> all;
+    ProgramSchemas const program{older, newer};
     std::optional<std::pair<Schema, Schema>> with_errors;
     for (json::value const& old : older) {
         Schema const before{old};
@@ -197,8 +199,8 @@ std::vector<Difference> differences(json::array const& older, json::array const&
             continue;
         }
         Schema const now{*same};
-        compare_grain(before, now, census, all);
-        compare_instances(before, now, all);
+        compare_grain(before, now, census, program, all);
+        compare_instances(before, now, program, all);
         if (before.stores()) {
             compare_earlier_rows(before, now, census, all);
         }

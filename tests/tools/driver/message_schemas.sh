@@ -101,4 +101,25 @@ changed 's/Id/Code/g' 1 'bank.Pair[bank.Id, bool]: is no longer stored'
 changed 's/Id, bool/Id, String/; s/i64, String/i64, bool/' 1 'Pair[i64, String]: is no longer'
 changed 's/number: i64/&, shard: i64 = 0/' 1 'its key has changed'
 
+cat >bank.jan <<'TEXT'
+struct Coin { value: i64, year: i64 = 0 }
+enum Gift { Card { text: String } }
+struct Note { text: String }
+message PurseMsg { Put { coins: [Coin], note: Note }, Take(Reply[?Coin]), Wrap { gift: Gift } }
+grain Purse implements PurseMsg do
+    var coins: [Coin]
+    var gift: ?Gift
+    receive do | _ => println("handled") end
+end
+TEXT
+run schema show bank.jan
+cp output deployed.json
+changed 's/value: i64/&, mint: i64 = 0/' 0 'bank.PurseMsg.Put, bank.PurseMsg.Take can then fail'
+changed 's/value: i64/&, mint: i64 = 0/' 0 'add the field in one release and set it in the next'
+changed 's/value: i64/&, at: Timestamp = now()/' 0 'refuse every value, because its default varies'
+changed 's/Card { text: String/&, size: i64 = 0/' 0 'size: is new, and `bank.Gift` is stored'
+changed 's/Note { text: String/&, size: i64 = 0/' 0 'size: is new; old nodes ignore it'
+changed 's/note: Note/&, size: i64 = 0/' 0 'size: is new; old nodes ignore it'
+changed 's/, year: i64 = 0//' 1 'year: is gone, and `bank.Coin` is stored, so new nodes refuse'
+
 finish

@@ -275,12 +275,16 @@ private:
         ReadEffect const missing = is_field && use_ == LayoutUse::message && !member.has_default
                                        ? ReadEffect::refuses_all
                                        : ReadEffect::none;
+        Step const& holder = steps_[steps_[step.outer].outer];
+        LayoutType const around = is_new ? holder.reader : holder.written;
+        bool const is_in_case = is_field && around.form() == LayoutForm::sum;
         report({.kind = is_new ? Kind::added : Kind::removed,
                 .effect = is_new ? missing : unknown,
                 .reverse = is_new ? unknown : missing,
                 .member = member,
                 .member_form = LayoutType(*owner.layout, member.type).form(),
-                .counterpart = goal_ == Goal::all ? find_counterpart(member, owner, other) : ""});
+                .counterpart = goal_ == Goal::all ? find_counterpart(member, owner, other) : "",
+                .owner = std::string((is_in_case ? around : owner).name())});
     }
 
     void report(LayoutDifference difference)

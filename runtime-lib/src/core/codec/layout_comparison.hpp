@@ -45,6 +45,7 @@ struct LayoutDifference {
     Layout::Member member = {};
     LayoutForm member_form = {};
     std::string counterpart = {}; ///< The member that the other version may have instead.
+    std::string owner = {};       ///< The name of the struct or union that has the member.
 
     /// Returns whether the member is a field, rather than a case or a protocol.
     bool is_of_field() const;
