@@ -8,6 +8,7 @@
 #include "../workflow_diff.hpp"
 #include "codec/change_log.hpp"
 #include "value_changes.hpp"
+#include "wire/required_fields.hpp"
 
 namespace janus::tool {
 
@@ -230,10 +231,8 @@ private:
         for (Defect const& defect : changed) { // A rollback may repeat posts for the same reason.
             must_stop_ |= report_.add(direction_, defect, origin) && to.is_new;
         }
-        if (to.is_new) {
-            for (RereadPost const& post : loaded.reread_posts) {
-                check_post(post);
-            }
+        for (RereadPost const& post : loaded.reread_posts) {
+            check_post(post);
         }
         remove_shared(returned.defects, control.defects);
         for (Defects const* const defects : {&returned.defects, &round_trip}) {
@@ -247,8 +246,10 @@ private:
         }
     }
 
+    // The old version may skip a field of a post, unless the new version requires that field.
     void check_post(RereadPost const& post)
     {
+        detail::RequiredFields const required(post.stored);
         detail::ByteCursor stored = case_in(post.stored);
         detail::ByteCursor reread = case_in(post.reread);
         auto const tag = static_cast<std::int64_t>(stored.varint());
@@ -260,7 +261,9 @@ private:
                     continue;
                 }
                 for (auto const& change : value_changes(held->type, stored.rest(), reread.rest())) {
-                    add({defect_of(change, post.protocol + '.' + held->name, post.title)});
+                    if (to.is_new || required.contains(change.holder, change.tag)) {
+                        add({defect_of(change, post.protocol + '.' + held->name, post.title)});
+                    }
                 }
                 return;
             }
@@ -284,9 +287,13 @@ private:
             }
         }
         // The old version leaves an instance at a new step intact, and the comparison of the
-        // schemas notes that.
+        // schemas notes that. A refused change makes its post come back as a consequence.
+        using enum DefectKind;
+        bool const refuses = std::ranges::count(defects, refused_change, &Defect::kind) != 0;
         std::erase_if(defects, [&](Defect const& one) {
-            return !to.is_new && one.kind == DefectKind::stranded_workflow;
+            return !to.is_new &&
+                   (one.kind == stranded_workflow ||
+                    (refuses && (one.kind == returned_post || one.kind == dead_post)));
         });
         add(defects);
         return defects.empty();

@@ -93,6 +93,17 @@ public:
             .progress.traces.at(point.instance);
     }
 
+    // Returns the rows, posts and changes that `to` refuses after the handover at this point.
+    std::vector<Defect> refusals(Version const& from, Version const& to,
+                                 HandoverPoint const& point) const
+    {
+        StepResult first = from.run({Step::replay, 0, 0, {script_, point}});
+        first.snapshot.test = script_.test;
+        std::vector<Defect> const unreadable = to.run({Step::load, 0}, first.snapshot).defects;
+        StepRequest const rest{Step::replay, 0, 0, {script_, {}, first.progress, point.instance}};
+        return unreadable.empty() ? to.run(rest, first.snapshot).defects : unreadable;
+    }
+
 private:
     Script script_;
     std::string origin_;
@@ -363,6 +374,16 @@ private:
             }
             if (verdict.kind != PointVerdict::different) {
                 return;
+            }
+            // A refusal by the old version changes the outcome although the code is the same.
+            if (versions.from.is_new) {
+                auto const refusals = scenario.refusals(versions.from, versions.to, point);
+                for (Defect const& refusal : refusals) {
+                    report_.add(Direction::rollback, refusal, scenario.origin());
+                }
+                if (!refusals.empty()) {
+                    return;
+                }
             }
             defect.text = fmt::format(
                 "{}, handed over at the step \"{}\", does what neither version does alone{}",

@@ -21,7 +21,8 @@ constexpr std::size_t max_value_text = 60;
 struct ValuePlace {
     ValuePlace operator/(Member const& member) const
     {
-        return {path + '.' + member.name, is_secret || member.is_secret};
+        return {path + '.' + member.name, is_secret || member.is_secret,
+                static_cast<std::uint32_t>(member.tag)};
     }
 
     // The parts of a value are never shown, because they may be secret.
@@ -42,6 +43,7 @@ struct ValuePlace {
 
     std::string path;
     bool is_secret = false;
+    std::uint32_t tag = 0; // of the innermost field, which is not a case
 };
 
 // Returns the elements of a sequence. Those of a set or a map are sorted, because a sorted
@@ -131,7 +133,8 @@ private:
         }
         Type const element = type.element();
         for (std::size_t at = 0; at < first.size(); ++at) {
-            compare({place.path + "[]", place.is_secret}, element, first[at], second[at]);
+            compare({place.path + "[]", place.is_secret, place.tag}, element, first[at],
+                    second[at]);
         }
         return true;
     }
@@ -148,11 +151,12 @@ private:
             if (value == nullptr || (member.name == "archive" && member.type.form() == "Bytes")) {
                 continue;
             }
-            ValuePlace const place = outer / member;
+            ValuePlace place = outer / member;
+            place.tag = type.has_named_cases() ? outer.tag : place.tag;
             if (json::value const* const other = after.if_contains(member.name)) {
                 compare(place, member.type, *value, *other);
             } else {
-                add({place.path, place.show(*value), ""});
+                add({place.path, place.show(*value), "", false, outer.tag, place.tag});
             }
         }
     }

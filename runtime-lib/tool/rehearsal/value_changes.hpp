@@ -11,6 +11,8 @@ struct ValueChange {
     std::string before; ///< A short text, in which secrets are masked.
     std::string after;  ///< Empty if the second record lacks the field.
     bool is_integer = false;
+    std::uint32_t holder = 0; ///< These two identify a lacking field, as for RequiredFields.
+    std::uint32_t tag = 0;
 };
 
 /// Returns the first change at each path.

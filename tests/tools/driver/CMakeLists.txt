@@ -107,5 +107,7 @@ if(TARGET janus_runtime)
       "${JANUS_TEST_PREFIX}driver/rehearsed_outcomes"
       "${JANUS_TEST_PREFIX}driver/workflow_advice"
       PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
+    set_property(TEST "${JANUS_TEST_PREFIX}driver/rehearsal"
+      APPEND PROPERTY ENVIRONMENT "PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>")
   endif()
 endif()

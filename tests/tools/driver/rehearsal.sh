@@ -107,6 +107,53 @@ run test --upgrade-from cheap --seeds 3 dear/fees.jan
 expect_code 1
 expect_report '201.*101|101.*201'
 
+# A refusal by the old version explains why a workflow does something else after a rollback.
+mkdir plain levelled
+cat >plain/bags.jan <<'TEXT'
+struct Item { id: i64 }
+message BagMsg { Loot, Pass, Give { item: Item } }
+
+grain Bag(owner: String) implements BagMsg do
+    var items: [Item]
+    var gold: i64
+    receive do
+        | Loot => items.push(Item { id: 1 })
+        | Pass => Bag("bob").post(.Give { item: items.pop().unwrap() })
+        | Give { item } => items.push(item)
+    end
+end
+
+grain Trade(id: i64) implements Workflow[String, void] do
+    on_run(owner) do
+        step.sleep("wait", 1.seconds)?
+        step.ask("pass", Bag(owner), .Pass)?
+    end
+end
+
+test "trading" do
+    Bag("ann").ask(.Loot)?
+    Trade(1).ask(.Start { input: "ann" })?
+    Trade(1).ask(.Result)?
+end
+TEXT
+sed 's/id: i64 }/id: i64, level: i64 = 0 }/; s/id: 1/&, level: 7/' plain/bags.jan >levelled/bags.jan
+levelled() { run test --upgrade-from plain --seeds 8 levelled/bags.jan "$@"; }
+levelled
+expect_code 1
+expect_report '^FAIL  no rollback: the post BagMsg.Give .* only another version'
+levelled --accept no-rollback
+expect_code 0
+if [ "${PLANTED_BUGS:-0}" = 1 ]; then
+    PLANTED_BUG_STRIPS_FIELDS=1 levelled --accept no-rollback
+    expect_code 1
+    expect_report '^FAIL  rollback: the post BagMsg.Give .* loses `item.level`, which was 7'
+fi
+sed 's/^grain Bag/@revision(2) &/
+     s/var gold: i64/var gold: String\n    migrate from 1 to 2 do let _: i64 = old.gold end/' \
+    plain/bags.jan >levelled/bags.jan
+levelled --accept no-rollback
+expect_code 0
+
 [ "$(checksums)" = "$before" ] || fail "a store or the repository was changed"
 [ -z "$(ls -A temporary)" ] || fail "temporary files are left"
 

@@ -5,6 +5,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/types/schemas.hpp"
 #include "commit/grain_state.hpp"
+#include "commit/kept_fields.hpp"
 #include "delivery/stored_message.hpp"
 #include "program/test_run.hpp"
 #include "sim/lockstep_thread.hpp"
@@ -239,6 +240,17 @@ private:
             post(host().find(*grain.type, grain.name.key), loaded.envelope.release());
         } else if (result_.progress.unreadable_input.empty()) {
             result_.progress.unreadable_input = text_of_message(message);
+        }
+    }
+
+    void write(LogLevel, std::string_view line) noexcept override
+    {
+        GrainActivation const* const grain = grain_of(current().cell);
+        if (grain != nullptr && result_.defects.empty() &&
+            line.find(refused_change_reason) != line.npos) {
+            result_.defects.push_back(StoredGrain(name_of(*grain))
+                                          .defect(DefectKind::refused_change,
+                                                  std::string(line.substr(0, line.find('\n')))));
         }
     }
 
