@@ -69,7 +69,8 @@ template <class M> Option<ActorRef<M>> whereis(String const& name)
 }
 
 /// Runs the caller's `on_down` hook once when `actor` ends. A restart counts as an end, so monitor
-/// the actor again to learn of the next one.
+/// the actor again to learn of the next one. The reason `error(message_lost)` means that the actor
+/// lives, but that a message to it may have been dropped.
 template <class M> void monitor(ActorRef<M> const& actor)
 {
     detail::monitor_address(actor.address());

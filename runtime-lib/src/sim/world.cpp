@@ -136,6 +136,14 @@ World::World(std::uint64_t seed, Settings settings, Log& log, Output& output, Si
     check_.checks.sessions.world = this;
     executor_.world = this;
     check_.checks.listener = settings_.listener;
+    executor_.before_each_turn([this](Cell& cell) {
+        if (handler_crashes_ != nullptr) {
+            handler_crashes_->before_turn(cell);
+        }
+        if (settings_.nodes > 1) {
+            check_.checks.monitors.before_turn(cell);
+        }
+    });
     // A single node is only observed for a listener, because observing bypasses the fast paths for
     // messages, and those need testing too.
     if (settings_.nodes > 1 || settings_.listener != nullptr) {
@@ -172,7 +180,6 @@ void World::arm_handler_crashes()
         node(0).runtime(), settings_.schedule.value_or(FaultSchedule()),
         [this](std::string what) { record_fault(find_fault_kind("crash"), std::move(what)); });
     check_.checks.handler_crashes = handler_crashes_.get();
-    executor_.before_each_turn([this](Cell& cell) { handler_crashes_->before_turn(cell); });
 }
 
 StepCounts World::handler_steps() const
@@ -356,6 +363,7 @@ void World::crash(std::size_t number, bool with_machine)
     Observing const observing(&check_.observer); // the checks must see the dropped messages
     check_.checks.backpressure.forget(*runtime);
     check_.checks.groups.forget(*runtime);
+    check_.checks.monitors.forget(*runtime);
     network_.close(number, with_machine);
     if (store_.has_session(number)) { // a node that has stopped has closed its store
         store_.session(number).close();

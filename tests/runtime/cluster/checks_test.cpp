@@ -117,6 +117,32 @@ TEST_CASE("the checks detect a reply from a superseded activation", "[cluster]")
               });
 }
 
+TEST_CASE("the checks detect a lost message that fires no monitor", "[cluster]")
+{
+    must_find(bugs::hides_lost_message, "a monitor has not fired", [](auto seed, Planted bug) {
+        std::vector<std::string> notes;
+        Grains sim(seed, 3, "none", bug);
+        REQUIRE(sim.move(1, "node-2") == "");
+        REQUIRE(sim.ask(1, 1, 2) == "1");
+        REQUIRE(sim.move(2, "node-1") == "");
+        REQUIRE(sim.ask(2, 1) == "1"); // only a node that has had grains drops its sends
+        for (std::size_t const other : {1U, 2U}) {
+            sim.world.cut(0, other);
+            sim.world.cut(other, 0);
+        }
+        sim.world.store().cut(0);
+        auto const grain = sim.world.node(0).grain<Tally>(3);
+        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{grain, {}});
+        sim.pass(janus::seconds(1));
+        sim.flood(3, 0, 1, 0);
+        sim.pass(janus::seconds(10));
+        sim.world.heal();
+        sim.pass(janus::seconds(20));
+        CHECK((bug || notes == std::vector<std::string>{"down error(\"message_lost\")"}));
+        return sim.finish();
+    });
+}
+
 TEST_CASE("the checks detect a migration that ignores a message in flight", "[cluster]")
 {
     must_find(bugs::leaves_early, "was overtaken", [](std::uint64_t seed, Planted bug) {

@@ -40,13 +40,42 @@ janus::Behaviour Tally::run(janus::Mailbox<PortMsg>& inbox)
     }
 }
 
+// Keeps a monitor on each bursty grain, so that the simulator checks what becomes of their sends.
+struct LedgerWatcher {
+    static void watch(std::int64_t key)
+    {
+        janus::monitor(janus::grain<Ledger>(key),
+                       [key](janus::Pid, janus::ExitReason const&) { watch(key); });
+    }
+    janus::Behaviour run(janus::Mailbox<PortMsg>& inbox)
+    {
+        for (std::int64_t key = 0; key < keys; ++key) {
+            watch(key);
+        }
+        for (;;) {
+            co_await inbox.next();
+        }
+    }
+
+    static constexpr std::int64_t keys = 6;
+};
+
+} // namespace world_test
+
+template <> struct janus::actor_traits<world_test::LedgerWatcher> {
+    using message = wire_sample::PortMsg;
+    static constexpr std::string_view name = "world_test.LedgerWatcher";
+};
+
+namespace world_test {
+
 namespace {
 
 class Workload final : LedgerObserver {
 public:
     Workload(std::uint64_t seed, std::optional<janus::detail::PlantedBug> planted)
-        : random_(janus::detail::mixed(seed)), has_mains_(seed % 4 != 1), mains_(seed),
-          sim_(seed, choose_settings(planted))
+        : random_(janus::detail::mixed(seed)), has_watchers_(seed % 2 == 0),
+          has_mains_(seed % 4 != 1), mains_(seed), sim_(seed, choose_settings(planted))
     {
         Ledger::observer = this;
         for (janus::detail::FaultKind const& kind : janus::detail::fault_table()) {
@@ -105,7 +134,7 @@ private:
     };
     // These callers send bursts to a few grains, and stop after the last fault has begun.
     static constexpr Habits bursty{
-        0, 6, 8, janus::seconds(1), janus::seconds(20), janus::milliseconds(2)};
+        0, LedgerWatcher::keys, 8, janus::seconds(1), janus::seconds(20), janus::milliseconds(2)};
     // These callers measure liveness on grains that have no backlog.
     static constexpr Habits probing{
         10, 10, 0, janus::seconds(2), janus::seconds(4), janus::milliseconds(250)};
@@ -211,6 +240,8 @@ private:
         start(call(node, probing, janus::detail::until_healed));
         if (has_supervisors_) {
             start(supervise(node));
+        } else if (has_watchers_) {
+            world_.node(node).spawn<LedgerWatcher>();
         }
         if (slow_job_ < slow_jobs.size()) {
             start(call_slowly(node, slow_jobs[slow_job_]));
@@ -470,6 +501,7 @@ private:
     bool const is_quiet_ = one_in(4);
     bool const has_supervisors_ = one_in(3);
     std::size_t const slow_job_ = random_.below(2 * slow_jobs.size()); // half the runs have none
+    bool const has_watchers_;
     bool const has_mains_; // otherwise the nodes serve from their start, like a C++ host
     NodeMains mains_;
     Cluster sim_;

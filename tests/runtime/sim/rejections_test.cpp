@@ -153,6 +153,38 @@ TEST_CASE("messages of unknown types and revisions are answered with Unhandled",
     CHECK(other.logged("revision 1 of 'no.Such'") == 1);
 }
 
+TEST_CASE("a send that its receiver cannot read fires the sender's monitor", "[world]")
+{
+    Impostor other;
+    auto const actor = other.sim.world.node(0).spawn<Port>();
+    ActorName const port = other.exported(actor);
+    std::string bytes =
+        to_frame(Impostor::hello()) +
+        to_frame(SignalFrame{.what = static_cast<std::uint8_t>(SignalFrame::What::monitor),
+                             .to = port,
+                             .from = {9, 1, 1, {}, {}},
+                             .monitor = 1,
+                             .reason = {}});
+    append_message(bytes, *janus::encode(MessageHead{port, "no.Such", 1, {}}),
+                   other.table.send(make_envelope<PortMsg>(PortMsg::Count{1, {}})));
+    other.say(bytes);
+    CHECK(std::ranges::count(other.heard, FrameKind::signal) == 1);
+    CHECK(actor.is_alive());
+}
+
+TEST_CASE("a send that cannot leave its node fires the monitor on its receiver", "[world]")
+{
+    std::vector<std::string> notes;
+    Cluster sim(1);
+    auto const far = sim.on_node(1);
+    sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{far, {}});
+    sim.pass(janus::seconds(1));
+    far.send(PortMsg::Work{[](std::int64_t number) { return number; }, {}});
+    sim.pass(janus::seconds(1));
+    CHECK(notes == std::vector<std::string>{"down error(message_lost)"});
+    CHECK(sim.finish() == "");
+}
+
 TEST_CASE("messages to actors that ended or cannot be are answered with ActorDead", "[world]")
 {
     Impostor other;

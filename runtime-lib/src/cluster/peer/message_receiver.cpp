@@ -16,6 +16,7 @@
 #include "peer/remote_chain.hpp"
 #include "wire/message_codec.hpp"
 #include "wire/message_types.hpp"
+#include "wire/value_reader.hpp"
 
 namespace janus::detail {
 
@@ -35,6 +36,7 @@ void MessageReceiver::on_message(std::string_view frame)
             Rejected::message_type,
             fmt::format("messages that this program does not know: {}",
                         message_type_text(last_.head.type.view(), last_.head.revision)));
+        report_if_send(content);
         return refuse_message(content, AskError{AskError::Unhandled{}}, context_.references);
     }
     Address& to = last_.to;
@@ -46,6 +48,7 @@ void MessageReceiver::on_message(std::string_view frame)
         context_.reject(Rejected::receiver,
                         fmt::format("{} to a grain that does not take it in this program: {}",
                                     last_.type->name, last_.head.to.type.view()));
+        report_if_send(content);
         return refuse_message(content, AskError{AskError::Unhandled{}}, context_.references);
     }
     if (!is_alive(to)) {
@@ -53,6 +56,7 @@ void MessageReceiver::on_message(std::string_view frame)
     }
     DecodedMessage const message = decode_message(content, *last_.type, context_.references);
     if (message.envelope == nullptr) {
+        report_if_send(content);
         return context_.reject(Rejected::message, fmt::format("{} that cannot be read: {}",
                                                               last_.type->name, message.reason));
     }
@@ -79,6 +83,16 @@ bool MessageReceiver::on_head(std::string_view bytes)
     last_.type = find_message_type(head->type.view(), head->revision, context_.runtime.types);
     last_.head = *std::move(head);
     return true;
+}
+
+// Reports an unreadable message as lost, unless it has a caller, which gets an error.
+void MessageReceiver::report_if_send(std::string_view content) const
+{
+    ValueReader reader(content, context_.references);
+    reader.read_calls();
+    if (reader.calls().empty()) {
+        LostMessages::report(context_.references.import_actor(last_.head.to, {}));
+    }
 }
 
 void MessageReceiver::refuse_for_ended_actor(std::string_view content)

@@ -39,6 +39,7 @@ private:
     };
 
     bool on_head(std::string_view bytes);
+    void report_if_send(std::string_view content) const;
     void refuse_for_ended_actor(std::string_view content);
     void deliver(DecodedMessage const& message);
 

@@ -82,7 +82,7 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
 {
     EncodedMessage message = encode_message(*envelope, context_.references);
     if (message.type == nullptr) {
-        return refuse(envelope, message.reason);
+        return refuse(to, envelope, message.reason);
     }
     MessageHead head;
     head.is_transferred = options.is_transferred;
@@ -99,7 +99,8 @@ void MessageSender::encode_and_queue(Address to, Envelope* envelope, DeliveryOpt
     if (frame.size() > FrameReader::max_member_frame) {
         forget_head();
         message.calls.clear(); // the envelope must hold the last copy of each `Reply`
-        return refuse(envelope, "is larger than 65 MiB with the keys of its receiver and callers");
+        return refuse(to, envelope,
+                      "is larger than 65 MiB with the keys of its receiver and callers");
     }
 
     if (SimulationObserver* const sim_observer = context_.runtime.sim_observer()) [[unlikely]] {
@@ -153,12 +154,15 @@ std::string MessageSender::frame_unless_head_repeats(Address to, EncodedMessage 
     return frame;
 }
 
-void MessageSender::refuse(Envelope* envelope, std::string_view reason) const
+void MessageSender::refuse(Address to, Envelope* envelope, std::string_view reason) const
 {
     PayloadOperations const& payload = *envelope->operations;
     context_.runtime.warn(fmt::format(
         "{} cannot leave this node: {}",
         message_text(payload.type_name, payload.case_name(envelope->payload())), reason));
+    if (is_wanted_send(*envelope)) {
+        LostMessages::report(to);
+    }
     drop_silently(envelope, AskError{AskError::Unhandled{}});
 }
 

@@ -70,7 +70,7 @@ private:
     // message can be sent without a head.
     std::string frame_unless_head_repeats(Address to, EncodedMessage const& message,
                                           MessageHead&& head);
-    void refuse(Envelope* envelope, std::string_view reason) const;
+    void refuse(Address to, Envelope* envelope, std::string_view reason) const;
     void watch_for_abandonment(ReplySlot& request);
 
     PeerContext const& context_;

@@ -143,16 +143,16 @@ bool Hosting::has_watchers() const
     });
 }
 
-void Hosting::report_end(ExitReason const& reason)
+void Hosting::report_end(ExitReason const& reason, NodeId except)
 {
     // Links carry only crashes, so a later deactivation must not hide one.
-    if (!ownership_->recent_end || !ownership_->recent_end->is_abnormal()) {
+    if (!ownership_->recent_end || !breaks_links(*ownership_->recent_end)) {
         ownership_->recent_end = reason;
     }
     for (Subscriber& subscriber : ownership_->subscribers) {
-        if (subscriber.is_watching) {
+        if (subscriber.is_watching && subscriber.subscription.node != except) {
             context_.send(subscriber.subscription, {.kind = GrainControl::ended, .reason = reason});
-            subscriber.is_watching = !reason.is_abnormal(); // see Subscription::on_ended
+            subscriber.is_watching = !breaks_links(reason); // see Subscription::on_ended
         }
     }
 }

@@ -61,8 +61,8 @@ public:
     bool has_subscribers() const;
     /// Returns whether a live subscriber has monitors on the grain or links to it.
     bool has_watchers() const;
-    /// Notifies the watching subscribers that an activation has ended.
-    void report_end(ExitReason const& reason);
+    /// Notifies the watching subscribers that an activation has ended, or of `message_lost`.
+    void report_end(ExitReason const& reason, NodeId except = 0);
     /// Returns the reason of an activation's end that a watcher may have missed because its
     /// subscription was revoked, or nothing if no activation has ended since that revocation.
     Option<ExitReason> const& recent_end() const { return ownership_->recent_end; }

@@ -104,6 +104,7 @@ PolledTask<Location> MigrationSource::run()
         // There is no timeout, because the messages cannot be taken back.
         co_await until(context_.rechecked([&] { return has_target_replied(); }));
         if (!has_target_agreed()) {
+            LostMessages::report(address_of(context_.cell()));
             co_return abort("failed");
         }
     }

@@ -234,12 +234,18 @@ bool Route::try_reset()
     } else if (auto const* const subscription = std::get_if<Subscription>(&state_)) {
         subscription->report_lost_host(context_);
     }
+    auto const* const unlocated = std::get_if<Unlocated>(&state_);
+    bool const may_have_sent = unlocated == nullptr || unlocated->hint != 0;
     state_ = Unlocated{};
     context_.state.reset();
     context_.redirect_subscribers(0);
     if (!is_same_member && context_.placement.has_been_active_as(context_.self)) {
         // Sends of this node's former grains would arrive after those from their next hosts.
         drop_all_sends(grain(), AskError{AskError::NodeLost{}});
+        // The links have dropped what was on its way to a former host, or to a migration's target.
+        if (may_have_sent && !context_.cell().cold_state->monitors.empty()) {
+            LostMessages::report(address_of(context_.cell()));
+        }
     }
     if (!is_same_member) {
         for (MigrationCall& call : context_.pending().migration_calls) {
@@ -331,6 +337,11 @@ void Route::run_command(Hosting& hosting, GrainControl const& command)
         return;
     case GrainControl::halt:
         return grain().halt();
+    case GrainControl::lost:
+        if (command.node != context_.self) {
+            notify_of_lost_message(context_.cell(), UINT64_MAX);
+        }
+        return hosting.report_end(message_lost(), command.node);
     case GrainControl::stop:
         return request_stop(address_of(context_.cell()),
                             command.reason ? *command.reason : ExitReason{});

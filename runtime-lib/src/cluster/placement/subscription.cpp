@@ -114,7 +114,7 @@ bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure)
 // Links survive every other reason, so the host keeps reporting until then.
 void Subscription::on_ended(ExitReason const& reason)
 {
-    if (reason.is_abnormal()) {
+    if (breaks_links(reason)) {
         is_watching_ = false;
     }
 }

@@ -8,6 +8,7 @@
 
 #include "actor/activation.hpp"
 #include "actor/pledge.hpp"
+#include "message/lost_messages.hpp"
 #include "message/node_directory.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -61,7 +62,8 @@ std::string_view error_name_of(ExitReason const& reason)
 
 bool is_uncounted_exit(ExitReason const& reason)
 {
-    return reason == node_lost() || error_name_of(reason) == repeated_turn_failed;
+    return reason == node_lost() || reason == message_lost() ||
+           error_name_of(reason) == repeated_turn_failed;
 }
 
 bool is_unavailability(ExitReason const& reason)

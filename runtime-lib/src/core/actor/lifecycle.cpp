@@ -22,6 +22,7 @@
 #include "message/mailbox/inbox_level.hpp"
 #include "message/mailbox/overflow.hpp"
 #include "message/mailbox/receiving.hpp"
+#include "message/node_directory.hpp"
 #include "message/observation/actor_trace.hpp"
 #include "message/observation/history_event.hpp"
 #include "message/observation/observer.hpp"
@@ -202,11 +203,28 @@ void notify_watchers(Cell& cell, ExitReason const& reason)
         post_signal_about(watcher, Signal::Kind::down, address_of(cell), number, reason);
     }
     // A link to a grain follows the grain from one activation to the next, until one crashes.
-    if (cold_state.grain != nullptr && !reason.is_abnormal()) {
+    if (cold_state.grain != nullptr && !breaks_links(reason)) {
         return;
     }
     cold_state.links.remove_each([&](Address linked) {
         post_signal_about(linked, Signal::Kind::exit, address_of(cell), 0, reason);
+    });
+}
+
+// A plain actor loses only messages from other nodes. A service, such as that of the groups, would
+// take a grain for gone.
+void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor)
+{
+    Address const self = address_of(cell);
+    std::erase_if(cold_state_of(cell).monitors, [&](auto const& monitor) {
+        auto const [number, watcher] = monitor;
+        bool const is_service =
+            watcher.cell->owner == Owner::none && watcher.cell->kind.load()->protocols == nullptr;
+        if (number >= next_monitor || (self.is_grain() ? is_service : !is_elsewhere(watcher))) {
+            return false;
+        }
+        post_signal_about(watcher, Signal::Kind::down, self, number, message_lost());
+        return true;
     });
 }
 

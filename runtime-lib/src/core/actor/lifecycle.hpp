@@ -35,8 +35,10 @@ Turn crash(Cell& cell, std::exception_ptr const& failure);
 // Destroys the incarnation's frames and object, and notifies its monitors, links and supervisor.
 Turn end_incarnation(Cell& cell, ExitReason const& reason);
 // Notifies the cell's monitors and links, and removes them. The links to a grain are notified and
-// removed only if the reason is abnormal.
+// removed only if the reason `breaks_links`.
 void notify_watchers(Cell& cell, ExitReason const& reason);
+// Fires the monitors with numbers below `next_monitor`, with the reason `message_lost`.
+void notify_of_lost_message(Cell& cell, std::uint64_t next_monitor);
 // Ends the actor permanently and releases its cell.
 Turn dispose(Cell& cell, ExitReason const& reason);
 

@@ -17,6 +17,7 @@
 #include "actor/stop_grace.hpp"
 #include "message/dead_letter.hpp"
 #include "message/delivery.hpp"
+#include "message/grain_directory.hpp"
 #include "message/mailbox/end_marker.hpp"
 #include "message/mailbox/in_place.hpp"
 #include "message/mailbox/overflow.hpp"
@@ -126,6 +127,20 @@ void monitored_ended(Cell& cell, Signal& signal)
     }
 }
 
+// The host of a grain passes the loss on to the watchers on other nodes.
+void message_was_lost(Cell& cell, std::uint64_t next_monitor)
+{
+    Runtime& runtime = *cell.runtime;
+    if (runtime.should_inject(bugs::hides_lost_message)) {
+        return;
+    }
+    notify_of_lost_message(cell, next_monitor);
+    if (address_of(cell).is_grain() && runtime.nodes != nullptr && !is_client(runtime)) {
+        runtime.grains->tell(address_of(cell),
+                             {.kind = GrainControl::lost, .node = runtime.nodes->home_of({})});
+    }
+}
+
 void marker_reached(Cell& cell, std::uint64_t marker)
 {
     if (cell.cold_state == nullptr) {
@@ -189,6 +204,9 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
         return linked_exit(cell, *signal);
     case What::down:
         monitored_ended(cell, *signal);
+        return Turn::continues;
+    case What::lost:
+        message_was_lost(cell, signal->monitor);
         return Turn::continues;
     case What::reached:
         marker_reached(cell, signal->marker);

@@ -55,14 +55,24 @@ void drop_silently(Envelope* envelope, AskError const& reason) noexcept
     now.drop_reason = outer;
 }
 
+bool is_wanted_send(Envelope const& envelope) noexcept
+{
+    ReplySlot const* const slot = request_slot(envelope.slot);
+    return slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
+}
+
+void drop_overflow(Address to, Envelope* envelope) noexcept
+{
+    if (to.is_grain() && is_wanted_send(*envelope)) {
+        LostMessages::report(to);
+    }
+    drop_undelivered(to, envelope, Delivery::full);
+}
+
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept
 {
     bool const full = why == Delivery::full;
-    // Do not warn about a request, whose caller gets an error, or about a withdrawn message.
-    ReplySlot const* const slot = request_slot(envelope->slot);
-    bool const is_missed =
-        slot == nullptr || !(slot->operations->is_request || slot->is_abandoned());
-    if (is_missed && to.cell != nullptr) {
+    if (is_wanted_send(*envelope) && to.cell != nullptr) {
         PayloadOperations const& payload = *envelope->operations;
         char const* const gone = to.is_grain() ? "which is stopping" : "that is gone";
         report_dead_letter(

@@ -16,8 +16,13 @@ std::string message_text(std::string_view type_name, std::string_view case_name)
 // `text`, and lists it in the dashboard.
 void report_dead_letter(Runtime& runtime, std::string_view reason, std::string text);
 
+// Returns false for a request, whose caller would learn of its loss, and for a withdrawn message.
+bool is_wanted_send(Envelope const& envelope) noexcept;
 // Destroys the message and logs a warning. Its replies fail with ActorDead or MailboxFull.
 void drop_undelivered(Address to, Envelope* envelope, Delivery why) noexcept;
+// Drops a message that its sender has taken for delivered, and fires the monitors if the full
+// mailbox is a grain's. Those on a plain actor stay, because they would report it as ended.
+void drop_overflow(Address to, Envelope* envelope) noexcept;
 // Destroys the message without a warning. Its replies fail with `reason`.
 void drop_silently(Envelope* envelope, AskError const& reason) noexcept;
 

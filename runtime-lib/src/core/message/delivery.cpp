@@ -310,7 +310,9 @@ Delivery hold(Address to, Envelope* envelope, Limit limit, EffectBuffer& effects
     }
     Delivery const outcome =
         effects != nullptr ? hold(to, envelope, limit, *effects) : deliver(to, envelope, limit);
-    if (!is_taken(outcome)) {
+    if (outcome == Delivery::full && limit != Limit::strict) {
+        drop_overflow(to, envelope);
+    } else if (!is_taken(outcome)) {
         drop_undelivered(to, envelope, outcome);
     }
     return outcome;

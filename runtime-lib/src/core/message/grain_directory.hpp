@@ -48,7 +48,8 @@ struct GrainControl {
         // These commands make the host give the row to the tool `node`; see RowHandover.
         hand_over, // is ignored by a grain that works
         deactivate_and_hand_over,
-        supervise // to the host, from a supervisor; see `is_supervised`
+        supervise, // to the host, from a supervisor; see `is_supervised`
+        lost       // to the host: `node` has dropped a send, and has fired its own monitors
     };
 
     std::uint8_t kind = 0;

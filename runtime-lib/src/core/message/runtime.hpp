@@ -20,6 +20,7 @@
 #include <janus/setting_values.hpp>
 #include <janus/string.hpp>
 
+#include "message/lost_messages.hpp"
 #include "message/mailbox/mailbox_admission.hpp"
 #include "message/mailbox/overload_report.hpp"
 #include "message/node_variables.hpp"
@@ -172,6 +173,7 @@ public:
     MailboxAdmission mailbox_admission;
     HandlerAges handler_ages;
     OverloadReport overload{*this};
+    LostMessages lost_messages;
     // A shard of the store that is too far behind has a cell that stands for it as a full mailbox,
     // for which the senders to inactive grains wait. This is one such cell, or null without any.
     std::atomic<Cell*> congested_store{nullptr};

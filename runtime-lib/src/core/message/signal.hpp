@@ -31,6 +31,7 @@ struct Signal : Pooled {
         link,          // link this actor with `from`
         unlink,        // remove the link with `from`
         down,          // the actor `pid`, watched by `monitor`, has ended
+        lost,          // fire the monitors below `monitor`; see LostMessages
         exit,          // the linked actor `pid` ended
         reached,       // the messages that came before the end marker `marker` are handled
         trim,          // drop the oldest messages until the limits are met

@@ -24,6 +24,7 @@ struct PlantedBug {
 namespace bugs {
 inline constexpr PlantedBug restarts_wrongly{"restarts_wrongly"};
 inline constexpr PlantedBug denies_execution{"denies_execution", PlantedBug::always};
+inline constexpr PlantedBug hides_lost_message{"hides_lost_message", PlantedBug::always};
 inline constexpr PlantedBug ends_main_before_drain{"ends_main_before_drain", PlantedBug::always};
 } // namespace bugs
 

@@ -155,6 +155,7 @@ void drop_all_sends(GrainContext const& grain, AskError const& error)
             is_plain_send(message) || is_admitted_mark(*request_slot(message.slot));
         if (is_send) {
             log_dead_letter(grain, name_of_message(message), error);
+            LostMessages::report(address_of(grain.cell()));
         }
         return is_send;
     });
@@ -217,11 +218,9 @@ bool pass_store_gate(GrainContext const& grain, StorePermit& permit, bool is_urg
 
 void refuse_message(GrainContext const& grain, Envelope* envelope, AskError const& error)
 {
-    // A send has a slot only if it is a marker, a timer's message or part of a call chain.
-    ReplySlot const* const slot = request_slot(envelope->slot);
-    bool const is_withdrawn = slot != nullptr && slot->is_abandoned();
-    if (!is_ask(*envelope) && !is_withdrawn && !grain.host().refuses_activations()) {
+    if (is_wanted_send(*envelope) && !grain.host().refuses_activations()) {
         log_dead_letter(grain, name_of_message(*envelope), error);
+        LostMessages::report(address_of(grain.cell()));
     }
     drop_silently(envelope, error);
 }

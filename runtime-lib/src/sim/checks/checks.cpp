@@ -33,6 +33,7 @@ void Checks::arrives(Crossing const& message)
 {
     if (std::optional<std::int64_t> const left = order.arrives(message)) {
         backpressure.arrives(message, *left);
+        monitors.arrives(message.envelope, order.serial_of(message.envelope));
     }
 }
 
@@ -45,6 +46,7 @@ void Checks::takes(Cell& cell, Envelope const& envelope)
         handler_crashes->takes(cell, envelope);
     }
     executions_.takes(cell, envelope);
+    monitors.takes(envelope);
     if (cell.runtime->nodes != nullptr) {
         order.takes(cell, envelope);
     }
@@ -61,6 +63,7 @@ void Checks::drops(Envelope const& envelope)
         handler_crashes->drops(envelope);
     }
     order.drops(envelope);
+    monitors.departs(envelope, 0);
     if (GrainActivation const* const grain = grain_in(current().cell)) {
         progress.ends_wait_of_message(*grain);
     }

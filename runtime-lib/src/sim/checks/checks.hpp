@@ -11,6 +11,7 @@
 #include "sim/checks/commit_check.hpp"
 #include "sim/checks/execution_check.hpp"
 #include "sim/checks/group_check.hpp"
+#include "sim/checks/monitor_check.hpp"
 #include "sim/checks/order_check.hpp"
 #include "sim/checks/progress_check.hpp"
 #include "sim/checks/reference_model.hpp"
@@ -27,11 +28,15 @@ class Checks final : public SimulationObserver {
 public:
     explicit Checks(Verdict& verdict)
         : order(verdict), commits(verdict), backpressure(verdict), progress(verdict),
-          activations(verdict), groups(verdict), sessions(verdict), verdict_(verdict)
+          activations(verdict), groups(verdict), sessions(verdict), monitors(verdict),
+          verdict_(verdict)
     {}
 
     void reports(Cell& cell, std::string_view event, Envelope const* message) override;
-    void departs(Crossing const& message) override { order.departs(message); }
+    void departs(Crossing const& message) override
+    {
+        monitors.departs(message.envelope, order.departs(message));
+    }
     void arrives(Crossing const& message) override;
     void overtakes(Envelope const& envelope) override { order.overtakes(envelope); }
     void takes(Cell& cell, Envelope const& envelope) override;
@@ -88,6 +93,7 @@ public:
     ActivationCheck activations;
     GroupCheck groups;
     SessionCheck sessions;
+    MonitorCheck monitors;
     StateCheck states{[this](std::string what) { verdict_.record_violation(std::move(what)); }};
     ProgramListener* listener = nullptr;
     HandlerCrashes* handler_crashes = nullptr;

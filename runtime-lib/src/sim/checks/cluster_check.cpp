@@ -115,6 +115,10 @@ void ClusterCheck::check_progress()
     if (verdict.now() - last_progress_check_ms_ >= 1'000) {
         last_progress_check_ms_ = verdict.now();
         reach_.check();
+        if (world_.store().shards().healthy_time(ModelShards::all_shards) >
+            MonitorCheck::time_limit) {
+            checks.monitors.check();
+        }
         checks.progress.check(living_runtimes(), world_.store().rows(), world_.store().membership(),
                               world_.store().shards());
     }

@@ -38,12 +38,13 @@ OrderCheck::Stamp OrderCheck::stamp_of(Envelope const& envelope, NodeId here,
     return known ? known.mapped() : Stamp{&last_taken_[{here, receiver}], ++serial_};
 }
 
-void OrderCheck::departs(Crossing const& message)
+std::uint64_t OrderCheck::departs(Crossing const& message)
 {
     std::string const receiver = receiver_name(message.receiver, message.to);
+    Stamp const stamp = stamp_of(message.envelope, message.from, receiver);
     in_flight_[{message.from, message.to, receiver}].push_back(
-        {std::hash<std::string_view>()(message.bytes),
-         stamp_of(message.envelope, message.from, receiver), verdict_.now()});
+        {std::hash<std::string_view>()(message.bytes), stamp, verdict_.now()});
+    return stamp.serial;
 }
 
 std::optional<std::int64_t> OrderCheck::arrives(Crossing const& message)

@@ -19,9 +19,12 @@ class OrderCheck {
 public:
     explicit OrderCheck(Verdict& verdict) : verdict_(verdict) {}
 
-    void departs(Crossing const& message);
+    // Returns the serial number of the message, or 0 if it may overtake others.
+    std::uint64_t departs(Crossing const& message);
     // Returns when the message was sent, or nothing if no simulated node has sent it.
     std::optional<std::int64_t> arrives(Crossing const& message);
+    // Call it after the message has arrived.
+    std::uint64_t serial_of(Envelope const& envelope) const { return stamps_.at(&envelope).serial; }
     void overtakes(Envelope const& envelope) { stamps_[&envelope] = {}; }
     void takes(Cell& cell, Envelope const& envelope);
     // It is also called for the messages of a node that crashes.

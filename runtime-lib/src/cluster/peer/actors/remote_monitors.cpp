@@ -20,6 +20,8 @@ void RemoteMonitors::send(Signal& signal)
         return send_frame(What::demonitor, signal, signal.monitor);
     case Kind::down:
         return send_down(signal);
+    case Kind::lost:
+        return on_lost_message(signal);
     case Kind::link:
         links_.emplace(key_of(signal.from, signal.to), ActorLink{signal.from, signal.to});
         return send_frame(What::link, signal);
@@ -65,6 +67,22 @@ void RemoteMonitors::send_down(Signal const& signal)
         local_numbers_.erase(found.mapped().remote_number);
         send_frame(SignalFrame::What::down, signal, found.mapped().remote_number);
     }
+}
+
+void RemoteMonitors::on_lost_message(Signal const& lost)
+{
+    std::erase_if(watching_, [&](auto const& entry) {
+        auto const& [number, monitor] = entry;
+        bool const fires = monitor.target == lost.to && number < lost.monitor;
+        if (fires) {
+            Signal removal(Signal::Kind::demonitor);
+            removal.to = monitor.target;
+            removal.from = monitor.watcher;
+            send_frame(SignalFrame::What::demonitor, removal, number);
+            post_signal_about(monitor.watcher, Signal::Kind::down, lost.to, number, message_lost());
+        }
+        return fires;
+    });
 }
 
 // Notifies a remote watcher or linked actor that the local actor no longer exists.

@@ -50,6 +50,7 @@ private:
     }
     void send_frame(SignalFrame::What what, Signal const& signal, std::uint64_t monitor = 0);
     void send_down(Signal const& signal);
+    void on_lost_message(Signal const& lost);
     void send_noproc(SignalFrame::What what, SignalFrame const& request);
     void on_monitor(SignalFrame const& frame, Address target, Address watcher);
     void on_demonitor(std::uint64_t remote_number);

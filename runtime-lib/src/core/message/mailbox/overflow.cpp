@@ -123,7 +123,7 @@ Delivery keep_newest(Cell& cell, Envelope* envelope) noexcept
     }
     while (dropped.oldest != nullptr) {
         Envelope* const oldest = dropped.take_oldest();
-        drop_undelivered(address_of(cell), oldest, Delivery::full);
+        drop_overflow(address_of(cell), oldest);
     }
     return Delivery::delivered;
 }
@@ -144,7 +144,7 @@ void trim(Cell& cell) noexcept
         }
         Envelope* const oldest = std::exchange(*link, (*link)->next);
         count_out(cell, *oldest);
-        drop_undelivered(address_of(cell), oldest, Delivery::full);
+        drop_overflow(address_of(cell), oldest);
     }
 }
 
