@@ -184,10 +184,9 @@ private:
     static constexpr std::uintptr_t already_sent = 2;
 
     bool has_slot() const { return (bits_ & ~std::uintptr_t{3}) != 0; }
-    Slot* slot() const
+    detail::ReplySlot* slot() const
     {
-        auto* base = reinterpret_cast<detail::ReplySlot*>(bits_ & ~std::uintptr_t{3});
-        return static_cast<Slot*>(base);
+        return reinterpret_cast<detail::ReplySlot*>(bits_ & ~std::uintptr_t{3});
     }
 
     // Returns false if the reply is empty or the request was already completed.
@@ -199,17 +198,20 @@ private:
             }
             return false;
         }
-        Slot& target = *slot();
-        if (!detail::begin_reply(target)) {
-            detail::warn_of_second_reply(&target);
-            return false;
-        }
+        detail::ReplySlot& target = *slot();
         if constexpr (std::is_same_v<std::remove_cvref_t<U>, AskError>) {
-            detail::prepare_failure(target, value);
+            // An error fits a slot of any type, on which `any_reply` relies.
+            if (target.state.load(std::memory_order_relaxed) == detail::ReplySlot::open) {
+                target.operations->fail(target, std::forward<U>(value));
+                return true;
+            }
+        } else if (detail::begin_reply(target)) {
+            static_cast<Slot&>(target).result.emplace(std::forward<U>(value));
+            detail::publish_reply(target);
+            return true;
         }
-        target.result.emplace(std::forward<U>(value));
-        detail::publish_reply(target);
-        return true;
+        detail::warn_of_second_reply(&target);
+        return false;
     }
 
     template <class U> void complete(U&& value)

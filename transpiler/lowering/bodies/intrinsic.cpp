@@ -111,7 +111,7 @@ cpp::Expr Intrinsics::intrinsic(Expr& expression, Use)
     case Intrinsic::receive_message:
         return receive_message(expression);
     case Intrinsic::acknowledgement:
-        return cpp::call("janus::current_acknowledgement", {});
+        return cpp::call("janus::any_reply", {value(*made.arguments[0], use_read)});
     case Intrinsic::unhandled:
         // The message has an effect, because the code after the `receive` continues.
         return cpp::call("janus::unhandled",

@@ -367,7 +367,8 @@ private:
         }
         std::vector<cpp::Expr> arguments;
         // A message that is passed on whole must still be whole, so nothing is moved out of it.
-        bool whole = arm.names_message;
+        bool const takes_any_reply = arm.acknowledgement && matches_reply_field(arm);
+        bool whole = arm.names_message || takes_any_reply;
         for (auto const& [local, path] : bindings.locals) {
             whole = whole || (path.kind == cpp::ExprKind::name && bindings.locals.size() > 1 &&
                               (path.text == names_.message || path.text == message));
@@ -387,7 +388,9 @@ private:
             bool const keep = is_small(parameter->type) || whole || made;
             arguments.push_back(keep ? value : cpp::move(value));
         }
-        if (arm.acknowledgement) {
+        if (takes_any_reply) {
+            arguments.push_back(cpp::call("janus::any_reply", {cpp::name(names_.message)}));
+        } else if (arm.acknowledgement) {
             arguments.push_back(cpp::move(cpp::name(names_.acknowledgement)));
         }
         Stmts calling = call(arm, cpp::call(lowered.function, std::move(arguments)));
@@ -446,6 +449,11 @@ private:
 };
 
 } // namespace
+
+bool matches_reply_field(Arm const& arm)
+{
+    return std::ranges::any_of(arm.cases, [](Case const* one) { return one->reply_field >= 0; });
+}
 
 std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, Actor const& actor,
                                         std::vector<LoweredArm> const& arms,

@@ -29,4 +29,7 @@ std::vector<cpp::Stmt> dispatch_message(ModuleContext& module, semantics::Actor 
                                         std::vector<LoweredArm> const& arms,
                                         HandlerNames const& names, LocalNames& locals);
 
+/// Returns whether the arm may get a message that has a `Reply`.
+bool matches_reply_field(semantics::Arm const& arm);
+
 } // namespace janus::lowering

@@ -23,7 +23,7 @@ public:
     {
         for (Arm const& arm : actor.arms) {
             waits_ = waits_ || arm.suspends;
-            acknowledges_ = acknowledges_ || arm.acknowledgement;
+            acknowledges_ = acknowledges_ || (arm.acknowledgement && !matches_reply_field(arm));
         }
     }
 

@@ -36,6 +36,7 @@ struct Local {
     bool used = false;
     bool assigned = false;        // written after its initialisation
     bool shared_cell = false;     // a captured `var` that lives in a cell shared with the closure
+    bool only_fails = false;      // an implicit `reply` of an arm whose requests need values
     bool self = false;            // a method's `self`
     bool reference = false;       // a `&mut` reference to another place
     Function* function = nullptr; // set for a nested function, whose closure the local holds

@@ -62,7 +62,7 @@ enum class Intrinsic : std::uint8_t {
     old_field,       // none; reads the field `text` in a schema migration
     old_has,         // the name of a field, in a schema migration
     receive_message, // [timeout in milliseconds]; suspends
-    acknowledgement, // none; returns the implicit reply of the last message received
+    acknowledgement, // the last message received; returns its implicit reply
     unhandled,       // a message that no arm matched
 };
 

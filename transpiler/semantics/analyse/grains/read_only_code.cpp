@@ -152,7 +152,8 @@ std::optional<Violation> find_outside_input(ReachedNode reached)
     return std::nullopt;
 }
 
-/// Returns the local to which the arm binds a `Reply`, or null. An exposed case has only one.
+/// Returns the local to which the arm binds a `Reply`, or else its implicit `reply`, or null. An
+/// exposed case has only one.
 Local const* reply_of(Arm const& arm)
 {
     for (Local const* const local : locals_bound_by(*arm.pattern)) {
@@ -160,7 +161,7 @@ Local const* reply_of(Arm const& arm)
             return local;
         }
     }
-    return nullptr;
+    return arm.acknowledgement;
 }
 
 bool is_send_through(Expr const& node, Local const* reply)

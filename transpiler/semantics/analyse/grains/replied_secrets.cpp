@@ -121,7 +121,9 @@ private:
             evaluate(arm.body);
             escaped.add(read(*result_).error());
             if (!arm.resumes.empty()) {
-                flow_.deliver(acknowledgements(actor, arm.cases), read(*result_), arm.head);
+                std::vector<Case const*> cases = arm.cases; // a `Reply` does not get the error
+                std::erase_if(cases, [](Case const* one) { return one->reply_field >= 0; });
+                flow_.deliver(acknowledgements(actor, cases), read(*result_), arm.head);
             }
         }
         for (Hook const& hook : actor.hooks) {
@@ -596,9 +598,6 @@ private:
     {
         Value reply;
         for (Case const* const one : cases) {
-            if (one->reply_field >= 0) {
-                continue;
-            }
             reply.add(flow_.reference_to({one, actor.message}));
             for (ExposedCase const& exposed : actor.exposed) {
                 if (exposed.message == one) {

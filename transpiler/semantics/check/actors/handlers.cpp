@@ -103,15 +103,9 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
     if (!actor_.protocols.empty()) {
         cases_of(made);
     }
-    bool const carries_reply =
-        std::any_of(made.cases.begin(), made.cases.end(),
-                    [](Case const* case_) { return case_->reply_field >= 0; });
-    Local* acknowledgement = nullptr;
-    if (!carries_reply) {
-        acknowledgement = environment_.make_local(
-            "reply", syntax.span,
-            environment_.types.structure(environment_.builtins.reply,
-                                         {environment_.scalar(TypeKind::void_)}));
+    Local* const acknowledgement =
+        body.receives().implicit_reply(*made.pattern, actor_.message, syntax.span);
+    if (acknowledgement) {
         acknowledgement->kind = LocalKind::parameter;
         body.state().acknowledgement = acknowledgement;
     }
@@ -119,6 +113,7 @@ void Handlers::arm(ast::ReceiveArm const& syntax)
         made.guard = body.guard(syntax.guard);
     }
     made.body = body.effect_block(*syntax.body);
+    body.receives().report_reply_misuses();
     body.state().scopes.pop();
     body.state().pop_frame();
     body.finish();

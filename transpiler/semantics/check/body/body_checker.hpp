@@ -63,6 +63,7 @@ public:
     void finish() { parts_.final_types.finish(); }
 
     BodyState& state() { return state_; }
+    Receives& receives() { return parts_.receives; }
 
 private:
     BodyState state_;

@@ -85,6 +85,9 @@ Expr* BodyPart::fail(Diagnostic problem)
 Expr* BodyPart::local_ref(Local* local, Span span)
 {
     local->used = true;
+    if (local->only_fails) {
+        body_.reply_misuses.push_back(span);
+    }
     record_name(environment_, name_at_end(span, local->name), local);
     if (Expr* const place = local->reference ? parts_.borrowed.place_of(*local, span) : nullptr) {
         return place;

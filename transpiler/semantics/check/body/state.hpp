@@ -36,8 +36,9 @@ struct BodyState {
     NullTests null_tests;
     /// The implicit `reply` of the current arm. A local with that name shadows it.
     Local* acknowledgement = nullptr;
-    Local* message_local = nullptr;          // what `__msg` means
-    bool in_migration = false;               // `old` means the stored state
+    std::vector<Span> reply_misuses; // uses of a `Local::only_fails` that send no error so far
+    Local* message_local = nullptr;  // what `__msg` means
+    bool in_migration = false;       // `old` means the stored state
     std::set<ast::Expr const*> json_objects; // see `Literals::mark_json_objects`
 
     void push_frame(Frame& frame) { frames.push_back(&frame); }

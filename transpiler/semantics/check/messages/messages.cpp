@@ -4,6 +4,7 @@
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/program/posts.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <utility>
 
@@ -195,6 +196,11 @@ Expr* Messages::reply_method(Expr* receiver, ast::Name name, CallArguments const
                                         arguments.span);
         }
         Expr* value = check(arguments.written[0].value, inner);
+        if (is_error(value) || is_error_type(resolve(value->type))) {
+            std::erase(body_.reply_misuses, receiver->span);
+        } else if (std::ranges::count(body_.reply_misuses, receiver->span) != 0) {
+            return error_node(arguments.span); // `Receives::report_reply_misuses` explains it
+        }
         if (name.text == "fail" && !is_error(value) && !is_error_type(resolve(value->type))) {
             return fail(
                 Diagnostic{Code::S2001, value->span,

@@ -2,6 +2,8 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -111,7 +113,7 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     made->exhaustive = true;
     std::vector<MatchArm> arms;
     for (ast::ReceiveArm const& arm : syntax.arms) {
-        arms.push_back(received_arm(arm, type, want));
+        arms.push_back(received_arm(arm, message, want));
     }
     if (covers_protocol(arms, type)) {
         made->arms = list(arms);
@@ -132,27 +134,32 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
 
 namespace {
 
-/// Returns whether a message that the pattern matches may have a `Reply` field. `message` is the
+/// Returns whether the pattern may match a case whose `Reply` has a value. `message` is the
 /// mailbox's message type.
-bool carries_reply(Pattern const& pattern, TypeRef message)
+bool may_need_value(Pattern const& pattern, TypeRef message)
 {
+    auto const needs_value = [](Case const& one) {
+        return one.reply_field >= 0 &&
+               one.fields[static_cast<std::size_t>(one.reply_field)].type->arguments[0]->kind !=
+                   TypeKind::void_;
+    };
     if (pattern.kind == PatternKind::case_) {
-        return as<CasePattern>(pattern).case_->reply_field >= 0;
+        return needs_value(*as<CasePattern>(pattern).case_);
+    }
+    if (pattern.kind == PatternKind::binding && as<BindingPattern>(pattern).inner) {
+        return may_need_value(*as<BindingPattern>(pattern).inner, message);
     }
     if (pattern.kind == PatternKind::either) {
-        auto const elements = as<ManyPattern>(pattern).elements;
-        return std::any_of(elements.begin(), elements.end(),
-                           [&](Pattern const* one) { return carries_reply(*one, message); });
+        return std::ranges::any_of(as<ManyPattern>(pattern).elements, [&](Pattern const* one) {
+            return may_need_value(*one, message);
+        });
     }
     if (message->kind == TypeKind::one_of) {
-        return std::any_of(message->arguments.begin(), message->arguments.end(),
-                           [&](TypeRef protocol) { return carries_reply(pattern, protocol); });
+        return std::ranges::any_of(message->arguments, [&](TypeRef protocol) {
+            return may_need_value(pattern, protocol);
+        });
     }
-    if (!message->variants) {
-        return false; // the protocol has an error, which has been reported
-    }
-    return std::any_of(message->variants->cases.begin(), message->variants->cases.end(),
-                       [](Case const& one) { return one.reply_field >= 0; });
+    return message->variants && std::ranges::any_of(message->variants->cases, needs_value);
 }
 
 void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& cases)
@@ -172,8 +179,33 @@ void collect_cases(Pattern const& pattern, std::unordered_set<Case const*>& case
 
 } // namespace
 
-MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Want want)
+Local* Receives::implicit_reply(Pattern& pattern, TypeRef message, Span arm)
 {
+    if (std::ranges::any_of(locals_bound_by(pattern), [](Local const* bound) {
+            return is_library_type(bound->type, {"Reply"});
+        })) {
+        return nullptr;
+    }
+    Local* const made = environment_.make_local(
+        "reply", arm,
+        environment_.types.structure(environment_.builtins.reply, {scalar(TypeKind::void_)}));
+    made->only_fails = message && may_need_value(pattern, message);
+    return made;
+}
+
+void Receives::report_reply_misuses()
+{
+    for (Span const use : std::exchange(body_.reply_misuses, {})) {
+        report(Diagnostic{Code::S2001, use, "in this arm, `reply` can only send an error"}
+                   .note("the arm matches a request for a value without binding its `Reply`")
+                   .suggest("write `reply.send(Error.some_name())`, or give the case an arm that "
+                            "binds its `Reply`: `| Get(reply) => reply.send(value)`"));
+    }
+}
+
+MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, Local* message, Want want)
+{
+    TypeRef const type = message->type;
     MatchArm made;
     made.span = syntax.span;
     body_.scopes.push();
@@ -181,24 +213,21 @@ MatchArm Receives::received_arm(ast::ReceiveArm const& syntax, TypeRef type, Wan
     collect_cases(*made.pattern, environment_.received_inside[body_.actor]);
     record_arm(environment_, *body_.actor, *made.pattern);
     Local* const outer = body_.acknowledgement;
-    Local* own = nullptr;
-    bool const numeric = is_integer(type); // an integer message has no implicit `reply`
-    if (!numeric && !carries_reply(*made.pattern, type)) {
-        own = environment_.make_local(
-            "reply", syntax.span,
-            environment_.types.structure(environment_.builtins.reply, {scalar(TypeKind::void_)}));
-        body_.acknowledgement = own;
-    }
+    Local* const own =
+        is_integer(type) ? nullptr : implicit_reply(*made.pattern, type, syntax.span);
+    body_.acknowledgement = own ? own : outer;
     if (syntax.guard) {
         made.guard = parts_.statements.guard(syntax.guard);
     }
     made.body = parts_.statements.block(*syntax.body, want, nullptr);
+    report_reply_misuses();
     body_.acknowledgement = outer;
     body_.scopes.pop();
     if (own && own->used) {
         auto* let = statement_node<Let>(StmtKind::let, syntax.span);
         let->local = own;
-        let->value = intrinsic(Intrinsic::acknowledgement, {}, own->type, syntax.span);
+        let->value = intrinsic(Intrinsic::acknowledgement, {local_ref(message, syntax.span)},
+                               own->type, syntax.span);
         parts_.contracts.prepend(as<Block>(*made.body), {let});
     }
     for (ast::Annotation const& annotation : syntax.annotations) {

@@ -48,10 +48,24 @@ private:
     int exceptions_;
 };
 
-// Returns the acknowledgement of the message that is being handled.
-inline Reply<void> current_acknowledgement()
+// Returns the `Reply` of the message that is being handled, or else its acknowledgement. The result
+// may only fail, unless the request has no value.
+template <class M> Reply<void> any_reply(M const& message)
 {
-    return Reply<void>::adopt(detail::share_acknowledgement(detail::current_cell()));
+    if constexpr (HasReplyField<M>) {
+        detail::ReplySlot* const slot = (message.*reply_field<M>::pointer).reply_slot();
+        if (slot != nullptr) {
+            detail::add_sender(*slot);
+        }
+        return Reply<void>::adopt(slot);
+    } else if constexpr (Sum<M> || detail::is_one_of<M>::value) {
+        Reply<void> reply;
+        detail::visit_case(message,
+                           [&](auto const& content) { reply = janus::any_reply(content); });
+        return reply;
+    } else {
+        return Reply<void>::adopt(detail::share_acknowledgement(detail::current_cell()));
+    }
 }
 
 } // namespace janus

@@ -165,7 +165,7 @@ template <class T> Asking<T> Reply<T>::wait(Duration timeout) const
     if (!has_slot() || slot()->waiter != &detail::current_cell()) [[unlikely]] {
         panic("P005", "only the creator of a `Reply` can wait for it");
     }
-    Slot& target = *slot();
+    Slot& target = static_cast<Slot&>(*slot());
     target.owners.fetch_add(1, std::memory_order_relaxed);
     return Asking<T>(&target, detail::request_deadline(*target.waiter, timeout), false);
 }
