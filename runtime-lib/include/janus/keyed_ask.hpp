@@ -57,7 +57,7 @@ template <class Outcome> Outcome decode_keyed_reply(Result<Bytes> const& reply)
 ///
 /// Until `timeout`, the request is repeated after `NodeLost` and `StorageFailed`. If any attempt
 /// may have run, so may the call as a whole; see `AskError::maybe_executed()`. It fails with
-/// `Overloaded` while the grain holds 4 MiB of replies. It fails with `AskError::Failed` and the
+/// `Overloaded` while the grain holds 32 MiB of replies. It fails with `AskError::Failed` and the
 /// name `KeyReused` if the key was used for another message, `KeyTooLong` if it has more than 256
 /// bytes, and `KeyNotSupported` if the grain is not stored after every turn.
 ///

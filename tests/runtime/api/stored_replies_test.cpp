@@ -111,6 +111,39 @@ TEST_CASE("one caller makes thousands of calls with keys, and from new pages", "
     CHECK(site.stored().by_key.len() == 3'000); // a page keeps one entry
 }
 
+TEST_CASE("a grain warns at half of its space for keys, and refuses new keys when full", "[api]")
+{
+    PublicSite site;
+    StoredReplies replies;
+    janus::Bytes const request(std::string_view(std::string(32'000, 'r')));
+    for (int number = 0; number < 1'000; ++number) { // about 1.5 MiB stay free
+        replies.by_key.set({janus::to_text(number)}, {request, 0, site.now() + janus::minutes(1),
+                                                      janus::detail::TurnOutcome{}});
+    }
+    site.store_room(replies);
+    REQUIRE(site.program_can_ask("snapshot"));
+    std::size_t const row_bytes = site.row().bytes.size();
+    std::uint64_t const etag = site.row().etag;
+    REQUIRE(site.program_can_ask("change"));
+    CHECK(site.row().etag == etag + 1);
+    CHECK(site.row().bytes.size() - row_bytes < 400);
+
+    RoomMsg::Echo large;
+    large.number = 2 << 20;
+    REQUIRE(site.world.node(0)
+                .run([&] {
+                    return janus::ask_with_key(janus::grain<Room>("ann"), large, String("large"));
+                })
+                .is_ok());
+    CHECK(!site.program_can_ask("new"));
+    CHECK(site.program_can_ask("change"));
+    CHECK(std::ranges::count_if(site.log.lines(), [](std::string const& line) {
+              return line.find("@idempotency(keep:") != std::string::npos;
+          }) == 1);
+    site.pass(seconds(62));
+    CHECK(site.program_can_ask("new"));
+}
+
 TEST_CASE("a visitor with unlimited identities keeps no new visitor from calling", "[api]")
 {
     // Each attack sends more than 4 MiB of keys and replies.

@@ -64,6 +64,7 @@ private:
     Option<AskError> find_overload(QueuedCall const& call, Envelope& message) const;
     AttemptVerdict request_attempt(QueuedCall& call);
     void record(TurnOutcome outcome);
+    void warn_if_half_full();
 
     GrainActivation& grain_;
     std::list<QueuedCall> calls_;
@@ -73,6 +74,7 @@ private:
     Progress first_ = Progress::unexamined; // of the first call
     bool wants_call_ = false;
     bool has_just_run_ = false;
+    bool has_warned_ = false; // that half of the space for keys is used
 };
 
 bool CallQueue::needs(PartNeed what) const
@@ -304,11 +306,26 @@ void CallQueue::record(TurnOutcome outcome)
             replies(), *call.key,
             {std::move(call.record), call.sequence, expiry, outcome, call.client_digest});
         replies().evict_overflow(wall_now());
+        warn_if_half_full();
     }
     call.pending->reply(std::move(outcome));
     has_just_run_ = call.is_exposed;
     first_ = Progress::unexamined;
     calls_.pop_front();
+}
+
+void CallQueue::warn_if_half_full()
+{
+    if (replies().is_half_full() && !std::exchange(has_warned_, true)) {
+        grain_.runtime().log().write(
+            LogLevel::warning,
+            fmt::format(
+                "{} has used half of its {} MiB for keys and their replies, and refuses new "
+                "keys once they are full. It keeps each key for {} s; shorten that with "
+                "`@idempotency(keep: …)` before the grain",
+                grain_.text(), max_program_reply_bytes >> 20,
+                grain_.type().key_retention.seconds()));
+    }
 }
 
 // `Restarting` tells the callers whose handlers have not begun to repeat their calls.

@@ -11,8 +11,6 @@ namespace janus::detail {
 
 namespace {
 
-// The limit keeps rows small, because each snapshot writes the whole row.
-constexpr std::size_t max_program_reply_bytes = std::size_t{4} << 20;
 constexpr std::size_t max_stored_caller_bytes = 256;
 constexpr std::int64_t tombstone_salt_bytes = 16;
 

@@ -9,6 +9,10 @@
 
 namespace janus::detail {
 
+/// The space for the keys and replies of the program's own calls. An hour of 25 small calls a
+/// second takes less than half of it. It is limited because each activation reads the whole row.
+inline constexpr std::size_t max_program_reply_bytes = std::size_t{32} << 20;
+
 /// Returns the key as a grain stores it, which is with a digest in place of a long caller's id.
 CallKey with_bounded_caller(CallKey key);
 
@@ -37,6 +41,7 @@ public:
     void erase() override { is_changed_ = !is_empty(); }
 
     HashMap<CallKey, StoredReply> const& replies() const { return stored_.by_key; }
+    bool is_half_full() const { return program_bytes_ >= max_program_reply_bytes / 2; }
     bool has_calls() const { return !stored_.is_empty(); }
     void set(CallKey const& key, StoredReply reply);
     /// Replaces replies of exposed calls with tombstones until the others fit into their budget.
