@@ -17,6 +17,10 @@
 
 namespace janus {
 
+namespace detail {
+std::string executable_name();
+} // namespace detail
+
 /// Reports that an option needs a component of the runtime with which the program is not linked.
 /// The first line of the message names both, and the second says how to add the component.
 class ComponentError : public std::runtime_error {
@@ -62,8 +66,9 @@ struct ClusterOptions {
 
 /// Configures an `ActorSystem`. Every field has a usable default.
 struct Options {
-    /// The program's name, which appears in messages and in the path of the default store.
-    std::string program = "janus";
+    /// The program's name, which appears in messages and in the path of the default store. By
+    /// default it is the file name of the executable.
+    std::string program = detail::executable_name();
     /// The number of threads that run actors, or 0 for one per CPU.
     unsigned workers = 0;
     /// A file path, a PostgreSQL URL or `memory`. If it is empty, the store is

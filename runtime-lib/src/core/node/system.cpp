@@ -9,6 +9,7 @@
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
+#include "platform/platform.hpp"
 
 namespace janus {
 
@@ -46,6 +47,12 @@ Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background
     Address const address = address_of(cell);
     runtime.ready(cell);
     return address;
+}
+
+std::string executable_name()
+{
+    std::string_view const name = platform::process_name();
+    return std::string(name.empty() ? "janus" : name);
 }
 
 Runtime& runtime_of(ActorSystem& system)

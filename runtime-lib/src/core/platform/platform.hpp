@@ -74,6 +74,8 @@ bool is_group_running(pid_t group);
 std::optional<std::size_t> resident_bytes();
 /// Returns how many file descriptors this process has open, or nothing if that is unknown.
 std::optional<std::size_t> open_descriptor_count();
+/// Returns the last component of the path with which this process was started.
+std::string_view process_name() noexcept;
 /// Returns the bytes with which the linker has identified the executable, or none if unknown.
 std::string_view build_id() noexcept;
 

@@ -3,6 +3,7 @@
 #include "platform/platform.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -117,6 +118,11 @@ bool is_group_running(pid_t group)
         }
     }
     return false;
+}
+
+std::string_view process_name() noexcept
+{
+    return program_invocation_short_name;
 }
 
 std::optional<std::size_t> resident_bytes()

@@ -3,7 +3,9 @@
 #include "platform/code_address.hpp"
 #include "platform/platform.hpp"
 
+#include <cerrno>
 #include <csignal>
+#include <cstdlib>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -47,6 +49,15 @@ int open_process(pid_t) noexcept
 bool is_group_running(pid_t group)
 {
     return ::kill(-group, 0) == 0; // macOS refuses this for a group of zombies
+}
+
+std::string_view process_name() noexcept
+{
+#if defined(__APPLE__)
+    return ::getprogname();
+#else
+    return program_invocation_short_name;
+#endif
 }
 
 std::optional<std::size_t> resident_bytes()
