@@ -124,6 +124,11 @@ struct Options {
     /// Reads the options like the other overload, but takes the program's name from `program`.
     JANUS_NEEDS_PROGRAM static Options from_command_line(int argc, char const* const* argv,
                                                          std::string program);
+    /// Reads the options like `from_command_line`, for a program that parses `argv` itself. Removes
+    /// Janus's options and their values from `argv`, wherever they are before `--`, and lowers
+    /// `argc`. All other arguments keep their order, including `--help`, `--version` and
+    /// `--config`. An invalid value of one of Janus's options still exits with 2.
+    JANUS_NEEDS_PROGRAM static Options take_from_command_line(int& argc, char** argv);
 };
 
 } // namespace janus

@@ -214,29 +214,38 @@ std::string unknown_option_message(CLI::App const& app, std::string const& argum
     std::exit(2);
 }
 
-} // namespace
-
-std::string detail::program_name(int argc, char const* const* argv)
+// Removes the options that `app` knows from `argv`, and returns them with their values.
+std::vector<std::string> take_known_arguments(CLI::App const& app, int& argc, char** argv)
 {
-    std::string const path = argc > 0 ? argv[0] : "janus";
-    std::string name = path.substr(path.rfind('/') + 1);
-    return name.empty() ? "janus" : name;
+    std::vector<std::string> taken;
+    int kept = std::min(argc, 1);
+    bool have_options_ended = false;
+    for (int at = kept; at < argc; ++at) {
+        std::string const argument = argv[at];
+        std::string const name = argument.substr(0, argument.find('='));
+        have_options_ended = have_options_ended || argument == "--";
+        bool const is_for_host = name == "--help" || name == "--version" || name == "--config";
+        if (have_options_ended || is_for_host || !name.starts_with("--") ||
+            app.get_option_no_throw(name) == nullptr) {
+            argv[kept++] = argv[at];
+            continue;
+        }
+        taken.push_back(argument);
+        if (at + 1 < argc && takes_value(app, argument)) {
+            taken.emplace_back(argv[++at]);
+        } else if (at + 1 < argc) {
+            refuse_separate_value(app, argument, argv[at + 1]);
+        }
+    }
+    std::fill(argv + kept, argv + argc, nullptr);
+    argc = kept;
+    return taken;
 }
 
-Options Options::from_command_line(int argc, char const* const* argv)
-{
-    return from_command_line(argc, argv, detail::program_name(argc, argv));
-}
-
-Options Options::from_command_line(int argc, char const* const* argv, std::string program)
-{
-    detail::SettingOptions declared(detail::SettingOptions::Use::whole_program);
-    return detail::read_command_line(argc, argv, std::move(program), declared, [](CLI::App&) {});
-}
-
-Options detail::read_command_line(int argc, char const* const* argv, std::string program,
-                                  SettingOptions& settings,
-                                  std::function<void(CLI::App&)> const& describe_more)
+// `arguments_for` returns the arguments to parse, once all options are declared.
+Options read_options(std::string program, detail::SettingOptions& settings,
+                     std::function<void(CLI::App&)> const& describe_more,
+                     std::function<std::vector<std::string>(CLI::App const&)> const& arguments_for)
 {
     Options options;
     options.program = std::move(program);
@@ -246,9 +255,9 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
     detail::OptionSources sources(app);
     describe_more(app);
 
-    std::vector<std::string> const all(argv + (argc > 0 ? 1 : 0), argv + argc);
     try {
         settings.describe(app, sources);
+        std::vector<std::string> const all = arguments_for(app);
         std::size_t const end = std::min(options_end(app, all), all.size());
         for (std::size_t i = end < all.size() && all[end] == "--" ? end + 1 : end; i < all.size();
              ++i) {
@@ -271,6 +280,47 @@ Options detail::read_command_line(int argc, char const* const* argv, std::string
         leave(options.program, error.what());
     }
     return options;
+}
+
+} // namespace
+
+std::string detail::program_name(int argc, char const* const* argv)
+{
+    std::string const path = argc > 0 ? argv[0] : "janus";
+    std::string name = path.substr(path.rfind('/') + 1);
+    return name.empty() ? "janus" : name;
+}
+
+Options Options::from_command_line(int argc, char const* const* argv)
+{
+    return from_command_line(argc, argv, detail::program_name(argc, argv));
+}
+
+Options Options::from_command_line(int argc, char const* const* argv, std::string program)
+{
+    detail::SettingOptions declared(detail::SettingOptions::Use::whole_program);
+    return detail::read_command_line(argc, argv, std::move(program), declared, [](CLI::App&) {});
+}
+
+Options Options::take_from_command_line(int& argc, char** argv)
+{
+    detail::SettingOptions declared(detail::SettingOptions::Use::whole_program);
+    Options options = read_options(
+        detail::program_name(argc, argv), declared, [](CLI::App&) {},
+        [&](CLI::App const& app) { return take_known_arguments(app, argc, argv); });
+    for (int at = 1; at < argc; ++at) {
+        options.arguments.push(String(argv[at]));
+    }
+    return options;
+}
+
+Options detail::read_command_line(int argc, char const* const* argv, std::string program,
+                                  SettingOptions& settings,
+                                  std::function<void(CLI::App&)> const& describe_more)
+{
+    return read_options(std::move(program), settings, describe_more, [&](CLI::App const&) {
+        return std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc);
+    });
 }
 
 } // namespace janus
