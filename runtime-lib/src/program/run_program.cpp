@@ -18,6 +18,7 @@
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
 #include "program/job_runner.hpp"
+#include "seams/interrupts.hpp"
 #include "values/assertion.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -117,6 +118,7 @@ int run_main(int argc, char const* const* argv, std::string_view name,
         ::sigaction(SIGCHLD, nullptr, &now) == 0 && now.sa_handler == SIG_IGN) {
         std::signal(SIGCHLD, SIG_DFL);
     }
+    leave_signals_unblocked();
     // Many programs start in a module called `main`, so the executable's name identifies them
     // better.
     bool const named = !name.empty() && name != "main";

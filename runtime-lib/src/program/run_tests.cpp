@@ -19,6 +19,7 @@
 #include "program/declared_options.hpp"
 #include "program/job_runner.hpp"
 #include "program/test_run.hpp"
+#include "seams/interrupts.hpp"
 #include "task/task_failures.hpp"
 #include "values/error_text.hpp"
 #include "values/exception_text.hpp"
@@ -156,6 +157,7 @@ std::optional<TestFailure> run_test(TestCase const& test, Options const& options
 
 int run_tests(int argc, char const* const* argv, std::string_view name, MainFunction const& main)
 {
+    detail::leave_signals_unblocked();
     std::string filter;
     std::unique_ptr<JobRunner> const runner = make_job_runner();
     SettingOptions settings(SettingOptions::Use::part_of_program);

@@ -54,4 +54,28 @@ TEST_CASE("a host keeps the arguments that are not Janus's", "[host][options]")
     CHECK(argv[static_cast<std::size_t>(argc)] == nullptr);
 }
 
+// If a thread of the system took a signal, the default action would end the test.
+TEST_CASE("a host that blocks signals after the start receives them", "[host]")
+{
+    janus::ActorSystem system(in_memory());
+    auto const code = system.run([]() -> janus::Task<std::int64_t> {
+        auto running = janus::run("/bin/sh", {"-c", "kill -TERM $$; exit 7"});
+        auto const result = co_await running;
+        co_return result.is_ok() ? result->code : -1;
+    });
+    CHECK(code != 7); // A child process inherits no blocked signals.
+
+    for (int const sent : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2}) {
+        sigset_t awaited;
+        sigemptyset(&awaited);
+        sigaddset(&awaited, sent);
+        ::pthread_sigmask(SIG_BLOCK, &awaited, nullptr);
+        ::kill(::getpid(), sent);
+        int received = 0;
+        ::sigwait(&awaited, &received);
+        ::pthread_sigmask(SIG_UNBLOCK, &awaited, nullptr);
+        CHECK(received == sent);
+    }
+}
+
 } // namespace host_test

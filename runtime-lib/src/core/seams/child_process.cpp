@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "platform/platform.hpp"
+#include "seams/interrupts.hpp"
 #include "seams/process_start.hpp"
 
 namespace janus::detail {
@@ -47,7 +48,7 @@ ChildProcess::ChildProcess(std::string const& program, std::vector<std::string> 
     platform::confine_sigpipe(input_fd_);
     output_.fd = output.release(0);
     errors_.fd = errors.release(0);
-    thread_ = std::thread([this] { run(); });
+    thread_ = start_service_thread([this] { run(); });
 }
 
 ChildProcess::~ChildProcess()

@@ -26,6 +26,8 @@ std::atomic<int> event_fd{-1};
 constexpr std::int64_t duplicate_signal_ms = 1'000;
 std::atomic<std::int64_t> first_end_signal_ms{0}; // 0 until SIGINT or SIGTERM has arrived
 
+bool blocks_host_signals = true;
+
 // Each event is one byte in the pipe.
 constexpr char to_end = 'e';
 constexpr char to_show = 's';
@@ -59,6 +61,16 @@ extern "C" void janus_on_signal(int signal)
 
 extern "C" void janus_on_file_size_limit(int) {}
 
+sigset_t signal_set(std::initializer_list<int> members) noexcept
+{
+    sigset_t set;
+    sigemptyset(&set);
+    for (int const member : members) {
+        sigaddset(&set, member);
+    }
+    return set;
+}
+
 void listen_to(int signal)
 {
     struct sigaction action = {};
@@ -91,7 +103,10 @@ Interrupts::Interrupts(std::function<void()> told_to_end, std::function<void()> 
     }
     ::fcntl(ends[1], F_SETFL, O_NONBLOCK); // a signal handler must never wait
     event_fd.store(ends[1], std::memory_order_relaxed);
-    thread_ = std::thread([this, fd = ends[0]] {
+    thread_ = start_service_thread([this, fd = ends[0]] {
+        // The handler needs a thread to run on, and the host's threads may all block the signals.
+        sigset_t const handled = signal_set({SIGINT, SIGTERM, SIGUSR1});
+        ::pthread_sigmask(SIG_UNBLOCK, &handled, nullptr);
         while (handle_events(fd)) {
         }
         ::close(fd);
@@ -132,6 +147,36 @@ bool Interrupts::handle_events(int fd)
         told_to_end_();
     }
     return true;
+}
+
+// The other signals are caused by the thread itself, like SIGSEGV and SIGPIPE, or are meant for it,
+// like SIGPROF and the runtime's own SIGURG.
+HostSignalsBlocked::HostSignalsBlocked() noexcept
+{
+    sigset_t blocked = signal_set({SIGALRM, SIGCHLD, SIGCONT, SIGHUP, SIGINT, SIGIO, SIGQUIT,
+                                   SIGTERM, SIGTSTP, SIGUSR1, SIGUSR2, SIGWINCH, SIGXCPU});
+#if defined(SIGRTMIN)
+    for (int signal = SIGRTMIN; signal <= SIGRTMAX; ++signal) {
+        sigaddset(&blocked, signal);
+    }
+#endif
+    ::pthread_sigmask(SIG_BLOCK, blocks_host_signals ? &blocked : nullptr, &previous_);
+}
+
+HostSignalsBlocked::~HostSignalsBlocked()
+{
+    ::pthread_sigmask(SIG_SETMASK, &previous_, nullptr);
+}
+
+std::thread start_service_thread(std::function<void()> run)
+{
+    HostSignalsBlocked const blocked;
+    return std::thread(std::move(run));
+}
+
+void leave_signals_unblocked() noexcept
+{
+    blocks_host_signals = false;
 }
 
 void survive_file_size_limit() noexcept

@@ -3,6 +3,7 @@
 // SIGINT or SIGTERM follows after a second or more, it has its default effect and ends the process.
 // At most one object may exist at a time.
 
+#include <csignal>
 #include <functional>
 #include <thread>
 
@@ -24,6 +25,28 @@ private:
     std::function<void()> told_to_show_;
     std::thread thread_;
 };
+
+/// Blocks the signals that a host program may wait for, in the calling thread and while the object
+/// lives. A thread that starts meanwhile inherits the mask, and so never takes such a signal away
+/// from the host's `sigwait` or `signalfd`.
+class HostSignalsBlocked {
+public:
+    HostSignalsBlocked() noexcept;
+    ~HostSignalsBlocked();
+    HostSignalsBlocked(HostSignalsBlocked const&) = delete;
+    HostSignalsBlocked& operator=(HostSignalsBlocked const&) = delete;
+
+private:
+    sigset_t previous_;
+};
+
+/// Starts a thread under `HostSignalsBlocked`. Throws `std::system_error` if that fails.
+std::thread start_service_thread(std::function<void()> run);
+
+/// Makes `HostSignalsBlocked` do nothing. A generated `main` has no host, and a process that its
+/// C++ code starts with `system` or `popen` would inherit the mask. Call it before any thread
+/// starts.
+void leave_signals_unblocked() noexcept;
 
 // Makes a write beyond the file size limit fail like a write to a full disk, instead of ending the
 // process with SIGXFSZ. It affects the whole process, but not child programs.

@@ -13,6 +13,7 @@
 
 #include "platform/immediate_write.hpp"
 #include "platform/platform.hpp"
+#include "seams/interrupts.hpp"
 
 namespace janus::detail {
 
@@ -115,7 +116,7 @@ bool LogRelay::ensure_thread()
 {
     try {
         if (!thread_.joinable()) {
-            thread_ = std::thread([this] { run(); });
+            thread_ = start_service_thread([this] { run(); });
         }
         return true;
     } catch (std::system_error const&) {

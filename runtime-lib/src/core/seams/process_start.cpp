@@ -66,6 +66,11 @@ int start_process(std::string const& program, std::vector<std::string> const& ar
     }
     ::posix_spawn_file_actions_adddup2(&actions, setup.output.fd(1), 1);
     ::posix_spawn_file_actions_adddup2(&actions, setup.errors.fd(1), 2);
+    // The child would otherwise inherit the signals that the runtime's threads block.
+    sigset_t none;
+    sigemptyset(&none);
+    ::posix_spawnattr_setsigmask(&attributes, &none);
+    ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
     if (setup.is_supervised) {
         ::posix_spawnattr_setpgroup(&attributes, 0);
         sigset_t plain;
@@ -73,7 +78,8 @@ int start_process(std::string const& program, std::vector<std::string> const& ar
         sigdelset(&plain, SIGKILL);
         sigdelset(&plain, SIGSTOP);
         ::posix_spawnattr_setsigdefault(&attributes, &plain);
-        ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF);
+        ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP |
+                                                    POSIX_SPAWN_SETSIGDEF);
     }
     pid_t pid = -1;
     int const error =

@@ -14,6 +14,8 @@
 #include <janus/values/panic.hpp>
 #include <janus/values/stack.hpp>
 
+#include "seams/interrupts.hpp"
+
 #if defined(__SANITIZE_THREAD__)
 #define JANUS_HAS_SHADOW_STACK
 #elif defined(__has_feature)
@@ -181,6 +183,7 @@ pthread_t start_program_thread(std::function<void()> run)
     pthread_t thread{};
     int error = ::pthread_attr_setstacksize(&attributes, start->stack_size);
     if (error == 0) {
+        HostSignalsBlocked const blocked;
         error = ::pthread_create(&thread, &attributes, &run_program_thread, start.get());
     }
     ::pthread_attr_destroy(&attributes);

@@ -8,6 +8,7 @@
 #include <sched.h>
 
 #include "platform/platform.hpp"
+#include "seams/interrupts.hpp"
 #include "seams/poller.hpp"
 #include "seams/thread_stack.hpp"
 #include "seams/wake_timer.hpp"
@@ -121,7 +122,7 @@ bool WorkerThreads::join(bool (*lost)(void* argument))
 WatchThread::WatchThread(std::function<std::int64_t()> look, Duration wake_delay)
     : look_(std::move(look)), wake_delay_(wake_delay), timer_(std::make_unique<WakeTimer>())
 {
-    thread_ = std::thread([this] { run(); });
+    thread_ = start_service_thread([this] { run(); });
 }
 
 WatchThread::~WatchThread()
@@ -193,7 +194,7 @@ AlarmThread::AlarmThread(std::function<std::int64_t()> elapsed_nanoseconds,
     : elapsed_nanoseconds_(std::move(elapsed_nanoseconds)), fire_(std::move(fire)),
       timer_(std::make_unique<WakeTimer>()), due_(never)
 {
-    thread_ = std::thread([this] { run(); });
+    thread_ = start_service_thread([this] { run(); });
 }
 
 AlarmThread::~AlarmThread()

@@ -1,9 +1,11 @@
 #include "seams/work_thread.hpp"
 
+#include "seams/interrupts.hpp"
+
 namespace janus::detail {
 
 WorkThread::WorkThread(std::function<bool()> run)
-    : run_(std::move(run)), thread_([this] { loop(); })
+    : run_(std::move(run)), thread_(start_service_thread([this] { loop(); }))
 {}
 
 void WorkThread::stop()

@@ -7,6 +7,8 @@
 #include <memory>
 #include <thread>
 
+#include <unistd.h>
+
 #include "../actor/two_workers.hpp"
 #include "../actor/virtual_world.hpp"
 #include "../supervision/traced_worker.hpp"
@@ -18,14 +20,14 @@ namespace {
 
 janus::Task<> raise_and_run()
 {
-    std::raise(SIGTERM);
+    ::kill(::getpid(), SIGTERM);
     auto running = janus::cluster::run();
     co_await running;
 }
 
 janus::Task<> raise_and_sleep()
 {
-    std::raise(SIGTERM);
+    ::kill(::getpid(), SIGTERM);
     auto sleeping = janus::sleep(janus::seconds(1'000));
     co_await sleeping;
 }
@@ -35,7 +37,7 @@ class Busy {
 public:
     void operator()() const
     {
-        std::raise(SIGTERM);
+        ::kill(::getpid(), SIGTERM);
         while (!let_go_->load()) {
         }
     }
