@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "platform/platform.hpp"
+#include "seams/forked.hpp"
 
 namespace janus::detail {
 
@@ -37,10 +38,12 @@ ProcessLock::ProcessLock(std::string const& path)
     if (fd_ < 0) {
         throw std::system_error(errno, std::generic_category(), path);
     }
+    close_on_fork(fd_);
 }
 
 ProcessLock::~ProcessLock()
 {
+    forget_close_on_fork(fd_);
     ::close(fd_);
 }
 

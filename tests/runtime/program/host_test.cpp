@@ -78,4 +78,23 @@ TEST_CASE("a host that blocks signals after the start receives them", "[host]")
     }
 }
 
+TEST_CASE("a forked child holds no lock of the store", "[host][sqlite]")
+{
+    TemporaryFolder const folder;
+    std::optional<janus::detail::ProcessLock> lock(std::in_place, folder.file("locks"));
+    REQUIRE(lock->hold(1));
+    pid_t const child = ::fork();
+    if (child == 0) {
+        ::raise(SIGSTOP);
+        ::_exit(0);
+    }
+    ::waitpid(child, nullptr, WUNTRACED);
+    janus::detail::ProcessLock const other(folder.file("locks"));
+    CHECK(other.is_held(1));
+    lock.reset();
+    CHECK_FALSE(other.is_held(1));
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
+}
+
 } // namespace host_test

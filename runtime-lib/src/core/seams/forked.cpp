@@ -6,15 +6,55 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <map>
+#include <mutex>
 #include <system_error>
 
 #include <fmt/format.h>
+#include <pthread.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 namespace janus::detail {
 
 namespace {
+
+using FileIdentity = std::pair<dev_t, ino_t>;
+
+// macOS has no inode numbers for sockets.
+std::optional<FileIdentity> identity_of_descriptor(int fd)
+{
+    struct stat status{};
+    if (::fstat(fd, &status) != 0 || status.st_ino == 0) {
+        return std::nullopt;
+    }
+    return FileIdentity(status.st_dev, status.st_ino);
+}
+
+constinit unsigned forks_since_exec = 0; // changes only while a child has one thread
+std::mutex parent_only_mutex;
+
+// The map is never destroyed, because a static ActorSystem may close its store at exit.
+std::map<int, FileIdentity>& parent_only_descriptors()
+{
+    static auto* const descriptors = new std::map<int, FileIdentity>;
+    return *descriptors;
+}
+
+void begin_forked_child()
+{
+    ++forks_since_exec;
+    for (auto const& [fd, identity] : parent_only_descriptors()) {
+        if (identity_of_descriptor(fd) == identity) {
+            ::close(fd);
+        }
+    }
+    parent_only_mutex.unlock();
+}
+
+[[maybe_unused]] int const fork_handlers = ::pthread_atfork(
+    [] { parent_only_mutex.lock(); }, [] { parent_only_mutex.unlock(); }, &begin_forked_child);
 
 [[noreturn]] void run_here(std::function<std::string()> const& function, int fd, Duration limit)
 {
@@ -79,6 +119,25 @@ ForkedResult run_forked(std::function<std::string()> const& function, Duration l
         result.value = std::move(value);
     }
     return result;
+}
+
+unsigned fork_depth() noexcept
+{
+    return forks_since_exec;
+}
+
+void close_on_fork(int fd)
+{
+    if (std::optional<FileIdentity> const identity = identity_of_descriptor(fd)) {
+        std::lock_guard const guard(parent_only_mutex);
+        parent_only_descriptors()[fd] = *identity;
+    }
+}
+
+void forget_close_on_fork(int fd)
+{
+    std::lock_guard const guard(parent_only_mutex);
+    parent_only_descriptors().erase(fd);
 }
 
 } // namespace janus::detail

@@ -20,6 +20,7 @@
 #include "platform/platform.hpp"
 #include "platform/socket_option.hpp"
 #include "seams/c_names.hpp"
+#include "seams/forked.hpp"
 #include "seams/lock.hpp"
 #include "seams/poller.hpp"
 #include "seams/work_thread.hpp"
@@ -346,6 +347,7 @@ public:
         acceptor.set_option(asio::ip::v6_only(false), error);
         acceptor.set_option(tcp::acceptor::reuse_address(true));
         ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
+        close_on_fork(acceptor.native_handle());
         acceptor.bind(at);
         acceptor.listen();
         std::string const bound = text_of(acceptor.local_endpoint());

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "postgresql/connection/libpq.hpp"
+#include "seams/forked.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
@@ -164,6 +165,7 @@ bool Pipeline::continue_connecting()
         return false;
     }
     check(pq().setnonblocking(connection, 1) == 0 && pq().enterPipelineMode(connection) == 1);
+    close_on_fork(pq().socket(connection)); // The session holds locks as long as it is connected.
     return true;
 }
 
