@@ -26,6 +26,9 @@ class Node;
 
 /// Owns the actors, grains and threads of one node. Its members may be called on any thread that
 /// does not belong to the system; code in an actor uses the free functions instead.
+///
+/// A system does not survive `fork`. A child that uses its parent's system aborts with a message,
+/// and a child that only destroys it prints that message and continues.
 class ActorSystem {
 public:
     /// Starts the system's threads. If `options.cluster` names a cluster, blocks until the node is

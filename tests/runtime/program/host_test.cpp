@@ -97,4 +97,25 @@ TEST_CASE("a forked child holds no lock of the store", "[host][sqlite]")
     ::waitpid(child, nullptr, 0);
 }
 
+TEST_CASE("a forked child is told that a system does not survive", "[host]")
+{
+    auto system = std::make_unique<janus::ActorSystem>(in_memory());
+    auto const in_child = [](std::function<void()> const& action) {
+        return forked_program::run(
+            {}, +[] {},
+            [&] {
+                std::signal(SIGABRT, [](int) { ::_exit(6); });
+                action();
+                ::_exit(0);
+            });
+    };
+    forked_program::Finished const user = in_child([&] { system->run([] {}); });
+    CHECK(user.code == 6);
+    CHECK_THAT(user.err, ContainsSubstring("does not survive fork"));
+    forked_program::Finished const destroyer = in_child([&] { system.reset(); });
+    CHECK(destroyer.code == 0);
+    CHECK_THAT(destroyer.err, ContainsSubstring("does not survive fork"));
+    CHECK(system->run([] { return 1; }) == 1);
+}
+
 } // namespace host_test

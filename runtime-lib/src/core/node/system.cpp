@@ -122,7 +122,14 @@ ActorSystem::ActorSystem(Options options, Seams seams)
     node_->start(detail::NodeStage::ready);
 }
 
-ActorSystem::~ActorSystem() = default;
+ActorSystem::~ActorSystem()
+{
+    // A forked child must neither wait for its parent's threads nor close its parent's store.
+    if (node_->runtime().is_inherited()) {
+        detail::report_inherited_system();
+        static_cast<void>(node_.release());
+    }
+}
 
 void ActorSystem::ready()
 {
@@ -131,6 +138,7 @@ void ActorSystem::ready()
 
 void ActorSystem::stop()
 {
+    node_->runtime().refuse_if_inherited();
     node_->stop();
 }
 
@@ -174,6 +182,7 @@ Options const& ActorSystem::options() const
 
 detail::Runtime& ActorSystem::runtime()
 {
+    node_->runtime().refuse_if_inherited();
     return node_->runtime();
 }
 

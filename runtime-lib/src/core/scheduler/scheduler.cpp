@@ -1,6 +1,8 @@
 #include "scheduler/scheduler.hpp"
 
 #include <algorithm>
+#include <cstdio>
+#include <cstdlib>
 
 #include "platform/platform.hpp"
 #include "scheduler/this_thread.hpp"
@@ -15,6 +17,23 @@ Scheduler::Scheduler(Settings const& settings)
 {}
 
 Scheduler::~Scheduler() = default;
+
+// The log is not used, because a thread of the parent may have held one of its locks.
+void report_inherited_system() noexcept
+{
+    std::fputs(
+        "janus: an ActorSystem does not survive fork(), so this child process cannot use its "
+        "parent's. Create the system after fork() or daemon().\n",
+        stderr);
+}
+
+void Scheduler::refuse_if_inherited() const noexcept
+{
+    if (is_inherited()) [[unlikely]] {
+        report_inherited_system();
+        std::abort();
+    }
+}
 
 void Scheduler::start_threads(Settings const& settings)
 {
@@ -146,6 +165,7 @@ void Scheduler::ready(Runnable& runnable) noexcept
 
 void Scheduler::push_shared(Runnable& runnable) noexcept
 {
+    refuse_if_inherited();
     {
         LockGuard guard(shared_lock_);
         JANUS_DEBUG_ASSERT(shared_last_ != &runnable); // a runnable is queued at most once
@@ -242,6 +262,7 @@ StealTrial::Sample Scheduler::work_done() noexcept
 
 bool Scheduler::block_until(std::function<bool()> const& done, std::int64_t due_milliseconds)
 {
+    refuse_if_inherited();
     if (executor_ != nullptr) {
         auto call = [](void* context) {
             return (*static_cast<std::function<bool()> const*>(context))();

@@ -21,6 +21,7 @@
 #include "scheduler/worker.hpp"
 #include "scheduler/worker_list.hpp"
 #include "seams/busy_poll.hpp"
+#include "seams/forked.hpp"
 #include "seams/limited_warnings.hpp"
 #include "seams/lock.hpp"
 #include "seams/node_clock.hpp"
@@ -30,6 +31,9 @@
 namespace janus::detail {
 
 class Poller;
+
+/// Tells a forked child, on standard error, that it cannot use its parent's system.
+void report_inherited_system() noexcept;
 
 class Scheduler {
 public:
@@ -89,6 +93,13 @@ public:
     void poll_if_due() noexcept;
 
     // -- threads
+    // Returns whether the threads are in the process from which this one was forked.
+    bool is_inherited() const noexcept
+    {
+        return executor_ == nullptr && fork_depth_ != fork_depth();
+    }
+    // Aborts the process with an explanation if `is_inherited()`, because no turn would ever run.
+    void refuse_if_inherited() const noexcept;
     // Stops and joins the threads. Only stuck turns may still be running afterwards.
     void stop_threads();
     // Returns whether a stuck turn outlived `stop_threads`. It may still access any memory.
@@ -187,6 +198,7 @@ private:
     Executor* executor_;
     std::int64_t started_;
     std::int64_t shutdown_;
+    unsigned const fork_depth_ = fork_depth();
 
     WorkerList workers_;
     std::size_t worker_count_ = 0;
