@@ -178,7 +178,10 @@ private:
         if (running != nullptr) {
             boost::asio::post(running->strand, [running] {
                 if (!running->job->is_finished()) {
+#pragma push_macro("emit") // Qt defines this name.
+#undef emit
                     running->cancellation.emit(boost::asio::cancellation_type::terminal);
+#pragma pop_macro("emit")
                 }
             });
         }

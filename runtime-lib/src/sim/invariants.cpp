@@ -70,7 +70,7 @@ std::string forgotten_monitor(Peers& node)
     std::set<std::uint64_t> held; // a monitored grain may have migrated to this node
     bool signals_wait = false;    // a grain handles no signals while it commits
     node.runtime().for_each_cell([&](Cell& cell) {
-        Signal const* const signal = cell.signals.load(std::memory_order_relaxed);
+        Signal const* const signal = cell.signal_list.load(std::memory_order_relaxed);
         signals_wait = signals_wait || (signal != nullptr && signal != no_signals);
         if (cell.cold_state == nullptr) {
             return;
@@ -101,7 +101,7 @@ std::string orphaned_child(Peers& node)
     std::string found;
     node.runtime().for_each_cell([&](Cell& cell) {
         // A suspended node may not have handled the kill yet.
-        if (cell.cold_state != nullptr && cell.signals.load() == nullptr &&
+        if (cell.cold_state != nullptr && cell.signal_list.load() == nullptr &&
             is_elsewhere(cell.cold_state->supervisor) &&
             is_node_lost(cell.cold_state->supervisor)) {
             found = fmt::format("the child {} has outlived its supervisor's node",

@@ -16,6 +16,7 @@ TEST_CASE("a Janus name keeps its spelling unless C++ reserves it")
     CHECK(spell_name("main") == "main_");
     CHECK(spell_name("std") == "std_");
     CHECK(spell_name("janus") == "janus_");
+    CHECK(spell_name("slots") == "slots_");
     CHECK(spell_name("EOF") == "EOF_");
     CHECK(spell_name("INT8_MAX") == "INT8_MAX_");
     CHECK(spell_name("value") == "value");

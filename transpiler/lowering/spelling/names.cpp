@@ -147,6 +147,12 @@ constexpr auto owned_names = std::to_array<std::string_view>({
     "EXIT_SUCCESS",
     "EXIT_FAILURE",
     "typeof",
+    // Qt's macros
+    "emit",
+    "foreach",
+    "forever",
+    "signals",
+    "slots",
 });
 
 constexpr auto sorted_names = [] {

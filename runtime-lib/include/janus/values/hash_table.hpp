@@ -41,7 +41,7 @@ public:
     using Slots = SlotArray<Slot>;
 
     std::size_t size() const { return size_; }
-    Slots const& slots() const { return slots_; }
+    Slots const& slot_array() const { return slots_; }
     // Returns the number of holes before the oldest entry.
     std::size_t leading_holes() const { return leading_holes_; }
 
@@ -253,8 +253,8 @@ template <class Table> auto table_begin(Table const* table)
 {
     using Slot = typename Table::Slot;
     using Entry = typename decltype(Slot::entry)::value_type;
-    return table ? TableIterator<Entry, Slot>(table->slots().begin() + table->leading_holes(),
-                                              table->slots().end())
+    return table ? TableIterator<Entry, Slot>(table->slot_array().begin() + table->leading_holes(),
+                                              table->slot_array().end())
                  : TableIterator<Entry, Slot>();
 }
 template <class Table> auto table_end(Table const* table)
@@ -264,7 +264,7 @@ template <class Table> auto table_end(Table const* table)
     if (!table) {
         return TableIterator<Entry, Slot>();
     }
-    Slot const* const end = table->slots().end();
+    Slot const* const end = table->slot_array().end();
     return TableIterator<Entry, Slot>(end, end);
 }
 

@@ -20,7 +20,7 @@ constexpr Duration time_to_early_release = seconds(1);
 bool Route::try_release_cell()
 {
     // A kill that this host has just signalled would otherwise look for the host again, forever.
-    bool const has_signal = context_.cell().signals.load(std::memory_order_acquire) != nullptr;
+    bool const has_signal = context_.cell().signal_list.load(std::memory_order_acquire) != nullptr;
     if (!is_settled() || context_.is_needed() || has_signal) {
         return false;
     }

@@ -103,7 +103,7 @@ bool forward_mailbox(Cell& cell, Address host, bool ignores_backpressure)
             }
         }
         // The signal may be a monitor that was set before this message was sent.
-        if (cell.signals.load(std::memory_order_acquire) != nullptr) {
+        if (cell.signal_list.load(std::memory_order_acquire) != nullptr) {
             return false;
         }
         forward_message(cell, host);

@@ -236,7 +236,7 @@ Cell& open_cell(Runtime& runtime)
 Cell& open_cell(Cell& cell)
 {
     reset_cell(cell, Phase::starting);
-    cell.signals.store(nullptr, std::memory_order_release);
+    cell.signal_list.store(nullptr, std::memory_order_release);
     cell.inbox.store(0, std::memory_order_release);
     return cell;
 }
@@ -246,7 +246,7 @@ Cell& open_down_cell(Runtime& runtime, Address supervisor)
     Cell& cell = reset_cell(runtime.allocate_cell(), Phase::down);
     cell.owner.store(Owner::supervisor, std::memory_order_relaxed);
     cold_state_of(cell).supervisor = supervisor;
-    cell.signals.store(nullptr, std::memory_order_release);
+    cell.signal_list.store(nullptr, std::memory_order_release);
     cell.inbox.store(waiting, std::memory_order_release);
     return cell;
 }
@@ -482,7 +482,7 @@ Turn dispose(Cell& cell, ExitReason const& reason)
     AskError const* const outer = std::exchange(now.drop_reason, &actor_dead);
     drain(cell);
     cell.generation.fetch_add(1, std::memory_order_acq_rel);
-    Signal* signal = cell.signals.exchange(no_signals, std::memory_order_acq_rel);
+    Signal* signal = cell.signal_list.exchange(no_signals, std::memory_order_acq_rel);
     while (signal != nullptr && signal != no_signals) { // a grain has closed the queue already
         std::unique_ptr<Signal> owned(std::exchange(signal, signal->next));
         refuse_signal(*owned);

@@ -229,7 +229,7 @@ Turn handle_common_signal(Cell& cell, std::unique_ptr<Signal> signal)
 Turn handle_signals(Cell& cell)
 {
     // Newest first; handle them in the order they were posted.
-    Signal* newest = cell.signals.exchange(nullptr, std::memory_order_acq_rel);
+    Signal* newest = cell.signal_list.exchange(nullptr, std::memory_order_acq_rel);
     Signal* oldest = nullptr;
     std::uint64_t count = 0;
     for (; newest != nullptr; ++count) {

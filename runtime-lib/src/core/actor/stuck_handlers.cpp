@@ -201,7 +201,8 @@ bool watch_waiting_handler(Cell& cell)
     Waiter const* const waiter = cell.waiter;
     // A turn that a signal has caused is no sign of a loop.
     if (waiter == nullptr || waiter->receives || waiter->yields || waiter->is_at_send ||
-        cell.signals.load(std::memory_order_relaxed) != nullptr || !handler_holds_up_others(cell)) {
+        cell.signal_list.load(std::memory_order_relaxed) != nullptr ||
+        !handler_holds_up_others(cell)) {
         return false;
     }
     Duration const now = milliseconds(cell.runtime->coarse_milliseconds());
@@ -228,7 +229,7 @@ Turn resume_after_yield(Cell& cell)
     check_age_at_yield(cell, yield);
     // Calls and returns between coroutines also suspend, but without a waiter.
     while (cell.waiter == nullptr && cell.next &&
-           cell.signals.load(std::memory_order_relaxed) == nullptr) {
+           cell.signal_list.load(std::memory_order_relaxed) == nullptr) {
         std::exchange(cell.next, {}).resume();
         if (!cell.next && cell.root.done()) {
             this_thread().sends_left = 0;

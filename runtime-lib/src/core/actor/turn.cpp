@@ -107,14 +107,15 @@ bool park(Cell& cell, InboxTag how) noexcept
 // worker. It has no order with respect to messages, so it can wait for one step.
 bool has_only_trim_signal(Cell const& cell) noexcept
 {
-    Signal const* const newest = cell.signals.load(std::memory_order_acquire);
+    Signal const* const newest = cell.signal_list.load(std::memory_order_acquire);
     return newest != nullptr && newest->kind == Signal::Kind::trim && newest->next == nullptr;
 }
 
 // Returns whether a signal must be handled before the next message.
 bool has_urgent_signal(Cell const& cell) noexcept
 {
-    return cell.signals.load(std::memory_order_relaxed) != nullptr && !has_only_trim_signal(cell);
+    return cell.signal_list.load(std::memory_order_relaxed) != nullptr &&
+           !has_only_trim_signal(cell);
 }
 
 Turn park_or_continue(Cell& cell, bool receives) noexcept
@@ -351,7 +352,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
 // `has_handled_signals` describes the previous step, and is updated for the next one.
 [[gnu::noinline]] Turn step(Cell& cell, bool& has_handled_signals)
 {
-    if (cell.signals.load(std::memory_order_acquire) != nullptr) [[unlikely]] {
+    if (cell.signal_list.load(std::memory_order_acquire) != nullptr) [[unlikely]] {
         if (!std::exchange(has_handled_signals, true) || !has_only_trim_signal(cell)) {
             return handle_signals(cell);
         }
@@ -385,7 +386,7 @@ Turn step_inactive(Cell& cell, Activation& grain)
 [[gnu::always_inline]] inline Turn take_messages(Cell& cell)
 {
     while (cell.cold_state == nullptr && cell.waiter != nullptr && cell.waiter->ready == nullptr &&
-           cell.signals.load(std::memory_order_acquire) == nullptr &&
+           cell.signal_list.load(std::memory_order_acquire) == nullptr &&
            cell.phase.load(std::memory_order_relaxed) == Phase::running) {
         auto& waiter = static_cast<MessageWaiter&>(*cell.waiter);
         Envelope* taken = nullptr;

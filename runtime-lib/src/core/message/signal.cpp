@@ -29,15 +29,15 @@ void post_signal(Address to, std::unique_ptr<Signal> signal) noexcept
         refuse_signal(*signal);
         return;
     }
-    Signal* first = cell.signals.load(std::memory_order_relaxed);
+    Signal* first = cell.signal_list.load(std::memory_order_relaxed);
     do {
         if (first == no_signals) {
             refuse_signal(*signal);
             return;
         }
         signal->next = first;
-    } while (!cell.signals.compare_exchange_weak(first, signal.get(), std::memory_order_acq_rel,
-                                                 std::memory_order_relaxed));
+    } while (!cell.signal_list.compare_exchange_weak(first, signal.get(), std::memory_order_acq_rel,
+                                                     std::memory_order_relaxed));
     signal.release();
     wake(cell);
 }

@@ -92,7 +92,7 @@ void post_stop(Address address, ExitReason reason) noexcept;
 // Runs `work` in the cell's turn.
 void post_call(Address to, std::shared_ptr<Call> work) noexcept;
 
-// The sentinel in `Cell::signals` of a cell that accepts no signals.
+// The sentinel in `Cell::signal_list` of a cell that accepts no signals.
 inline Signal* const no_signals = reinterpret_cast<Signal*>(1);
 
 } // namespace janus::detail

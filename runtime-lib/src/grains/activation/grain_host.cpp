@@ -46,14 +46,14 @@ std::shared_ptr<Call> make_control_call(GrainControl note)
 bool try_close(Cell& cell)
 {
     Signal* no_signal = nullptr;
-    if (!cell.signals.compare_exchange_strong(no_signal, no_signals, std::memory_order_acq_rel,
-                                              std::memory_order_relaxed)) {
+    if (!cell.signal_list.compare_exchange_strong(no_signal, no_signals, std::memory_order_acq_rel,
+                                                  std::memory_order_relaxed)) {
         return false;
     }
     std::uintptr_t empty = 0;
     if (!cell.inbox.compare_exchange_strong(empty, closed, std::memory_order_acq_rel,
                                             std::memory_order_relaxed)) {
-        cell.signals.store(nullptr, std::memory_order_release);
+        cell.signal_list.store(nullptr, std::memory_order_release);
         return false;
     }
     return true;

@@ -135,7 +135,7 @@ void StoreGate::update_congestion()
             store_cell_ = &runtime_.allocate_unused_cell(0);
             store_cell_->kind.store(&unknown_kind, std::memory_order_relaxed);
             store_cell_->owner.store(Owner::none, std::memory_order_relaxed);
-            store_cell_->signals.store(no_signals, std::memory_order_relaxed);
+            store_cell_->signal_list.store(no_signals, std::memory_order_relaxed);
         }
         congested_cell_.store(store_cell_);
         gates_.publish_congestion();

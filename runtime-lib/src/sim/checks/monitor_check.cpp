@@ -18,7 +18,8 @@ void MonitorCheck::before_turn(Cell& cell)
     }
     auto const& monitors = cell.cold_state->monitors;
     std::uint64_t last_monitor = monitors.empty() ? 0 : monitors.rbegin()->first;
-    for (Signal const* one = cell.signals; one != nullptr && one != no_signals; one = one->next) {
+    for (Signal const* one = cell.signal_list; one != nullptr && one != no_signals;
+         one = one->next) {
         last_monitor =
             std::max(last_monitor, one->kind == Signal::Kind::monitor ? one->monitor : 0);
     }
@@ -61,7 +62,8 @@ void MonitorCheck::check()
             return monitor.first <= send.last_monitor && watcher != nullptr &&
                    watcher->watching.contains(monitor.first);
         });
-        if (is_watched && cell.signals == nullptr && activation_of(cell).route()->is_settled() &&
+        if (is_watched && cell.signal_list == nullptr &&
+            activation_of(cell).route()->is_settled() &&
             verdict_.calm_time(send.missing_since, verdict_.now()) > time_limit.millis()) {
             verdict_.record_violation(
                 fmt::format("a message to {} is lost, but a monitor has not fired",

@@ -52,7 +52,7 @@ template <class MakeKey> double mean_probes(MakeKey make_key)
     REQUIRE(table.size() == key_count);
     std::vector<char> is_used(2 * key_count);
     int probes = 0;
-    for (auto const& slot : table.slots()) {
+    for (auto const& slot : table.slot_array()) {
         std::size_t at = slot.hash % is_used.size();
         for (++probes; is_used[at] != 0; ++probes) {
             at = (at + 1) % is_used.size();

@@ -86,7 +86,8 @@ TEST_CASE("a table finds its oldest entry without passing the removed ones", "[v
     for (int key = 0; key < 200; ++key) {
         table.insert(key, [key] { return key; });
         table.remove(key - 10);
-        REQUIRE((table.slots()[table.leading_holes()].entry == janus::some(std::max(0, key - 9))));
+        REQUIRE(
+            (table.slot_array()[table.leading_holes()].entry == janus::some(std::max(0, key - 9))));
     }
 }
 
@@ -99,11 +100,11 @@ TEST_CASE("a table does not grow while new entries replace the oldest", "[values
         table.insert(key, [key] { return key; });
         table.remove(key - live);
         if (key == live) {
-            capacity_when_filled = table.slots().capacity();
+            capacity_when_filled = table.slot_array().capacity();
         }
     }
     CHECK(table.size() == live);
-    CHECK(table.slots().capacity() == capacity_when_filled);
+    CHECK(table.slot_array().capacity() == capacity_when_filled);
 }
 
 TEST_CASE("a product that overflows and an invalid radix panic", "[values]")

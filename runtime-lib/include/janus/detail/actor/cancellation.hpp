@@ -29,7 +29,7 @@ inline bool must_cancel(Cell const& cell) noexcept
 // message of the turn's budget.
 inline bool may_continue(Cell& cell) noexcept
 {
-    return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr &&
+    return spend_message(cell) && cell.signal_list.load(std::memory_order_relaxed) == nullptr &&
            !must_cancel(cell);
 }
 

@@ -47,11 +47,11 @@ struct JournalAccess {
         } else {
             // The slots are sorted by number, because an empty slot's number is at most that of the
             // next entry.
-            auto const& slots = all.table_.get()->slots();
+            auto const& sorted = all.table_.get()->slot_array();
             auto const* const after =
-                std::partition_point(slots.begin(), slots.end(),
+                std::partition_point(sorted.begin(), sorted.end(),
                                      [offset](auto const& slot) { return slot.number <= offset; });
-            if (after == slots.begin() || after[-1].number != offset || !after[-1].entry) {
+            if (after == sorted.begin() || after[-1].number != offset || !after[-1].entry) {
                 return false;
             }
             writer.write_element(*after[-1].entry);
@@ -74,7 +74,7 @@ struct JournalAccess {
                 found.push_back(static_cast<std::int64_t>(node.number));
             }
         } else {
-            for (auto const& slot : all.table_.get()->slots()) {
+            for (auto const& slot : all.table_.get()->slot_array()) {
                 if (slot.entry) {
                     found.push_back(slot.number);
                 }

@@ -263,10 +263,10 @@ private:
             }
         }
         static detail::Lock lock;
-        static auto* const forever = new detail::CObject::Needs;
+        static auto* const permanent = new detail::CObject::Needs;
         for (Object const& object : objects) {
             detail::LockGuard const guard(lock);
-            if (forever->emplace(object, object->generation).second) {
+            if (permanent->emplace(object, object->generation).second) {
                 ++object->dependents;
             }
         }

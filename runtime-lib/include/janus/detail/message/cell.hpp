@@ -113,7 +113,7 @@ struct alignas(64) CellFront {
 
 struct Cell : CellFront, Runnable {
     std::atomic<std::uint8_t> handled{0}; // see `message_number`
-    std::atomic<Signal*> signals{nullptr};
+    std::atomic<Signal*> signal_list{nullptr};
     Envelope* queue = nullptr;
     std::coroutine_handle<> next; // resumed by the next step of the turn
     Waiter* waiter = nullptr;

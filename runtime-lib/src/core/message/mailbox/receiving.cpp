@@ -296,8 +296,9 @@ namespace {
 inline Envelope* take_fetched(Cell& cell, Envelope* envelope) noexcept
 {
     std::uint8_t const left = cell.messages_left.load(std::memory_order_relaxed);
-    if (cell.request != 0 || left <= 1 || cell.signals.load(std::memory_order_relaxed) != nullptr ||
-        envelope->slot != 0 || this_thread().observer != nullptr) [[unlikely]] {
+    if (cell.request != 0 || left <= 1 ||
+        cell.signal_list.load(std::memory_order_relaxed) != nullptr || envelope->slot != 0 ||
+        this_thread().observer != nullptr) [[unlikely]] {
         return nullptr;
     }
     cell.messages_left.store(static_cast<std::uint8_t>(left - 1), std::memory_order_relaxed);
@@ -313,13 +314,13 @@ bool may_receive(Cell& cell) noexcept
     if (cell.request != 0) [[unlikely]] {
         complete_message(cell);
     }
-    return spend_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr;
+    return spend_message(cell) && cell.signal_list.load(std::memory_order_relaxed) == nullptr;
 }
 
 // Skipping an end marker posts a signal, which must be handled before the next message.
 inline Envelope* take_wanted(Cell& cell) noexcept
 {
-    return has_message(cell) && cell.signals.load(std::memory_order_relaxed) == nullptr
+    return has_message(cell) && cell.signal_list.load(std::memory_order_relaxed) == nullptr
                ? take_envelope(cell)
                : nullptr;
 }
