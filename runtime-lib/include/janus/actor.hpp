@@ -44,4 +44,5 @@
 #include <janus/system.hpp>
 #include <janus/values/characters.hpp>
 #include <janus/values/numeric.hpp>
+#include <janus/values/streams.hpp>
 #include <janus/values/type_spelling.hpp>

@@ -32,36 +32,36 @@ public:
 struct ClusterOptions {
     /// The cluster's name. If it is empty, the node runs alone, and accepts clients if `listen` is
     /// set. A client needs no name.
-    std::string name;
+    std::string name = {};
     /// This node's name. If it is empty, the node uses its host name and the first free number.
-    std::string node;
+    std::string node = {};
     /// A label that `janusc cluster nodes` shows. It does not affect placement.
-    std::string zone;
+    std::string zone = {};
     /// The `host:port` on which the node accepts other nodes. The default is `127.0.0.1:0` if the
     /// store is a file, and `[::]:7470` otherwise.
-    std::string listen;
+    std::string listen = {};
     /// The `host:port` at which other nodes reach this node. The default is derived from `listen`.
-    std::string advertise;
+    std::string advertise = {};
     /// A folder with ca.pem, node.pem and node.key, or with ca.crt, tls.crt and tls.key. A client
     /// prefers client.pem and client.key. If it is empty, the nodes communicate without TLS.
-    std::string tls;
+    std::string tls = {};
     /// Allows the node to listen, or the client to connect, without TLS beyond this machine.
     bool insecure = false;
     /// The `host:port` of one or more nodes. If it is not empty, this process is a client of those
     /// nodes, and only `name`, `tls` and `insecure` apply as well. See `Client`.
-    List<String> connect;
+    List<String> connect = {};
     /// Makes `run_program` only host grains, without running `main`.
     bool serve = false;
     /// The capabilities for `@requires`, in addition to those that the node detects by itself.
-    List<String> offers;
+    List<String> offers = {};
     /// The time limit for the whole shutdown, even outside a cluster. It includes `drain_delay`,
     /// migrating grains away, and the wait for a store that is away.
     Duration drain = seconds(25);
     /// How long the node keeps running normally after a signal has made `/readyz` fail.
-    Duration drain_delay;
+    Duration drain_delay = {};
     /// How long the node keeps serving after its last heartbeat. If it is zero, the period is 10 s,
     /// or 60 s if the store has only asynchronous standbys.
-    Duration store_grace_period;
+    Duration store_grace_period = {};
 };
 
 /// Configures an `ActorSystem`. Every field has a usable default.
@@ -73,7 +73,7 @@ struct Options {
     unsigned workers = 0;
     /// A file path, a PostgreSQL URL or `memory`. If it is empty, the store is
     /// `$XDG_STATE_HOME/janus/<program>/store.db`.
-    std::string store;
+    std::string store = {};
     /// How long the store keeps the remains of a grain that was erased or has expired. It must be
     /// the same on all nodes, and their clocks must differ by less than half of it.
     Duration purge_after = minutes(60);
@@ -95,26 +95,26 @@ struct Options {
     /// Whether to collect the per-actor counters that `ActorSystem::tree` shows.
     bool observe = false;
     /// The `host:port` that serves the dashboard, /livez, /readyz and /metrics, or empty for none.
-    std::string admin;
+    std::string admin = {};
     /// The secret that unlocks the details and the actions of the dashboard. If it is empty, a node
     /// whose `admin` is a loopback address logs a random one, and any other node stays locked.
-    std::string admin_token;
+    std::string admin_token = {};
     /// The IP addresses and CIDR ranges of the reverse proxies whose headers HTTP servers believe.
     /// If one is invalid, `http_listen` fails. See docs/guides/deployment.md.
-    List<String> trusted_proxies;
+    List<String> trusted_proxies = {};
     /// Whether those proxies write the `Forwarded` header instead of the `X-Forwarded-` headers.
     bool uses_forwarded_header = false;
     /// The options for running in a cluster.
-    ClusterOptions cluster;
+    ClusterOptions cluster = {};
     /// When the node begins to serve.
     Readiness readiness = Readiness::at_start;
     /// Whether the constructor calls `ActorSystem::end_on_signals`. It does so before the node
     /// joins its cluster, so that a signal cannot end a member without a drain.
     bool ends_on_signals = false;
     /// The arguments after the runtime's options, which `janus::args()` returns.
-    List<String> arguments;
+    List<String> arguments = {};
     /// The program's own settings, which `janus::settings` returns.
-    SettingValues settings;
+    SettingValues settings = {};
 
     /// Reads the options from the command line, the environment and janus.toml. The program's name
     /// is the last component of `argv[0]`. Call it before starting any thread.

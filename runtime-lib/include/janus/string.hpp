@@ -2,6 +2,7 @@
 // Janus's `String`.
 
 #include <compare>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -72,6 +73,8 @@ public:
         return is_shared() ? shared_view() : std::string_view(bytes_, inline_size());
     }
     operator std::string_view() const noexcept { return view(); }
+    /// Converts to a copy, so that a C++ function may take a `std::string`.
+    template <std::same_as<std::string> Target> operator Target() const { return to_std(); }
     /// Returns a copy as a `std::string`.
     std::string to_std() const { return std::string(view()); }
 

@@ -230,7 +230,12 @@ private:
         }
         module_.hidden = outer;
         if (declared.reply_field >= 0) {
-            made.reply_field = made.fields[static_cast<std::size_t>(declared.reply_field)].name;
+            cpp::Field& reply = made.fields[static_cast<std::size_t>(declared.reply_field)];
+            made.reply_field = reply.name;
+            // With an initialiser, C++ callers can omit the field without a warning from -Wextra.
+            if (!reply.initial) {
+                reply.initial = cpp::construct({}, {});
+            }
         }
         return made;
     }
