@@ -51,10 +51,12 @@ function(janus_remove_stale_outputs out_dir)
   endforeach()
 endfunction()
 
-# Gives all functions in the given sources the size limit that g++ uses for `inline` functions.
-# Janus has no `inline`, and its runtime checks make a small function look large.
-function(janus_inline_small_functions)
+# Sets the options that generated sources and their precompiled header must share.
+function(janus_set_generated_options)
   set_property(SOURCE ${ARGN} APPEND PROPERTY COMPILE_OPTIONS
+    -fno-fast-math # The project's flags must not change what Janus code means.
+    # All functions get the size limit that g++ uses for `inline` functions. Janus has no `inline`,
+    # and its runtime checks make a small function look large.
     $<$<CXX_COMPILER_ID:GNU>:--param=max-inline-insns-auto=70>)
 endfunction()
 
@@ -75,7 +77,7 @@ function(janus_precompile_for_generated target header)
   target_precompile_headers("${target}" PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:<janus/${header}$<ANGLE-R>>")
   # g++ 12 silently optimises a file with the options of its precompiled header.
-  janus_inline_small_functions(
+  janus_set_generated_options(
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()
 
@@ -283,7 +285,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   # An actor need not use its parameters.
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
-  janus_inline_small_functions(${units})
+  janus_set_generated_options(${units})
   # janus::core passes this option only to targets that CMake knows to be position-independent.
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<AND:$<CXX_COMPILER_ID:GNU>,$<STREQUAL:${scope},PUBLIC>>:-fno-gnu-unique>)

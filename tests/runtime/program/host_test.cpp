@@ -118,4 +118,12 @@ TEST_CASE("a forked child is told that a system does not survive", "[host]")
     CHECK(system->run([] { return 1; }) == 1);
 }
 
+TEST_CASE("actors do not inherit the host's floating-point modes", "[host]")
+{
+    std::fesetround(FE_UPWARD);
+    janus::ActorSystem system(in_memory());
+    std::fesetround(FE_TONEAREST);
+    CHECK(system.run([] { return std::fegetround(); }) == FE_TONEAREST);
+}
+
 } // namespace host_test

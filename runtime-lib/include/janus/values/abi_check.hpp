@@ -19,6 +19,15 @@
 #define JANUS_ABI_CONTAINERS needs_Janus_built_without_GLIBCXX_DEBUG
 #endif
 
+// Such flags in one file would change Janus code in others too, because the linker keeps only one
+// copy of each inline function. janus_add_sources() turns them off for the generated sources.
+#if defined(__FAST_MATH__) || defined(__ASSOCIATIVE_MATH__) || defined(__RECIPROCAL_MATH__) || \
+    defined(__NO_SIGNED_ZEROS__) || __FINITE_MATH_ONLY__
+#error "Janus needs exact floating-point rules; compile this file with -fno-fast-math"
+#endif
+static_assert(sizeof(0.1) == sizeof(double),
+              "Janus cannot be used with -fsingle-precision-constant");
+
 namespace janus::abi_check {
 
 /// Shows whether the compiler lays out enums and structs as the platform does.

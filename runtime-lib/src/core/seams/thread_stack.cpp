@@ -1,6 +1,7 @@
 #include "seams/thread_stack.hpp"
 
 #include <algorithm>
+#include <cfenv>
 #include <cstdint>
 #include <exception>
 #include <memory>
@@ -91,6 +92,9 @@ void* run_program_thread(void* argument)
     std::unique_ptr<ProgramThreadStart> const start(static_cast<ProgramThreadStart*>(argument));
     auto const top = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
     adopt_stack({top - start->stack_size, top});
+    // A host that is linked with -ffast-math flushes subnormal numbers to zero, and a new thread
+    // inherits that, as well as the rounding mode and traps.
+    std::fesetenv(FE_DFL_ENV);
     start->run();
     return nullptr;
 }
