@@ -58,6 +58,8 @@ function(janus_set_generated_options)
     # All functions get the size limit that g++ uses for `inline` functions. Janus has no `inline`,
     # and its runtime checks make a small function look large.
     $<$<CXX_COMPILER_ID:GNU>:--param=max-inline-insns-auto=70>)
+  # A scan for C++ modules adds -fmodules-ts, with which g++ ignores the precompiled header.
+  set_property(SOURCE ${ARGN} PROPERTY CXX_SCAN_FOR_MODULES OFF)
 endfunction()
 
 # Precompiles the runtime's headers for the generated sources, because parsing those headers takes
