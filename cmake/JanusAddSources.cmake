@@ -70,7 +70,9 @@ function(janus_precompile_for_generated target header)
   get_target_property(own "${target}" PRECOMPILE_HEADERS)
   get_target_property(reused "${target}" PRECOMPILE_HEADERS_REUSE_FROM)
   get_target_property(disabled "${target}" DISABLE_PRECOMPILE_HEADERS)
-  if(own OR reused OR disabled)
+  # An older CMake runs clang-tidy on the generated sources too, and it cannot read g++'s header.
+  get_target_property(linter "${target}" CXX_CLANG_TIDY)
+  if(own OR reused OR disabled OR (linter AND CMAKE_VERSION VERSION_LESS 3.27))
     return()
   endif()
   get_target_property(others "${target}" SOURCES)
@@ -288,9 +290,12 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
   janus_set_generated_options(${units})
-  # janus::core passes this option only to targets that CMake knows to be position-independent.
-  set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<STREQUAL:${scope},PUBLIC>>:-fno-gnu-unique>)
+  # janus::core passes these options only to targets that CMake knows to be position-independent.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+      "-specs=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/no_gnu_unique.specs"
+      -Wno-unused-command-line-argument -Wno-unknown-warning-option)
+  endif()
   if(arg_RELATIVE_PATHS)
     # Map both folders to `.`, the debugger's working directory. If one folder contains the other,
     # the inner one must come last, because the compiler uses the last mapping that matches.

@@ -94,5 +94,6 @@ install(FILES
   "${CMAKE_CURRENT_LIST_DIR}/JanusCompilers.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusHostTranspiler.cmake"
   "${CMAKE_CURRENT_LIST_DIR}/JanusPackages.cmake"
+  "${CMAKE_CURRENT_LIST_DIR}/no_gnu_unique.specs"
   DESTINATION "${package_dir}" COMPONENT Runtime)
 install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT Runtime)

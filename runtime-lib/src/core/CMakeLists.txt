@@ -22,8 +22,13 @@ target_compile_definitions(janus_core PUBLIC
 # g++ would share inline variables among all plug-ins of a process, although each plug-in has its
 # own copy of the other variables. A second plug-in would then take its types for registered.
 set(is_pic "$<BOOL:$<TARGET_PROPERTY:POSITION_INDEPENDENT_CODE>>")
-target_compile_options(janus_core PUBLIC
-  "$<$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,${is_pic}>:-fno-gnu-unique>")
+set(no_gnu_unique -Wno-unused-command-line-argument -Wno-unknown-warning-option
+  "-specs=$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/cmake>\
+$<INSTALL_INTERFACE:$<INSTALL_PREFIX>/${CMAKE_INSTALL_LIBDIR}/cmake/Janus>/no_gnu_unique.specs")
+foreach(option IN LISTS no_gnu_unique)
+  target_compile_options(janus_core PUBLIC
+    "$<$<AND:$<COMPILE_LANG_AND_ID:CXX,GNU>,${is_pic}>:${option}>")
+endforeach()
 # dlclose must not unmap the runtime, because some of its threads and signal handlers outlive an
 # ActorSystem. macOS never unmaps a library that has thread-local variables.
 if(NOT APPLE)
