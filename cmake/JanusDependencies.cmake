@@ -32,8 +32,9 @@ if(pegtl_VERSION VERSION_LESS 3.2)
   set(pegtl_FOUND FALSE)
 endif()
 
-# gcc ships libbacktrace, which finds the source locations of a backtrace. Every compiler can link
-# the library, but only gcc finds its header. Without it, a backtrace shows only function names.
+# gcc ships libbacktrace, which finds the source locations of a backtrace. Its objects become a
+# part of the core, because the compiler that links an application may lack the library. Without it,
+# a backtrace shows only function names.
 if(NOT CMAKE_CROSSCOMPILING)
   find_program(JANUS_GCC NAMES g++)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -48,6 +49,13 @@ if(JANUS_GCC)
     # Copy only this header, because the others in its folder work only with gcc.
     set(JANUS_BACKTRACE_INCLUDE "${CMAKE_BINARY_DIR}/backtrace")
     configure_file("${gcc_include}/backtrace.h" "${JANUS_BACKTRACE_INCLUDE}/backtrace.h" COPYONLY)
-    set(JANUS_BACKTRACE_LIBRARY backtrace)
+    set(folder "${JANUS_BACKTRACE_INCLUDE}/objects")
+    file(GLOB JANUS_BACKTRACE_OBJECTS "${folder}/*.o")
+    if(NOT JANUS_BACKTRACE_OBJECTS) # Extracting them again would relink every program.
+      file(MAKE_DIRECTORY "${folder}")
+      execute_process(COMMAND "${CMAKE_AR}" x "${gcc_backtrace}" WORKING_DIRECTORY "${folder}"
+        COMMAND_ERROR_IS_FATAL ANY)
+      file(GLOB JANUS_BACKTRACE_OBJECTS "${folder}/*.o")
+    endif()
   endif()
 endif()

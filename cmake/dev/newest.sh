@@ -58,9 +58,7 @@ prepare_newest() {
         create_environment "$tools/programs" "${newest_programs[@]}" &&
         collect_headers "$tools" || return 1
     # The g++ of conda-forge lacks libbacktrace, which the tests of crash reports need.
-    system_gcc="$(command -v g++)" &&
-        cp -p "$("$system_gcc" -print-file-name=libbacktrace.a)" "$tools/libraries/lib" ||
-        fail "test newest: the system's g++ and its libbacktrace.a are needed" 2
+    system_gcc="$(command -v g++)" || fail "test newest: the system's g++ is needed" 2
     export JANUS_TEST_SYSTEM_PATH="$PATH"
     export PATH="$tools/libraries/bin:$tools/programs/bin:$PATH"
     # The tests that configure projects of their own must find the same libraries.

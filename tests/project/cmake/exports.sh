@@ -15,6 +15,8 @@ allowed=(
     '^_ZT[IS]P?(Do)?[FAM]'
     # The compiler's support code.
     '^DW[.]ref[.]__gxx_personality_v0$' '^__clang_call_terminate$' '^___asan_globals_registered$'
+    # libbacktrace, whose C interface is the same in an application's own copy.
+    '^backtrace_'
     # The libraries whose versions find_package(Janus) compares.
     "$start(4absl|3re2)"
 )

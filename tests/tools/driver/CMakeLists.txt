@@ -54,7 +54,7 @@ if(TARGET janus_runtime)
     PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
   janus_add_driver_test(failures)
   set(samples_stacks 0)
-  if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT JANUS_POSIX_FALLBACK AND JANUS_BACKTRACE_LIBRARY)
+  if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT JANUS_POSIX_FALLBACK AND JANUS_BACKTRACE_OBJECTS)
     set(samples_stacks 1)
   endif()
   set_tests_properties("${JANUS_TEST_PREFIX}driver/failures" PROPERTIES ENVIRONMENT
