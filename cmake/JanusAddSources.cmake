@@ -104,6 +104,24 @@ function(janus_link_quickly target)
   endif()
 endfunction()
 
+# Makes the users of a library keep its modules, because a program hosts their grains even if none of
+# its code names them. The remaining arguments are the symbols of the modules.
+function(janus_keep_modules target)
+  get_target_property(type "${target}" TYPE)
+  set(options ${ARGN})
+  if(type MATCHES "EXECUTABLE|MODULE" OR (APPLE AND type STREQUAL "SHARED_LIBRARY"))
+    return()
+  elseif(type STREQUAL "SHARED_LIBRARY") # -u does not keep a library under --as-needed.
+    set(options "LINKER:--push-state,--no-as-needed,\
+$<TARGET_LINKER_FILE:$<TARGET_NAME:${target}>>,--pop-state")
+  elseif(APPLE) # -U allows for the modules of packages that nothing imports.
+    list(TRANSFORM options REPLACE ".+" "LINKER:-u,_\\0,-U,_\\0")
+  else()
+    list(TRANSFORM options PREPEND "LINKER:-u,")
+  endif()
+  target_link_options("${target}" INTERFACE ${options})
+endfunction()
+
 # Stops with an explanation unless janusc and the given components can be used.
 function(janus_check_available target)
   if(NOT TARGET janus::janusc)
@@ -218,6 +236,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   # janusc reports a graft that is not in this list, because its rule is missing.
   file(CONFIGURE OUTPUT "${out_dir}/.grafts" CONTENT "@files@" @ONLY)
 
+  set(symbols "")
   set(search_path "-I$<JOIN:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,;-I>")
   foreach(path IN LISTS files)
     list(FIND package_files "${path}" position)
@@ -234,7 +253,12 @@ ${target}_janus_generate.dir/compiler_depend.internal")
       list(GET package_modules ${position} module)
     endif()
     set(stem "${out_dir}/${module}")
-    set(options ${arg_OPTIONS})
+    # The symbol does not depend on the target, so that a program takes a module only once.
+    string(MD5 hash "${module}")
+    string(SUBSTRING "${hash}" 0 8 hash)
+    string(MAKE_C_IDENTIFIER "janus_module_${module}_${hash}" symbol)
+    list(APPEND symbols ${symbol})
+    set(options ${arg_OPTIONS} --link-symbol ${symbol})
     if(NOT path IN_LIST own_files)
       list(TRANSFORM own_files PREPEND --if-imported-by= OUTPUT_VARIABLE importers)
       list(APPEND options ${importers})
@@ -265,6 +289,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     list(APPEND stamps "${stem}.stamp")
   endforeach()
   janus_remove_stale_outputs("${out_dir}" ${headers})
+  janus_keep_modules("${target}" ${symbols})
 
   set(arguments --module-root "${arg_MODULE_ROOT}" "${search_path}" ${arg_OPTIONS})
   if(arg_NO_MAIN)

@@ -49,6 +49,7 @@ struct CommandLine {
     bool only_builds = false;             // run and test: --no-run
     std::string project_folder;           // fetch, and compile --project
     std::vector<std::string> importers;   // compile --if-imported-by
+    std::string link_symbol;              // compile --link-symbol
     std::string project_name;             // from janus.toml
     std::vector<std::string> clients;     // run and build: the files that janus.toml names
     std::string depfile;

@@ -120,6 +120,19 @@ static std::unique_ptr<Result> compile_if_imported(Options options,
     return result;
 }
 
+/// Defines the symbol in the first generated source, unless that is an empty placeholder.
+static void define_link_symbol(Result& result, std::string const& symbol)
+{
+    auto const source = std::ranges::find_if(
+        result.generated, [](GeneratedFile const& file) { return file.name.ends_with(".cpp"); });
+    if (!symbol.empty() && result.program && source != result.generated.end()) {
+        source->text += fmt::format(
+            "\n// The linker is asked for this symbol, so that it keeps the module of a library.\n"
+            "extern \"C\" [[gnu::visibility(\"default\")]] char const {} = 0;\n",
+            symbol);
+    }
+}
+
 int compile_command(CommandLine const& line)
 {
     Options options = line.options;
@@ -133,6 +146,7 @@ int compile_command(CommandLine const& line)
     if (int const code = report(*result, line.json)) {
         return code;
     }
+    define_link_symbol(*result, line.link_symbol);
     for (GeneratedFile const& file : result->generated) {
         if (auto const problem =
                 write_if_different(fs::path{line.out_folder} / file.name, file.text)) {

@@ -301,6 +301,11 @@ void add_package_options(CLI::App& app, CommandLine& line, std::string& format)
         ->allow_extra_args(false)
         ->group("Files")
         ->type_name("FILE");
+    compile
+        .add_option("--link-symbol", line.link_symbol,
+                    "Define this symbol, by which a linker can be told to keep the module")
+        ->group("Files")
+        ->type_name("NAME");
 }
 
 void add_verify(CLI::App& app, CommandLine& line)

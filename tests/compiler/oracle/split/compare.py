@@ -104,9 +104,10 @@ def stem(module):
 
 
 def code_of(project, translation):
-    """Returns the generated C++ without the #line directives, which name its folder."""
+    """Returns the generated C++ without the #line directives, which name its folder, and without
+    the symbol that only CMake adds."""
     folder = project.folder / translation
-    return [re.sub(r"(?m)^#line .*\n", "", file.read_text())
+    return [re.sub(r"(?m)^#line .*\n|\n// The linker is asked .*\n.*\n", "", file.read_text())
             for file in sorted(folder.rglob("*.jan.?pp"))]
 
 
