@@ -122,6 +122,23 @@ $<TARGET_LINKER_FILE:$<TARGET_NAME:${target}>>,--pop-state")
   target_link_options("${target}" INTERFACE ${options})
 endfunction()
 
+# Sets `result` to the components that find_package(Janus) or JANUS_COMPONENTS has chosen, or to the
+# empty string if they have not restricted the choice.
+function(janus_chosen_components result)
+  get_property(declared GLOBAL PROPERTY JANUS_DECLARED)
+  get_property(problem GLOBAL PROPERTY JANUS_runtime_PROBLEM)
+  set(chosen "")
+  if(NOT TARGET janus::runtime OR (problem AND JANUS_COMPONENTS))
+    foreach(name IN LISTS declared)
+      get_property(problem GLOBAL PROPERTY JANUS_${name}_PROBLEM)
+      if(TARGET janus::${name} AND NOT problem)
+        list(APPEND chosen ${name})
+      endif()
+    endforeach()
+  endif()
+  set(${result} "${chosen}" PARENT_SCOPE)
+endfunction()
+
 # Stops with an explanation unless janusc and the given components can be used.
 function(janus_check_available target)
   if(NOT TARGET janus::janusc)
@@ -172,6 +189,9 @@ function(janus_add_sources target)
     list(APPEND arg_OPTIONS --line-path relative)
   endif()
 
+  if(NOT arg_COMPONENTS)
+    janus_chosen_components(arg_COMPONENTS)
+  endif()
   if(arg_COMPONENTS)
     list(JOIN arg_COMPONENTS , components)
     list(APPEND arg_OPTIONS --components ${components})

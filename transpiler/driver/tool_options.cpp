@@ -379,9 +379,10 @@ void add_tools(CLI::App& app, CommandLine& line, std::string& format)
     add_components_option(*app.get_subcommand("build"), line,
                           {minimal_components(), "--components"},
                           "The components to link, such as sqlite,net; `runtime` means all");
-    add_components_option(*app.get_subcommand("compile"), line,
-                          {{}, "the COMPONENTS of janus_add_sources(), or to --components"},
-                          "Report any use of the runtime beyond these components");
+    add_components_option(
+        *app.get_subcommand("compile"), line,
+        {{}, "the COMPONENTS of janus_add_sources() or find_package(), or to --components"},
+        "Report any use of the runtime beyond these components");
     add_verify(app, line);
     add_explain(app, line);
     add_lsp(app, line);

@@ -29,6 +29,8 @@ fails "component 'stdlib' needs OpenSSL" configure net
 if [[ $1 == package ]]; then
     fails "Add 'net' to the COMPONENTS of find_package" configure core net
     fails "pass COMPONENTS to janus_add_sources" configure core runtime
+    configure program default
+    fails 'add `stdlib` to the COMPONENTS' make_target identifier
     configure program program
     fails 'add `stdlib` to the COMPONENTS of janus_add_sources' make_target identifier
     fails "link janus::net|link_janus_net" make_target fetch

@@ -20,5 +20,6 @@ target_link_libraries(fetch PRIVATE janus::core)
 
 if(LINKED)
   add_executable(identifier EXCLUDE_FROM_ALL)
+  list(REMOVE_ITEM LINKED default)
   janus_add_sources(identifier SOURCES identifier.jan COMPONENTS ${LINKED})
 endif()
