@@ -10,7 +10,8 @@ macro(janus_require name)
   if(NOT ${name}_FOUND)
     set(janus_package_${name} ${required_PACKAGES})
     janus_package_problem(problem Janus ${name})
-    message(FATAL_ERROR "${problem}")
+    message(FATAL_ERROR "${problem} Only the tests and the examples need it; -DBUILD_TESTING=OFF "
+      "leaves them out of a new build folder.")
   endif()
 endmacro()
 

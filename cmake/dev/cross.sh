@@ -46,7 +46,7 @@ configure_cross() {
     shift
     quietly "$root/build/$name/configure.log" cmake -S "$root" -B "$root/build/$name" -G Ninja \
         --toolchain "$root/cmake/toolchains/$name.cmake" -DCMAKE_BUILD_TYPE=Debug \
-        -DCMAKE_CXX_FLAGS_DEBUG=-g0 -DJANUS_WERROR=ON -DJANUS_INSTALL=OFF \
+        -DCMAKE_CXX_FLAGS_DEBUG=-g0 -DJANUS_WERROR=ON -DJANUS_INSTALL=OFF -DJANUS_SHORT_TESTS=OFF \
         -DJANUS_CROSS_LIBRARIES="$cross_folder/libraries" \
         -DJANUS_JANUSC_EXECUTABLE="$root/build/dev/bin/janusc" "$@"
 }
@@ -85,7 +85,8 @@ test_macos() {
     }
     build dev janusc && unpack_arm_libraries || return 1
     export ZIG_GLOBAL_CACHE_DIR="$folder/zig-cache" ZIG_LOCAL_CACHE_DIR="$folder/zig-cache"
-    configure_cross macos -DJANUS_ZIG="$zig" -DJANUS_BUILD_TESTS=OFF || return 1
+    configure_cross macos -DJANUS_ZIG="$zig" -DBUILD_TESTING=OFF -DJANUS_BUILD_EXAMPLES=ON ||
+        return 1
     mapfile -t objects < <(ninja -C "$folder" -t targets all |
         sed -nE 's/^((runtime-lib|transpiler|cmake|examples\/CMakeFiles\/demo).*\.o): .*/\1/p')
     ((${#objects[@]} > 0)) || fail "macos: found nothing to compile"

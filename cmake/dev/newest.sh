@@ -45,7 +45,7 @@ configure_newest() {
     local folder="$root/build/$1" tools="$root/build/newest-tools"
     shift
     quietly "$folder/configure.log" cmake -G Ninja -S "$root" -B "$folder" \
-        -DCMAKE_BUILD_TYPE=Release -DJANUS_WERROR=ON \
+        -DCMAKE_BUILD_TYPE=Release -DJANUS_WERROR=ON -DJANUS_SHORT_TESTS=OFF \
         -DCMAKE_PREFIX_PATH="$tools/libraries;$tools/headers" \
         -DPostgreSQL_INCLUDE_DIR="$tools/headers/include" \
         -DPostgreSQL_LIBRARY="$tools/programs/lib/libpq.so" "$@"

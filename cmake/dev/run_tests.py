@@ -8,6 +8,7 @@ After `twice `, such a line matches a test only if the same run has it in the bu
 
 import argparse
 import json
+import os
 import re
 import subprocess
 import sys
@@ -40,6 +41,22 @@ def print_targets(options):
     return 0
 
 
+def print_for_cmake(names):
+    print(";".join(name.replace(";", "\\;") for name in names), end="")
+    return 0
+
+
+def print_excluded_programs(options):
+    excluded = NameList(options.without)
+    return print_for_cmake(name for name in options.programs
+                           if f"program {options.folder.name}/{name}" in excluded)
+
+
+def print_excluded_tests(options):
+    os.environ["JANUS_LISTS_TESTS"] = "1"  # Otherwise CTest would call this script again.
+    return print_for_cmake(choose_tests(options)[1])
+
+
 def choose_tests(options):
     """Returns the numbers of the tests to run, and the names of those that a list excludes."""
     excluded = NameList(options.without)
@@ -49,9 +66,8 @@ def choose_tests(options):
     for number, test in enumerate(json.loads(listing)["tests"], start=1):
         name, executable = test["name"], Path(test.get("command", [""])[0]).name
         # Catch2 registers one placeholder for the tests of a program that was not built.
-        program, is_placeholder, _ = name.partition("_NOT_BUILT")
-        if is_placeholder or name in excluded or f"in {executable}: {name}" in excluded:
-            left_out.append(program)
+        if "_NOT_BUILT" in name or name in excluded or f"in {executable}: {name}" in excluded:
+            left_out.append(name)
         elif name not in done:
             chosen.append((str(number), name, executable))
     names = {name for _, name, _ in chosen}
@@ -77,7 +93,7 @@ def reason_for_skip(case):
 
 
 def count_by_folder(names):
-    folders = Counter(re.split("[/:]", name)[0] for name in names)
+    folders = Counter(re.split("[/:]|_NOT_BUILT", name)[0] for name in names)
     return ", ".join(f"{folder} {count}" for folder, count in folders.most_common())
 
 
@@ -120,11 +136,13 @@ def run_tests(options):
 
 
 def main():
-    actions = {"targets": print_targets, "run": run_tests}
+    actions = {"targets": print_targets, "run": run_tests,
+               "excluded-programs": print_excluded_programs, "excluded-tests": print_excluded_tests}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("action", choices=actions)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--without", action="append", default=[], help="a list to leave out")
+    parser.add_argument("--programs", nargs="*", help="the candidates for excluded-programs")
     parser.add_argument("--after", action="append", default=[], type=Path,
                         help="with --without, also leave out the tests in this earlier report")
     parser.add_argument("--allowed-skips", help="fail if a test outside this list skips itself")
