@@ -104,8 +104,8 @@ function(janus_link_quickly target)
   endif()
 endfunction()
 
-# Makes the users of a library keep its modules, because a program hosts their grains even if none of
-# its code names them. The remaining arguments are the symbols of the modules.
+# Makes the users of a library keep its modules, because a program hosts their grains even if none
+# of its code names them. The remaining arguments are the symbols of the modules.
 function(janus_keep_modules target)
   get_target_property(type "${target}" TYPE)
   set(options ${ARGN})

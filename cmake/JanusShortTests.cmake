@@ -1,4 +1,4 @@
-# With JANUS_SHORT_TESTS, `cmake --build` and `ctest` leave out what a plain `./dev test` leaves out.
+# With JANUS_SHORT_TESTS, `cmake --build` and `ctest` skip the same tests as a plain `./dev test`.
 # The lists in tests/ decide that. A script reads them, because CMake's regular expressions cannot.
 
 set(ctest_settings "${PROJECT_BINARY_DIR}/CTestCustom.cmake")

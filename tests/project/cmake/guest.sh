@@ -14,11 +14,11 @@ configure_project "$project" "$build" "-DJanus_ROOT=$STAGING" -DCMAKE_CXX_FLAGS_
 expect "output" "hello ann 2, true false, false true, Timeout Rude" \
     "$("$build/host" | paste -sd, | sed 's/,/, /g')"
 expect "grains of the archive" 1 \
-    "$(nm -C "$build/host" | grep -cm1 'grain_type_registration<archived::Ledger>')"
+    "$(grep -cm1 'grain_type_registration<archived::Ledger>' <(nm -C "$build/host"))"
 expect "the shared library" 1 "$(readelf -d "$build/host" | grep -c 'NEEDED.*libshared')"
-expect "refusals of -ffast-math" 1 "$("$CMAKE" --build "$build" --target inexact 2>&1 |
-    grep -cm1 'error.*compile this file with -fno-fast-math')"
-expect "libraries that only some compilers have" "" "$(grep -rl -e -lbacktrace "$build/build.ninja")"
+expect "refusals of -ffast-math" 1 "$(grep -cm1 'error.*compile this file with -fno-fast-math' \
+    <("$CMAKE" --build "$build" --target inexact 2>&1))"
+expect "uses of -lbacktrace" 0 "$(grep -c -e -lbacktrace "$build/build.ninja")"
 
 # Only g++ gets options that clang's tools do not know, or loses its precompiled header to a scan.
 CXX_COMPILER=g++ configure_project "$project" "$with_gcc" "-DJanus_ROOT=$STAGING"

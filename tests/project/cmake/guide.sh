@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests the two whole projects of docs/guides/cmake.md. The one with FetchContent is compiled but not
-# linked, so that the runtime need not be built again.
+# Tests the two whole projects of docs/guides/cmake.md. The one with FetchContent is compiled but
+# not linked, so that the runtime need not be built again.
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 
