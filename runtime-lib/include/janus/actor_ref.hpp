@@ -1,12 +1,14 @@
 #pragma once
 // ActorRef, the typed reference through which messages are sent to an actor.
 
+#include <memory>
 #include <type_traits>
 #include <utility>
 
 #include <janus/detail/message/address.hpp>
 #include <janus/detail/message/asking.hpp>
 #include <janus/detail/message/envelope.hpp>
+#include <janus/detail/message/external_request.hpp>
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/message/sending.hpp>
 
@@ -26,8 +28,14 @@ inline constexpr bool speaks<A, OneOf<Bs...>> = (std::is_same_v<A, Bs> || ...);
 template <class... As, class... Bs>
 inline constexpr bool speaks<OneOf<As...>, OneOf<Bs...>> = (speaks<As, OneOf<Bs...>> && ...);
 
-// Sends the request and blocks until its reply or the timeout. Panics on a worker thread.
-void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout);
+// The type of the value with which a request is completed.
+template <class Case> struct ReplyValue {
+    using type = void;
+};
+template <HasReplyField Case> struct ReplyValue<Case> {
+    using type = typename ReplyOf<Case>::value_type;
+};
+template <class P> using ValueOfAsk = typename ReplyValue<std::remove_cvref_t<P>>::type;
 
 } // namespace detail
 
@@ -37,8 +45,8 @@ void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration ti
 /// supervisor restarts the actor. Once the actor is gone, sends become dead letters and asks fail
 /// with `ActorDead`.
 ///
-/// Call `send`, `send_when_ready` and `ask` from an actor, a task or `main`. Any thread may call
-/// `tell`, `stop`, `kill`, `is_alive` and `id`.
+/// Only an actor, a task or `main` may call the members that return an awaitable. Any thread may
+/// call the others, as long as the actor's system exists.
 template <class M> class ActorRef {
     template <class P> using Protocol = typename detail::ProtocolFor<M, P>::type;
     template <class P> static constexpr bool accepts = detail::ProtocolFor<M, P>::accepts;
@@ -102,24 +110,44 @@ public:
         requires accepts<P>
     auto ask(P&& payload, Duration timeout = default_ask_timeout) const
     {
-        using T = typename ReplyType<std::remove_cvref_t<P>>::type;
+        using T = detail::ValueOfAsk<P>;
         auto* slot = detail::open_slot<T>(detail::current_cell(), timeout);
         std::int64_t const deadline = slot->deadline;
         detail::post_request(address_, make_request(std::forward<P>(payload), *slot), *slot);
         return Asking<T>(slot, deadline, true);
     }
 
-    /// Sends a request like `ask`, but blocks the calling thread and returns the result. Panics if
-    /// it is called on a worker thread of the actor system.
+    /// Sends a request from any thread and returns at once. `callback` is later called exactly once
+    /// with the `Result` that the awaited `ask` would yield, at the latest after `timeout`.
+    ///
+    /// The callbacks of a system run one at a time on a thread of their own, in the order in which
+    /// their requests have ended. A callback may take locks, send and ask, but it delays the others
+    /// and must not stop the system. Its exceptions are logged. `ActorSystem::stop` ends the
+    /// pending requests with `Cancelled` and waits for their callbacks. After that, and for a
+    /// reference to no actor, the callback gets `ActorDead` on the calling thread, before `ask`
+    /// returns.
+    template <class P, class F>
+        requires accepts<P> && std::is_invocable_v<F&, Result<detail::ValueOfAsk<P>>>
+    void ask(P&& payload, F callback, Duration timeout = default_ask_timeout) const
+    {
+        start_request(std::make_shared<detail::CallbackRequest<detail::ValueOfAsk<P>, F>>(
+                          detail::CallbackKind::deferred, std::move(callback)),
+                      std::forward<P>(payload), timeout);
+    }
+
+    /// Sends a request like `ask` with a callback, but blocks the calling thread and returns the
+    /// result. Panics if it is called on a worker thread of the actor system.
     template <class P>
         requires accepts<P>
-    auto ask_blocking(P&& payload, Duration timeout = default_ask_timeout) const
+    Result<detail::ValueOfAsk<P>> ask_blocking(P&& payload,
+                                               Duration timeout = default_ask_timeout) const
     {
-        using T = typename ReplyType<std::remove_cvref_t<P>>::type;
-        detail::SlotOwner<T> owner;
-        detail::Envelope* envelope = make_request(std::forward<P>(payload), *owner.slot);
-        detail::wait_for_reply(*owner.slot, address_, envelope, timeout);
-        return owner.take();
+        detail::ExternalRequest::check_may_block("ask_blocking");
+        auto const request = std::make_shared<detail::RequestFor<detail::ValueOfAsk<P>>>(
+            detail::CallbackKind::unblocks);
+        start_request(request, std::forward<P>(payload), timeout);
+        request->wait();
+        return request->take();
     }
 
     /// Asks the actor to stop after it has handled the messages that are already in its mailbox.
@@ -133,19 +161,19 @@ public:
     /// Returns the string "ActorRef".
     String to_text() const { return String("ActorRef"); }
 
+    /// Sends `payload` as the message of a `detail::RequestFor`. Used by the runtime.
+    template <class Request, class P>
+    void start_request(std::shared_ptr<Request> const& request, P&& payload, Duration timeout) const
+    {
+        detail::ExternalRequest::send(
+            request, address_, make_request(std::forward<P>(payload), *request->slot), timeout);
+    }
     /// Returns the untyped address. Used by the runtime.
     detail::Address address() const { return address_; }
     /// Returns whether both references refer to the same actor.
     friend bool operator==(ActorRef const&, ActorRef const&) = default;
 
 private:
-    template <class Case> struct ReplyType {
-        using type = void;
-    };
-    template <HasReplyField Case> struct ReplyType<Case> {
-        using type = typename detail::ReplyOf<Case>::value_type;
-    };
-
     template <class P> static detail::Envelope* make(P&& payload)
     {
         if constexpr (detail::is_one_of<std::remove_cvref_t<P>>::value) {

@@ -3,7 +3,6 @@
 // and `await_asio` awaits Asio in an actor. Neither blocks a thread, and neither runs code of one
 // side on a thread of the other. Asio's contexts may have any number of threads.
 
-#include <chrono>
 #include <exception>
 #include <memory>
 #include <stdexcept>
@@ -23,7 +22,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <janus/actor_ref.hpp>
-#include <janus/detail/message/external_request.hpp>
 #include <janus/detail/seams/lock.hpp>
 #include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/keyed_ask.hpp>
@@ -33,72 +31,65 @@ namespace janus {
 
 namespace detail {
 
-/// A request of an Asio coroutine. The coroutine waits for a timer that is set to the timeout, and
-/// the reply makes that timer expire at once.
-template <class T> class AsioRequest {
-public:
-    AsioRequest(boost::asio::any_io_executor const& executor, Duration timeout)
-        : timer_(executor, std::chrono::nanoseconds(timeout.nanoseconds()))
+/// Makes a timer expire when the request ends. The request does not hold Asio's handler itself,
+/// because it may end after the handler's context has been destroyed.
+template <class T> struct AsioRequest final : RequestFor<T> {
+    explicit AsioRequest(boost::asio::steady_timer& awaited)
+        : RequestFor<T>(CallbackKind::immediate), timer(&awaited)
+    {}
+    void call() override
     {
-        listener_->timer = &timer_;
-        listener_->self = listener_;
-        slot().listener = listener_.get();
+        LockGuard const guard(lock);
+        if (timer != nullptr) {
+            timer->expires_at(boost::asio::steady_timer::time_point());
+        }
     }
-    AsioRequest(AsioRequest const&) = delete;
-    AsioRequest& operator=(AsioRequest const&) = delete;
-    ~AsioRequest()
+
+    Lock lock;                        // guards `timer` and the timer that it points to
+    boost::asio::steady_timer* timer; // null once the coroutine has stopped waiting
+};
+
+/// The wait of an Asio coroutine for its request. Ending the wait cancels the request.
+template <class T> class AsioWait {
+public:
+    explicit AsioWait(boost::asio::any_io_executor const& executor)
+        : timer_(executor, boost::asio::steady_timer::time_point::max()),
+          request_(std::make_shared<AsioRequest<T>>(timer_))
+    {}
+    AsioWait(AsioWait const&) = delete;
+    AsioWait& operator=(AsioWait const&) = delete;
+    ~AsioWait()
     {
         {
-            LockGuard const guard(listener_->lock);
-            listener_->timer = nullptr;
+            LockGuard const guard(request_->lock);
+            request_->timer = nullptr;
         }
-        if (!slot().has_reply()) {
-            abandon(slot());
-            slot().operations->fail(slot(), AskError{AskError::Cancelled{}});
-        }
+        request_->end(ExternalRequest::State::cancelled);
     }
 
-    ReplySlotOf<T>& slot() { return *listener_->owner.slot; }
+    std::shared_ptr<AsioRequest<T>> const& request() const { return request_; }
 
-    /// Completes at the reply, at the timeout, or when Asio cancels the wait.
+    /// Completes when the request ends, or when Asio cancels the wait.
     template <class Token> auto async_wait(Token token)
     {
         auto const initiate = [this](auto handler) {
             // Another thread may resume the coroutine and destroy `this` before the lock is free.
-            std::shared_ptr<Listener> const listener = listener_;
-            LockGuard const guard(listener->lock);
-            listener->timer->async_wait(std::move(handler));
+            auto const kept = request_;
+            LockGuard const guard(kept->lock);
+            kept->timer->async_wait(std::move(handler));
         };
         return boost::asio::async_initiate<Token, void(boost::system::error_code)>(initiate, token);
     }
 
-    Result<T> take(bool was_cancelled)
+    Result<T> take()
     {
-        if (was_cancelled && !slot().has_reply()) {
-            return AskError{AskError::Cancelled{}};
-        }
-        return listener_->owner.take();
+        request_->end(ExternalRequest::State::cancelled);
+        return request_->take();
     }
 
 private:
-    struct Listener final : ReplyListener {
-        void answered() noexcept override
-        {
-            std::shared_ptr<Listener> const last_use = std::move(self);
-            LockGuard const guard(lock);
-            if (timer != nullptr) {
-                timer->expires_at(boost::asio::steady_timer::time_point());
-            }
-        }
-
-        SlotOwner<T> owner;
-        Lock lock; // guards `timer` and the timer that it points to
-        boost::asio::steady_timer* timer = nullptr; // null once the coroutine has stopped waiting
-        std::shared_ptr<Listener> self;             // keeps the listener alive until it is called
-    };
-
     boost::asio::steady_timer timer_;
-    std::shared_ptr<Listener> const listener_ = std::make_shared<Listener>();
+    std::shared_ptr<AsioRequest<T>> const request_;
 };
 
 /// An Asio coroutine that an actor waits for.
@@ -208,16 +199,16 @@ private:
 /// both cases the handler may still have run. The actor's system must outlive the coroutine.
 template <class M, class Case>
 auto async_ask(ActorRef<M> actor, Case message, Duration timeout = default_ask_timeout)
-    -> boost::asio::awaitable<Result<typename detail::ReplyValue<Case>::type>>
+    -> boost::asio::awaitable<Result<detail::ValueOfAsk<Case>>>
 {
     static_assert(detail::ProtocolFor<M, Case>::accepts, "the actor does not take this message");
     boost::asio::any_io_executor const executor = co_await boost::asio::this_coro::executor;
-    detail::AsioRequest<typename detail::ReplyValue<Case>::type> request(executor, timeout);
-    detail::send_external_request(request.slot(), actor, std::move(message), timeout);
+    detail::AsioWait<detail::ValueOfAsk<Case>> wait(executor);
+    actor.start_request(wait.request(), std::move(message), timeout);
     boost::system::error_code error;
     auto const token = boost::asio::redirect_error(boost::asio::use_awaitable, error);
-    co_await request.async_wait(token);
-    co_return request.take(error.failed());
+    co_await wait.async_wait(token);
+    co_return wait.take();
 }
 
 /// Sends a request like `ask_with_key`, and waits for it like `async_ask`. Cancelling the coroutine
@@ -233,15 +224,14 @@ auto async_ask_with_key(ActorRef<M> grain, Case message, String key,
     }
     using Protocol = typename detail::ProtocolFor<M, Case>::type;
     boost::asio::any_io_executor const executor = co_await boost::asio::this_coro::executor;
-    detail::AsioRequest<Bytes> request(executor, timeout);
-    detail::post_call_with_key(request.slot(), grain.address(),
+    detail::AsioWait<Bytes> wait(executor);
+    detail::post_call_with_key(wait.request(), grain.address(),
                                detail::make_envelope<Protocol>(std::move(message)), std::move(key),
                                timeout);
     boost::system::error_code error;
     auto const token = boost::asio::redirect_error(boost::asio::use_awaitable, error);
-    co_await request.async_wait(token);
-    co_return detail::decode_keyed_reply<detail::ResultOfAsk<M, Case>>(
-        request.take(error.failed()));
+    co_await wait.async_wait(token);
+    co_return detail::decode_keyed_reply<detail::ResultOfAsk<M, Case>>(wait.take());
 }
 
 /// Runs `operation` on a new strand of `executor` while the calling actor, task or `main` waits.

@@ -18,13 +18,10 @@ namespace detail {
 // Encodes the message and frees its envelope at once. The task yields the encoded reply.
 JANUS_NEEDS_GRAINS Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key,
                                                      Duration timeout);
-// Does the same for a thread that runs no actor. The slot receives the encoded reply, and
-// abandoning the slot ends the repetitions.
-JANUS_NEEDS_GRAINS void post_call_with_key(ReplySlotOf<Bytes>& slot, Address grain,
-                                           Envelope* message, String key, Duration timeout);
-// Blocks until the encoded reply or the timeout. Panics on a worker thread.
-JANUS_NEEDS_GRAINS Result<Bytes> call_blocking_with_key(Address grain, Envelope* message,
-                                                        String key, Duration timeout);
+// Does the same for a thread that runs no actor. Ending the request ends the repetitions.
+JANUS_NEEDS_GRAINS void post_call_with_key(std::shared_ptr<RequestFor<Bytes>> const& request,
+                                           Address grain, Envelope* message, String key,
+                                           Duration timeout);
 // A browser gets only the fields that this version knows, whatever the others hold.
 enum class ReplyFor : bool { program, browser };
 // Returns the caller's error if the bytes are not a value of that type.
@@ -93,9 +90,14 @@ detail::ResultOfAsk<M, P> ask_blocking_with_key(ActorRef<M> grain, P message, St
         return grain.ask_blocking(std::move(message), timeout);
     }
     using Protocol = typename detail::ProtocolFor<M, P>::type;
-    return detail::decode_keyed_reply<detail::ResultOfAsk<M, P>>(detail::call_blocking_with_key(
-        grain.address(), detail::make_envelope<Protocol>(std::move(message)), std::move(key),
-        timeout));
+    detail::ExternalRequest::check_may_block("ask_blocking_with_key");
+    auto const request =
+        std::make_shared<detail::RequestFor<Bytes>>(detail::CallbackKind::unblocks);
+    detail::post_call_with_key(request, grain.address(),
+                               detail::make_envelope<Protocol>(std::move(message)), std::move(key),
+                               timeout);
+    request->wait();
+    return detail::decode_keyed_reply<detail::ResultOfAsk<M, P>>(request->take());
 }
 
 } // namespace janus

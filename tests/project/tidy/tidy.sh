@@ -246,7 +246,7 @@ encoding: encoding
 calendar: calendar
 seams: seams
 observe: log metrics
-message: actor_ref mailbox reply task tracing
+message: actor_ref future mailbox reply task tracing
 actor: registry spawn
 task: cancel_token channel context nursery select
 store: grain_view store

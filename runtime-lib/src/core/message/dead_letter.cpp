@@ -14,6 +14,7 @@
 #include "message/observation/actor_name.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
+#include "observe/process_output.hpp"
 #include "observe/recent_events.hpp"
 
 namespace janus::detail {
@@ -34,6 +35,15 @@ void report_dead_letter(Runtime& runtime, std::string_view reason, std::string t
     runtime.warn("dead letter: " + text);
     if (RecentEvents* const events = runtime.recent_events.load(std::memory_order_acquire)) {
         events->dropped_messages.add({std::move(text)});
+    }
+}
+
+void log_for_host(Runtime* runtime, std::string const& line)
+{
+    if (runtime != nullptr) {
+        runtime->log().write(LogLevel::error, line);
+    } else {
+        process_output().error("janus: " + line + '\n');
     }
 }
 

@@ -16,6 +16,10 @@ std::string message_text(std::string_view type_name, std::string_view case_name)
 // `text`, and lists it in the dashboard.
 void report_dead_letter(Runtime& runtime, std::string_view reason, std::string text);
 
+// Logs an error in the C++ code around Janus, even after the node has stopped. Without a node, the
+// line goes to standard error.
+void log_for_host(Runtime* runtime, std::string const& line);
+
 // Returns false for a request, whose caller would learn of its loss, and for a withdrawn message.
 bool is_wanted_send(Envelope const& envelope) noexcept;
 // Destroys the message and logs a warning. Its replies fail with ActorDead or MailboxFull.

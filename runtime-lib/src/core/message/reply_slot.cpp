@@ -3,16 +3,12 @@
 #include <algorithm>
 #include <exception>
 
-#include <janus/actor_ref.hpp>
 #include <janus/detail/message/asking.hpp>
 #include <janus/detail/message/envelope.hpp>
-#include <janus/detail/message/external_request.hpp>
 #include <janus/detail/scheduler/current.hpp>
-#include <janus/values/panic.hpp>
 
 #include "message/actor_life.hpp"
 #include "message/call_chain.hpp"
-#include "message/dead_letter.hpp"
 #include "message/effect_buffer.hpp"
 #include "message/node_directory.hpp"
 #include "message/observation/actor_name.hpp"
@@ -191,39 +187,6 @@ bool defer_timer(ReplySlot const& slot, std::int64_t deadline) noexcept
         return false;
     }
     return worker->defer_wake_up(cell);
-}
-
-void post_external_request(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout)
-{
-    if (to.cell == nullptr) {
-        drop_undelivered(to, envelope, Delivery::dead);
-        return;
-    }
-    slot.deadline = to.cell->runtime->elapsed_milliseconds() + timeout.millis();
-    if (to.cell->runtime->spans != nullptr) {
-        begin_ask_span(*to.cell->runtime, *envelope, slot);
-    }
-    post_request(to, envelope, slot);
-}
-
-void wait_for_reply(ReplySlot& slot, Address to, Envelope* envelope, Duration timeout)
-{
-    if (this_thread().worker != nullptr) {
-        panic("", "ask_blocking would block a worker thread; use ask inside an actor or task");
-    }
-    if (to.cell == nullptr) {
-        drop_undelivered(to, envelope, Delivery::dead);
-        return;
-    }
-    Runtime& runtime = *to.cell->runtime;
-    slot.listener = &runtime;
-    post_external_request(slot, to, envelope, timeout);
-    runtime.block_until([&] { return slot.has_reply(); }, slot.deadline);
-    // A reply that a grain holds back for its commit may take arbitrarily long, so it is not
-    // awaited.
-    if (!slot.has_reply()) {
-        abandon(slot);
-    }
 }
 
 } // namespace janus::detail

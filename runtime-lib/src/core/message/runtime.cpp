@@ -9,6 +9,7 @@
 
 #include "message/actor_life.hpp"
 #include "message/cell_depot.hpp"
+#include "message/external_requests.hpp"
 #include "message/observation/debugger.hpp"
 #include "message/observation/observer.hpp"
 #include "observe/process_output.hpp"
@@ -38,6 +39,7 @@ Runtime::Runtime(Settings const& initial, ActorLife& life)
         spans = std::make_shared<SpanRecorder>(*initial.spans, clock(), random(), metrics);
         record_exemplars();
     }
+    slots.emplace<ExternalRequests>(*this);
     show_to_debugger(*this);
     if (executor() == nullptr) {
         start_threads(initial);
@@ -47,6 +49,7 @@ Runtime::Runtime(Settings const& initial, ActorLife& life)
 Runtime::~Runtime()
 {
     stop_threads();
+    get<ExternalRequests>().close();
     if (spans != nullptr) {
         spans->close(); // a `Reply` that outlives the node may still end a span
     }

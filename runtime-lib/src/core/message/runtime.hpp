@@ -45,7 +45,7 @@ class SpanRecorder;
 class TurnSamples;
 struct SpanSettings;
 
-class Runtime final : public Scheduler, public ReplyListener {
+class Runtime final : public Scheduler {
 public:
     struct Settings : Scheduler::Settings {
         bool observe = false;                // count what actors do
@@ -60,7 +60,6 @@ public:
 
     // Blocks a thread that is not a worker; see `Scheduler::block_until`.
     bool block_until(std::function<bool()> const& done, std::int64_t due_milliseconds);
-    void answered() noexcept override { nudge(); }
 
     // -- cells
     bool is_main(Runnable const& runnable) const noexcept override;

@@ -13,6 +13,7 @@
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
 #include "memory/unused_memory.hpp"
+#include "message/external_requests.hpp"
 #include "node/absent_options.hpp"
 #include "node/startup.hpp"
 #include "node/stop_actors.hpp"
@@ -280,6 +281,8 @@ void Node::stop_stage(NodeStage stage)
         runtime_->stop_threads();
         runtime_->get<TaskFailures>().close();
         finish_backtraces();
+    } else if (stage == NodeStage::storage) {
+        runtime_->get<ExternalRequests>().close(); // the last commits have released their replies
     }
 }
 

@@ -10,7 +10,6 @@
 #include "message/runtime.hpp"
 #include "parts/keys/key_observer.hpp"
 #include "parts/keys/keyed_call.hpp"
-#include "scheduler/this_thread.hpp"
 #include "seams/backoff.hpp"
 
 namespace janus::detail {
@@ -110,39 +109,24 @@ Task<Result<Bytes>> call_with_key(Address grain, Envelope* message, String key, 
                        timeout);
 }
 
-void post_call_with_key(ReplySlotOf<Bytes>& slot, Address grain, Envelope* message, String key,
-                        Duration timeout)
+void post_call_with_key(std::shared_ptr<RequestFor<Bytes>> const& request, Address grain,
+                        Envelope* message, String key, Duration timeout)
 {
     KeyedCall call = make_keyed_call(grain, message, std::move(key));
-    if (grain.cell == nullptr || grain.cell->runtime->is_stopping()) {
-        ReplySlotOf<Bytes>::fail(slot, AskError{AskError::ActorDead{}});
+    if (!ExternalRequest::try_begin(request, grain, timeout)) {
         return;
     }
     Runtime& runtime = *grain.cell->runtime;
+    ReplySlot& slot = *request->slot;
+    if (runtime.is_stopping()) {
+        ReplySlotOf<Bytes>::fail(slot, AskError{AskError::ActorDead{}});
+        return;
+    }
     begin_sending(slot, 2); // The owners are the caller and the `Reply`.
-    slot.deadline = runtime.instant_after(timeout);
     start_function(runtime,
                    call_for_thread(ActorRef<KeyedCall>(grain), std::move(call), timeout,
                                    Reply<Bytes>::adopt(&slot)),
                    true);
-}
-
-Result<Bytes> call_blocking_with_key(Address grain, Envelope* message, String key, Duration timeout)
-{
-    if (this_thread().worker != nullptr) {
-        OwnedEnvelope const unsent(message);
-        panic("", "ask_blocking_with_key would block a worker thread; use ask_with_key");
-    }
-    SlotOwner<Bytes> owner;
-    ReplySlotOf<Bytes>& slot = *owner.slot;
-    Runtime* const runtime = grain.cell != nullptr ? grain.cell->runtime : nullptr;
-    slot.listener = runtime;
-    post_call_with_key(slot, grain, message, std::move(key), timeout);
-    if (runtime != nullptr &&
-        !runtime->block_until([&] { return slot.has_reply(); }, slot.deadline)) {
-        abandon(slot);
-    }
-    return owner.take();
 }
 
 } // namespace janus::detail

@@ -1,0 +1,47 @@
+#pragma once
+// ExternalRequests holds a node's pending ExternalRequest objects. Its thread, which starts on
+// first use, ends them at their deadlines and runs their deferred callbacks. The timer wheel cannot
+// do that, because a request may end while the wheel is locked, and could then not disarm its
+// timer.
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <janus/detail/message/external_request.hpp>
+
+#include "scheduler/timer_wheel.hpp"
+#include "seams/work_thread.hpp"
+
+namespace janus::detail {
+
+class ExternalRequests {
+public:
+    explicit ExternalRequests(Runtime& runtime) : runtime_(runtime) {}
+
+    /// Returns false if the node has stopped.
+    bool try_add(std::shared_ptr<ExternalRequest> const& request);
+    /// Runs or queues the callback of a request that has just ended, and forgets the request.
+    void finish(ExternalRequest& request) noexcept;
+    /// Cancels the pending requests, refuses further ones, and waits for all callbacks.
+    void close();
+    bool is_closed() const noexcept { return is_closed_.load(); }
+
+private:
+    void end_until(std::int64_t deadline, ExternalRequest::State outcome);
+    bool serve();
+
+    Runtime& runtime_;
+    Lock lock_;
+    // The key begins with the deadline.
+    std::map<std::pair<std::int64_t, ExternalRequest*>, std::shared_ptr<ExternalRequest>> pending_;
+    std::vector<std::shared_ptr<ExternalRequest>> ended_; // their callbacks have yet to run
+    std::int64_t next_check_ = TimerWheel::never;         // when the thread looks for timeouts
+    std::atomic<bool> is_closed_{false};
+    EventCount wakes_;
+    std::optional<WorkThread> thread_;
+};
+
+} // namespace janus::detail
