@@ -67,6 +67,7 @@ public:
 
     /// Sends a message without waiting. If the mailbox is full, its `MailboxPolicy` applies. By
     /// default the message is accepted anyway, and the sender pauses before its own next message.
+    /// A thread outside the system never pauses. A message that is not delivered is logged.
     template <class P>
         requires accepts<P>
     void send(P&& payload) const
@@ -85,17 +86,10 @@ public:
     /// sent.
     template <class P>
         requires accepts<P>
-    bool try_send(P&& payload) const
+    [[nodiscard]] bool try_send(P&& payload) const
     {
         return detail::post_if_capacity(address_, make(std::forward<P>(payload))) ==
                detail::Delivery::delivered;
-    }
-    /// Does what `try_send` does. Use this name on threads that do not belong to the actor system.
-    template <class P>
-        requires accepts<P>
-    bool tell(P&& payload) const
-    {
-        return try_send(std::forward<P>(payload));
     }
 
     /// Sends a request and returns an awaitable that yields `Result<T, AskError>`, where `T` is the

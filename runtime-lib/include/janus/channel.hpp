@@ -199,7 +199,7 @@ public:
         return Receiving<T>(state_, where);
     }
     /// Sends without waiting. Returns false, and drops the value, if the channel is full or closed.
-    bool try_send(T value) const
+    [[nodiscard]] bool try_send(T value) const
     {
         detail::ChannelOperation operation(*state_, true, &value);
         return state_->attempt(operation);

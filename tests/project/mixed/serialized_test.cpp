@@ -57,8 +57,8 @@ TEST_CASE_METHOD(RestartedBooks, "a C++ class in a grain outlives the system")
     // The long name makes the state so large that only its changes are stored.
     auto const account = GENERATE(std::string("cash"), std::string(2000, 'x'));
     run([&](janus::ActorRef<BooksMsg> books) {
-        books.tell(BooksMsg::Replace{ledger_with(janus::String(account))});
-        books.tell(BooksMsg::Close{});
+        books.send(BooksMsg::Replace{ledger_with(janus::String(account))});
+        books.send(BooksMsg::Close{});
         CHECK(totals_of(books) == std::vector<std::int64_t>{5, 5});
         REQUIRE(books.ask_blocking(BooksMsg::Book{"bank", 2}).is_ok());
     });

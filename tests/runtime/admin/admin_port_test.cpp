@@ -104,7 +104,7 @@ TEST_CASE("a node without a cluster counts its active grains", "[node][admin]")
                    line.ends_with(janus::String("Account\"} ") + count);
         });
     };
-    account.tell(sample::AccountMsg::Deposit{1});
+    account.send(sample::AccountMsg::Deposit{1});
     CHECK(has_grains("1"));
     janus::deactivate(account);
     CHECK_FALSE(has_grains("1"));

@@ -48,7 +48,7 @@ TEST_CASE("reading a view does not hide a change from the commit", "[api]")
     Site site;
     View const& view = site.open("ann").subscribe(whole_room);
     site.settle();
-    site.world.node(0).grain<Room>("ann").tell(RoomMsg::Admin{{{}, {}, 7}});
+    site.world.node(0).grain<Room>("ann").send(RoomMsg::Admin{{{}, {}, 7}});
     site.settle();
     site.world.node(0).grain<Room>("ann").kill();
     site.settle();

@@ -50,7 +50,7 @@ void Neighbour::on_activate()
 {
     if (role == greeter) {
         has_greeted = true;
-        janus::grain<Neighbour>(std::int64_t{listener}).tell(std::int64_t{greeting});
+        janus::grain<Neighbour>(std::int64_t{listener}).send(std::int64_t{greeting});
     }
 }
 
@@ -80,11 +80,11 @@ TEST_CASE("what a grain sends as it activates waits for the commit of its change
     };
     // A lookup of the listener would wait behind the write, and hide an early message.
     for (std::size_t const node : sim.world.living()) {
-        sim.world.node(node).grain<Neighbour>(std::int64_t{listener}).tell(std::int64_t{wake_up});
+        sim.world.node(node).grain<Neighbour>(std::int64_t{listener}).send(std::int64_t{wake_up});
         sim.world.run_for(janus::milliseconds(500));
     }
     sim.world.store().service_times.per_write = janus::milliseconds(300);
-    sim.world.node(0).grain<Neighbour>(std::int64_t{greeter}).tell(std::int64_t{wake_up});
+    sim.world.node(0).grain<Neighbour>(std::int64_t{greeter}).send(std::int64_t{wake_up});
     sim.world.run_for(janus::seconds(3));
     CHECK(was_stored == std::vector{true});
     CHECK(sim.finish() == "");

@@ -111,7 +111,7 @@ TEST_CASE("the checks detect a reply from a superseded activation", "[cluster]")
                   sim.world.store().cut(1);
                   sim.pass(janus::seconds(6));
                   REQUIRE(sim.ask(1, 2) == "2");
-                  sim.world.node(1).grain<Tally>(1).tell(PortMsg::Count{0, {}});
+                  sim.world.node(1).grain<Tally>(1).send(PortMsg::Count{0, {}});
                   sim.pass(janus::seconds(2));
                   return sim.finish();
               });
@@ -132,7 +132,7 @@ TEST_CASE("the checks detect a lost message that fires no monitor", "[cluster]")
         }
         sim.world.store().cut(0);
         auto const grain = sim.world.node(0).grain<Tally>(3);
-        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{grain, {}});
+        sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{grain, {}});
         sim.pass(janus::seconds(1));
         sim.flood(3, 0, 1, 0);
         sim.pass(janus::seconds(10));
@@ -198,7 +198,7 @@ TEST_CASE("the checks detect a node that ignores a full mailbox", "[cluster]")
         };
         REQUIRE(sim.world.node(0).run(migrate).is_ok());
         for (int i = 0; i < 100; ++i) {
-            grain.tell(PortMsg::Count{i, {}});
+            grain.send(PortMsg::Count{i, {}});
             sim.pass(janus::milliseconds(100));
         }
         return sim.finish();

@@ -316,7 +316,7 @@ TEST_CASE("a grain sends to a client's actor, but never to that of a later clien
     WithClients sim(1);
     std::size_t const first = sim.connect({0});
     auto const port = sim.world.node(first).spawn<world_test::Port>();
-    sim.world.node(first).grain<Relay>(1).tell(PortMsg::Meet{port, {}});
+    sim.world.node(first).grain<Relay>(1).send(PortMsg::Meet{port, {}});
     CHECK(sim.ask_relay(first, 3) == "6");
     CHECK(sim.ask_relay(2, 4) == "8");
     CHECK(sim.ask_relay(0, -1) == "1");
@@ -326,7 +326,7 @@ TEST_CASE("a grain sends to a client's actor, but never to that of a later clien
     std::size_t const second = sim.connect({0});
     auto const same_number = sim.world.node(second).spawn<world_test::Port>();
     REQUIRE(same_number.address().number == port.address().number);
-    sim.world.node(second).grain<Relay>(2).tell(PortMsg::Meet{same_number, {}});
+    sim.world.node(second).grain<Relay>(2).send(PortMsg::Meet{same_number, {}});
     sim.world.run_for(seconds(2));
     CHECK(sim.ask_relay(0, -1) == "0");
     CHECK(sim.ask_relay(0, 5) == "NodeLost");
@@ -369,7 +369,7 @@ TEST_CASE("what a client cannot do fails with the reason", "[cluster]")
     std::size_t const client = sim.connect({0});
     janus::ActorSystem& system = sim.world.node(client);
     std::vector<std::string> notes;
-    system.spawn<world_test::Port>(&notes).tell(PortMsg::Meet{system.grain<Tally>(1), {}});
+    system.spawn<world_test::Port>(&notes).send(PortMsg::Meet{system.grain<Tally>(1), {}});
     sim.world.run_for(seconds(2));
     REQUIRE(notes.size() == 1);
     CHECK_THAT(notes[0], Catch::Matchers::ContainsSubstring("not_on_client"));

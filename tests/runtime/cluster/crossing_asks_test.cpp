@@ -70,8 +70,8 @@ TEST_CASE("the log names two grains that time out on each other", "[cluster]")
                     .run([&] { return janus::cluster::migrate(janus::grain<Payer>(key), host); })
                     .is_ok());
     }
-    sim.world.node(0).grain<Payer>(1).tell(std::int64_t{2});
-    sim.world.node(0).grain<Payer>(2).tell(std::int64_t{do_they_cross ? 1 : -1});
+    sim.world.node(0).grain<Payer>(1).send(std::int64_t{2});
+    sim.world.node(0).grain<Payer>(2).send(std::int64_t{do_they_cross ? 1 : -1});
     sim.pass(janus::seconds(70));
     bool const names_both = sim.log.has("deadlock: Payer(1) and Payer(2) asked each other") ||
                             sim.log.has("deadlock: Payer(2) and Payer(1) asked each other");

@@ -289,7 +289,7 @@ TEST_CASE("an actor that publishes pauses while the home is behind, and loses no
     publisher.actor = room.world.node(1).spawn<Reader<>>(&publisher);
     room.cut_link(0, 1);
     for (std::int64_t const serial : serials_up_to(6)) {
-        publisher.actor.tell(NewsMsg::Item{0, serial, {}});
+        publisher.actor.send(NewsMsg::Item{0, serial, {}});
         room.world.run_for(janus::milliseconds(10));
     }
     CHECK(publisher.serials == Serials{1});

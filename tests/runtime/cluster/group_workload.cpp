@@ -311,7 +311,7 @@ private:
                     NewsMsg::Item{static_cast<std::int64_t>(self), serial, {}});
             }
             if (journal_.checks_editors) {
-                editor_of(group).tell(NewsMsg::Item{});
+                editor_of(group).send(NewsMsg::Item{});
             }
             auto pause = janus::sleep(any_pause(400));
             co_await pause;

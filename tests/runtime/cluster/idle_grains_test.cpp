@@ -141,7 +141,7 @@ TEST_CASE("hibernating grains answer again after their host has ended", "[cluste
     }
     SECTION("a drain migrates the one that another node monitors")
     {
-        sim.world.node(0).spawn<Port>(&notes).tell(
+        sim.world.node(0).spawn<Port>(&notes).send(
             PortMsg::Meet{sim.world.node(0).grain<Tally>(0), {}});
         sim.pass(janus::seconds(2));
         sim.world.drain(1);
@@ -199,7 +199,7 @@ TEST_CASE("a hibernating grain remembers that another node monitors it", "[clust
     std::vector<std::string> notes;
     auto const grain = sim.world.node(0).grain<Tally>(0);
     sim.pass(janus::seconds(2));
-    sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{grain, {}});
+    sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{grain, {}});
     sim.pass(janus::seconds(2));
     REQUIRE(sim.hibernating(1) == sim.keys);
     grain.kill();

@@ -64,7 +64,7 @@ struct Sleepers : world_test::Grains {
         record = {};
         std::int64_t const due = clock.wall_nanoseconds() / 1'000'000 + delay.millis();
         for (std::int64_t key = 0; key < grains; ++key) {
-            world.node(0).grain<Sleeper>(key).tell(PortMsg::Count{due, {}});
+            world.node(0).grain<Sleeper>(key).send(PortMsg::Count{due, {}});
         }
         pass(delay - janus::seconds(5));
     }

@@ -194,7 +194,8 @@ inline janus::Task<> Ledger::work(LedgerMsg::Work& message)
 {
     janus::Option<janus::AskError> failure;
     if (message.job == forward_reply) {
-        janus::grain<Ledger>(key_ + 1).tell(LedgerMsg::Work{work_slowly, std::move(message.reply)});
+        static_cast<void>(janus::grain<Ledger>(key_ + 1).try_send(
+            LedgerMsg::Work{work_slowly, std::move(message.reply)}));
         co_return;
     }
     if (message.job == work_slowly) {

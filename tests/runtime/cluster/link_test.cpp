@@ -96,7 +96,7 @@ janus::ActorRef<PortMsg> forwarder_to(Cluster& sim, janus::ActorRef<PortMsg> con
     sim.world.peers(1).exported().add(local);
     janus::ActorRef<PortMsg> const remote(Address{
         &sim.world.peers(0).cell_for(sim.world.peers(1).self()), local.generation, local.number});
-    remote.tell(PortMsg::Meet{target, {}});
+    remote.send(PortMsg::Meet{target, {}});
     sim.pass(seconds(2));
     return remote;
 }
@@ -276,11 +276,11 @@ TEST_CASE("a node that was not given a reference by its home learns that the act
     sent_to.kill();
     sim.pass(seconds(2));
     CHECK(asked.is_alive()); // the first call only asks the other node
-    CHECK(sent_to.tell(PortMsg::Count{1, {}}));
+    CHECK(sent_to.try_send(PortMsg::Count{1, {}}));
     CHECK(living.is_alive());
     sim.pass(seconds(1));
     CHECK_FALSE(asked.is_alive());
-    CHECK_FALSE(sent_to.tell(PortMsg::Count{1, {}}));
+    CHECK_FALSE(sent_to.try_send(PortMsg::Count{1, {}}));
     CHECK(living.is_alive());
 
     living.stop();
@@ -295,7 +295,7 @@ TEST_CASE("try_send is false for an actor whose node is lost", "[link]")
     auto const far = sim.on_node(1);
     sim.world.crash(1);
     sim.pass(seconds(15));
-    CHECK_FALSE(far.tell(PortMsg::Count{1, {}}));
+    CHECK_FALSE(far.try_send(PortMsg::Count{1, {}}));
 }
 
 TEST_CASE("links and monitors take time in proportion to their number", "[link]")

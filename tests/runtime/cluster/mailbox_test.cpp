@@ -42,7 +42,8 @@ TEST_CASE("what grains send stays in order while they and their receiver are dra
         Grains sim(seed, 3);
         Tally::counted = [](std::int64_t key, std::int64_t count) {
             if (key != 0) {
-                janus::grain<Tally>(0).tell(PortMsg::Count{key << 32 | count, {}});
+                static_cast<void>(
+                    janus::grain<Tally>(0).try_send(PortMsg::Count{key << 32 | count, {}}));
             }
         };
         for (std::int64_t key = 0; key <= 4; ++key) {
@@ -67,7 +68,7 @@ TEST_CASE("a migrated grain waits for a slow link of its former node", "[cluster
         Grains sim(1, 3, "none", bug);
         Tally::counted = [](std::int64_t key, std::int64_t count) {
             if (key == 1) {
-                janus::grain<Tally>(0).tell(PortMsg::Count{count, {}});
+                static_cast<void>(janus::grain<Tally>(0).try_send(PortMsg::Count{count, {}}));
             }
         };
         REQUIRE(sim.move(0, "node-3") == "");
@@ -93,7 +94,8 @@ TEST_CASE("a grain that sends to itself migrates twice in a row without a long p
     Tally::pause = 1;
     Tally::counted = [](std::int64_t key, std::int64_t count) {
         if (count <= 296) {
-            janus::grain<Tally>(key).tell(PortMsg::Count{std::int64_t{9} << 32 | count, {}});
+            static_cast<void>(janus::grain<Tally>(key).try_send(
+                PortMsg::Count{std::int64_t{9} << 32 | count, {}}));
         }
     };
     sim.flood(1, 0, 4, 1);
@@ -128,7 +130,7 @@ TEST_CASE("a large message delays only the messages for the same receiver", "[cl
         auto const on_its_way = [&] { return sim.world.peers(0).all().at(2)->open().bytes >> 20; };
         PortMsg::Load large;
         large.cargo.text = janus::String(std::string(8 << 20, 'x'));
-        busy.tell(large);
+        static_cast<void>(busy.try_send(large));
         CHECK(sim.world.node(0).run([&] { return ask_port(other, 1); }) == "2");
         CHECK(on_its_way() > 4);
         if (breaks) {

@@ -81,7 +81,7 @@ TEST_CASE("a monitor fires for an activation that ended before its node found th
         Grains sim(4, 3, "none", bug);
         REQUIRE(sim.move(1, "node-2") == "");
         auto const grain = sim.world.node(0).grain<Tally>(1);
-        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{grain, {}});
+        sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{grain, {}});
         sim.pass(janus::seconds(1));
         sim.world.cut(0, 2);
         REQUIRE(sim.move(1, "node-3") == "");

@@ -286,7 +286,7 @@ TEST_CASE("a mailbox that is stalled by an outage refuses with StorageFailed", "
     REQUIRE(meter.ask_blocking(PortMsg::Count{0, {}}).is_ok());
     sim.world.store().cut(0, seconds(5));
     for (int i = 0; i < 5; ++i) {
-        meter.tell(PortMsg::Count{0, {}});
+        static_cast<void>(meter.try_send(PortMsg::Count{0, {}}));
     }
     sim.repeat({one_key(1), seconds(60)}, 1, {});
     sim.run_for(seconds(2));
@@ -371,13 +371,13 @@ TEST_CASE("a grain that sends to a full mailbox pauses before its next message",
     LoadGenerator sim(1);
     Meter::sends_on_meet = true;
     auto const slow = sim.world.node(0).grain<Meter>(-1);
-    slow.tell(PortMsg::Count{2'000, {}});
+    static_cast<void>(slow.try_send(PortMsg::Count{2'000, {}}));
     sim.run_for(milliseconds(100));
     for (int i = 0; i < default_capacity; ++i) {
-        slow.tell(PortMsg::Answer{});
+        static_cast<void>(slow.try_send(PortMsg::Answer{}));
     }
     for (int i = 0; i < 10; ++i) {
-        sim.world.node(0).grain<Meter>(1).tell(PortMsg::Meet{slow, {}});
+        static_cast<void>(sim.world.node(0).grain<Meter>(1).try_send(PortMsg::Meet{slow, {}}));
     }
     sim.run_for(seconds(1));
     CHECK(Meter::nested_outcomes["sent"] == 1);
@@ -407,7 +407,7 @@ struct Queue : LoadGenerator {
 TEST_CASE_METHOD(Queue, "a mailbox that is emptying admits an ask that will finish", "[overload]")
 {
     for (int i = 0; i < 200; ++i) {
-        meter.tell(PortMsg::Count{20, {}});
+        static_cast<void>(meter.try_send(PortMsg::Count{20, {}}));
     }
     ask(1, seconds(10));
     run_for(milliseconds(3'500));
@@ -444,7 +444,7 @@ TEST_CASE("asks that grains make are refused too", "[overload]")
     LoadGenerator sim(1);
     auto const hot = sim.world.node(0).grain<Meter>(-1);
     for (std::int64_t key = 0; key < 600; ++key) {
-        sim.world.node(0).grain<Meter>(key).tell(PortMsg::Meet{hot, {}});
+        static_cast<void>(sim.world.node(0).grain<Meter>(key).try_send(PortMsg::Meet{hot, {}}));
         sim.run_for(milliseconds(4));
     }
     sim.run_for(seconds(6));

@@ -156,7 +156,7 @@ TEST_CASE("a grain whose load is mostly indirect is not passed back and forth fo
             janus::ActorRef<PortMsg> const grain(
                 janus::detail::find_grain(sim.world.node(step % 2).runtime(), type,
                                           *janus::detail::encode_key(std::tuple<std::int64_t>{1})));
-            grain.tell(PortMsg::Count{0, {}});
+            grain.send(PortMsg::Count{0, {}});
             sim.world.run_for(janus::milliseconds(250));
         }
         return sum_of_epochs(sim.world) - before;

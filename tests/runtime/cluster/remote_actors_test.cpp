@@ -88,7 +88,7 @@ struct Site : world_test::Cluster {
             world.node(0).run([&] { return world_test::ask_port(actor, number); });
         return reply == std::to_string(2 * number) ? "ok" : reply;
     }
-    void tell(WorkerRef actor, std::int64_t number) { actor.tell(PortMsg::Count{number, {}}); }
+    void tell(WorkerRef actor, std::int64_t number) { actor.send(PortMsg::Count{number, {}}); }
     std::string node_of(WorkerRef actor)
     {
         auto const node = world.node(0).run([&] { return janus::cluster::node_of(actor); });

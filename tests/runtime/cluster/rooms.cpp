@@ -115,7 +115,7 @@ public:
             }
             for (std::int64_t key = key_ + 1; key < key_ + seats; ++key) {
                 auto const other = grain_at(janus::detail::current_runtime(), key);
-                other.tell(PortMsg::Count{2 * count_ - 1, {}});
+                other.send(PortMsg::Count{2 * count_ - 1, {}});
                 auto asking = other.ask(PortMsg::Count{2 * count_, {}}, janus::seconds(3));
                 auto const reply = co_await asking;
                 referee.expect(reply.is_ok() || !referee.is_calm, "a call has failed");
@@ -245,7 +245,7 @@ private:
                 std::size_t const node = living[random_.below(living.size())];
                 if (step % (steps_per_second / rounds_per_second(room)) == 0 &&
                     world_.member(node).readiness_problem().empty()) {
-                    grain_at(world_.node(node).runtime(), room * seats).tell(PortMsg::Count{0, {}});
+                    grain_at(world_.node(node).runtime(), room * seats).send(PortMsg::Count{0, {}});
                 }
             }
             world_.run_for(janus::milliseconds(1'000 / steps_per_second));

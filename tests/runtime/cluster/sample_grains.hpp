@@ -34,7 +34,7 @@ struct Grains : Cluster {
     {
         Tally::pause = each;
         for (auto const grain = world.node(from).grain<Tally>(key); count > 0; --count) {
-            grain.tell(PortMsg::Count{static_cast<std::int64_t>(from + 1) << 32 | ++serial, {}});
+            grain.send(PortMsg::Count{static_cast<std::int64_t>(from + 1) << 32 | ++serial, {}});
         }
     }
     std::int64_t hosted(std::size_t node)

@@ -190,7 +190,7 @@ TEST_CASE("a scan that takes several turns repairs every session", "[cluster]")
     OneBasket sim(15, 3);
     sim.world.node(0).run([] {
         for (std::int64_t number = 1; number < grains; ++number) {
-            Baskets::basket(2 * number + 1).tell(PortMsg::Count{Baskets::add, {}});
+            Baskets::basket(2 * number + 1).send(PortMsg::Count{Baskets::add, {}});
         }
     });
     sim.wait_seconds(2);
@@ -373,7 +373,7 @@ TEST_CASE("a crash after hibernation rolls a session back to its last turn", "[c
     Baskets sim(12, 1);
     sim.world.node(0).run([] {
         for (std::int64_t key = 0; key < grains; ++key) {
-            Baskets::basket(key).tell(PortMsg::Count{Baskets::add, {}});
+            Baskets::basket(key).send(PortMsg::Count{Baskets::add, {}});
         }
     });
     sim.pass(janus::seconds(5));

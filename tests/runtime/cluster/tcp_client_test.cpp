@@ -43,7 +43,7 @@ TEST_CASE("a C++ client calls a single node over TCP, and delivers its sends bef
         CHECK(client.grain<Tally>(1).ask_blocking(PortMsg::Count{1, {}}, seconds(60)).unwrap() ==
               1);
         for (std::int64_t number = 2; number <= 100; ++number) {
-            client.grain<Tally>(1).tell(PortMsg::Count{number, {}});
+            client.grain<Tally>(1).send(PortMsg::Count{number, {}});
         }
     }
     CHECK(node.grain<Tally>(1).ask_blocking(PortMsg::Count{0, {}}, seconds(60)).unwrap() == 100);

@@ -124,7 +124,7 @@ template <class M, std::size_t size = 3> struct Trio {
     // Sends `Begin` to the first actor, and returns the notes of the following seconds.
     Notes play()
     {
-        ref(0, 0).tell(RelayMsg::Begin{});
+        ref(0, 0).send(RelayMsg::Begin{});
         sim.pass(seconds(10));
         return notes;
     }
@@ -317,7 +317,7 @@ TEST_CASE("a producer does not pause for a consumer that waits for its reply", "
         co_await asking;
     };
     for (int i = 0; i < 3; ++i) {
-        trio.ref(0, 0).tell(RelayMsg::Begin{});
+        trio.ref(0, 0).send(RelayMsg::Begin{});
         trio.sim.pass(milliseconds(200));
     }
     CHECK(trio.play() == Notes(120, "1"));
@@ -371,7 +371,7 @@ TEST_CASE("the end of a grain is reported with its reason, after its last large 
         large.cargo.text = janus::String(std::string(4 << 20, 'x'));
         trio.ref(1, 0).send(large);
     };
-    trio.ref(0, 0).tell(PortMsg::Count{});
+    trio.ref(0, 0).send(PortMsg::Count{});
     trio.sim.pass(seconds(5));
     CHECK(trio.notes == Notes{"result", "down error(why)"});
 }
@@ -398,7 +398,7 @@ TEST_CASE("a grain learns of the end of a grain after its last message", "[clust
             notes.push_back("result");
         }
     };
-    sim.world.node(0).grain<Tally>(1).tell(PortMsg::Count{1, {}});
+    sim.world.node(0).grain<Tally>(1).send(PortMsg::Count{1, {}});
     sim.pass(seconds(5));
     Tally::counted = nullptr;
     CHECK(notes == Notes{"result", "down error(why)"});
@@ -429,10 +429,10 @@ TEST_CASE("the end of a remote child reaches a third node after its last message
         co_return;
     };
     remote_test::record.before_crash = [&] { trio.ref(1, 2).send(PortMsg::Load{}); };
-    trio.ref(2, 2).tell(PortMsg::Count{});
+    trio.ref(2, 2).send(PortMsg::Count{});
     trio.sim.pass(seconds(1));
     trio.sim.world.cut(1, 2, milliseconds(500));
-    child.tell(PortMsg::Count{remote_test::Worker::crash, {}});
+    child.send(PortMsg::Count{remote_test::Worker::crash, {}});
     trio.sim.pass(seconds(3));
     remote_test::record.before_crash = nullptr;
     CHECK(trio.notes == Notes{"result", "down error(crash)"});
@@ -445,7 +445,7 @@ TEST_CASE("a grain stays where it is while a message waits that cannot travel", 
     sim.flood(1, 0, 1, 500);
     std::int64_t seen = 0;
     auto const note = [&seen](std::int64_t count) { return seen = count; };
-    sim.world.node(0).grain<Tally>(1).tell(PortMsg::Work{note, {}});
+    sim.world.node(0).grain<Tally>(1).send(PortMsg::Work{note, {}});
     CHECK(sim.move(1, "node-2") == "busy");
     sim.pass(seconds(1));
     CHECK(seen == 1);
@@ -464,7 +464,7 @@ TEST_CASE("an actor is dead if its node had ended before this node joined", "[cl
     actor.cell = &sim.world.peers(newer).cell_for(gone);
     janus::ActorRef<PortMsg> const ghost(actor);
     CHECK_FALSE(ghost.is_alive());
-    CHECK_FALSE(ghost.tell(PortMsg::Count{1, {}}));
+    CHECK_FALSE(ghost.try_send(PortMsg::Count{1, {}}));
     CHECK(sim.on_node(0, nullptr, newer).is_alive());
 }
 
@@ -501,7 +501,7 @@ TEST_CASE("a node that stops reports the sends that another node has not receive
     auto const far = sim.on_node(2, nullptr, 1);
     sim.pass(seconds(2));
     sim.world.cut(1, 2);
-    far.tell(PortMsg::Count{1, {}});
+    far.send(PortMsg::Count{1, {}});
     sim.world.node(1).stop();
     CHECK(sim.log.has("some messages have not reached the nodes of their receivers"));
     CHECK(sim.world.node(1).exit_code() == 1);

@@ -326,8 +326,8 @@ private:
             // Half of the grains are rarely written, because a commit would hide a stale reply.
             bool const writes = one_in(call.key % 2 == 0 ? 2 : 8);
             for (auto left = writes ? random_.below(habits.max_sends + 1) : 0; left > 0; --left) {
-                janus::grain<Ledger>(call.key).tell(
-                    LedgerMsg::Add{caller, judge_.next_serial(caller, call.key, true), {}});
+                static_cast<void>(janus::grain<Ledger>(call.key).try_send(
+                    LedgerMsg::Add{caller, judge_.next_serial(caller, call.key, true), {}}));
                 auto pause = janus::sleep(janus::milliseconds(1));
                 co_await pause;
             }
@@ -492,7 +492,8 @@ private:
     {
         last_counted_[key] = now();
         if (key < probing.first_key && has_any({"migrate"}) && !has_any({"failover"})) {
-            janus::grain<Ledger>(listener_key).tell(LedgerMsg::Add{1'000 + key, total, {}});
+            static_cast<void>(janus::grain<Ledger>(listener_key)
+                                  .try_send(LedgerMsg::Add{1'000 + key, total, {}}));
         }
     }
 

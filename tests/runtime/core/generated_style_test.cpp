@@ -429,7 +429,7 @@ TEST_CASE("C++ threads talk to actors", "[runtime]")
     janus::ActorSystem system{workers(2)};
     auto counter = system.spawn<counter::Counter>();
     for (int i = 0; i < 1000; ++i) {
-        REQUIRE(counter.tell(counter::CounterMsg::increment{}));
+        REQUIRE(counter.try_send(counter::CounterMsg::increment{}));
     }
     REQUIRE(counter.ask_blocking(counter::CounterMsg::get{}).unwrap() == 1000);
     counter.stop();

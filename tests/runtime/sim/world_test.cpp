@@ -53,8 +53,8 @@ TEST_CASE("on node loss a monitor fires once, and a link ends its actor", "[worl
     auto const far = sim.on_node(1);
     auto const near = sim.world.node(0).spawn<Port>(&notes);
     auto const linked = sim.world.node(0).spawn<Port>();
-    near.tell(PortMsg::Meet{far, {}});
-    linked.tell(PortMsg::Meet{near, {far}});
+    near.send(PortMsg::Meet{far, {}});
+    linked.send(PortMsg::Meet{near, {far}});
     sim.world.after(janus::seconds(1), [&] { sim.world.crash(1); });
     sim.world.node(0).run([]() -> janus::Task<> {
         auto sleeping = janus::sleep(janus::seconds(20));
@@ -73,7 +73,7 @@ TEST_CASE("an actor that ends notifies its watchers on other nodes", "[world]")
     std::vector<std::string> notes;
     auto const far = sim.on_node(1);
     auto const near = sim.world.node(0).spawn<Port>(&notes);
-    near.tell(PortMsg::Meet{far, {}});
+    near.send(PortMsg::Meet{far, {}});
     sim.world.node(0).run([&]() -> janus::Task<> {
         auto sleeping = janus::sleep(janus::seconds(1));
         co_await sleeping;
@@ -155,8 +155,8 @@ static std::string first_violation(std::optional<janus::detail::PlantedBug> plan
         std::vector<std::string> notes;
         Cluster sim(seed, 3, "mild,crash", planted);
         std::array const far{sim.on_node(1), sim.on_node(2)};
-        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[0], {far[1]}});
-        sim.world.node(0).spawn<Port>(&notes).tell(PortMsg::Meet{far[1], {}});
+        sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{far[0], {far[1]}});
+        sim.world.node(0).spawn<Port>(&notes).send(PortMsg::Meet{far[1], {}});
         for (std::size_t i = 0; i < 4; ++i) {
             sim.world.node(0).run([&] { return ask_port(far[i % 2], 3 - std::int64_t(i)); });
         }

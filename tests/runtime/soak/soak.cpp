@@ -251,7 +251,8 @@ void disturb(janus::ActorSystem& system, std::atomic<bool> const& over)
     while (!over.load()) {
         Ref const hand = system.spawn<Hand>();
         for (int i = 0; i < 20; ++i) {
-            hand.tell(Order{i == 15 ? Do::raise : Do::tasks, i % 4, hand, {}});
+            static_cast<void>(
+                hand.try_send(Order{i == 15 ? Do::raise : Do::tasks, i % 4, hand, {}}));
             static_cast<void>(
                 hand.ask_blocking(Order{Do::wait, i * 10, {}, {}}, janus::milliseconds(i)));
         }

@@ -70,8 +70,11 @@ void Targets::finish(cpp::Expr value, Expr const& from, Target const& target)
         if (nothing && (value.text.empty() || from.kind != ExprKind::call || is_temporary(value))) {
             return;
         }
-        if (from.type &&
-            (from.type->kind == TypeKind::result || from.type->kind == TypeKind::parameter)) {
+        // These results are `[[nodiscard]]` in C++, or may be.
+        bool const is_try_send =
+            value.kind == cpp::ExprKind::call && value.parts[0].text == "try_send";
+        if (is_try_send || (from.type && (from.type->kind == TypeKind::result ||
+                                          from.type->kind == TypeKind::parameter))) {
             value = cpp::call("static_cast<void>", {std::move(value)});
         }
         return add(cpp::expression(std::move(value)));

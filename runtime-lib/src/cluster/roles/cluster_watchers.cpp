@@ -2,10 +2,21 @@
 
 namespace janus::detail {
 
+namespace {
+
+// With `send`, a watcher whose mailbox is full would pause the membership protocol. The dead letter
+// is logged.
+void notify_watcher(ActorRef<ClusterEvent> const& watcher, auto event)
+{
+    static_cast<void>(watcher.try_send(std::move(event)));
+}
+
+} // namespace
+
 template <class Event> void ClusterWatchers::tell_all(Event const& event) const
 {
     for (ActorRef<ClusterEvent> const& watcher : watchers_) {
-        watcher.tell(Event(event));
+        notify_watcher(watcher, event);
     }
 }
 
@@ -16,10 +27,10 @@ void ClusterWatchers::add(ActorRef<ClusterEvent> const& actor, MembershipView co
     watchers_.push_back(actor);
     for (Member const& member : view.members) {
         if (member.status == Member::active) {
-            actor.tell(ClusterEvent::Up{member.name});
+            notify_watcher(actor, ClusterEvent::Up{member.name});
         }
         if (member.status == Member::active && member.is_draining) {
-            actor.tell(ClusterEvent::Draining{member.name});
+            notify_watcher(actor, ClusterEvent::Draining{member.name});
         }
     }
 }

@@ -166,7 +166,7 @@ void cluster::watch(ActorRef<ClusterEvent> const& actor)
     }
     detail::ClusterMember* const member = detail::own_member();
     if (member == nullptr) {
-        actor.tell(ClusterEvent::Up{here()});
+        actor.send(ClusterEvent::Up{here()});
         return;
     }
     member->add_watcher(actor);

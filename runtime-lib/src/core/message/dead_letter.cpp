@@ -11,6 +11,7 @@
 #include <janus/detail/message/message.hpp>
 #include <janus/detail/scheduler/current.hpp>
 
+#include "message/external_requests.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
@@ -44,6 +45,16 @@ void log_for_host(Runtime* runtime, std::string const& line)
         runtime->log().write(LogLevel::error, line);
     } else {
         process_output().error("janus: " + line + '\n');
+    }
+}
+
+void report_send_without_node(Address to)
+{
+    static std::atomic_flag has_logged_empty;
+    if (to.cell == nullptr && !has_logged_empty.test_and_set()) {
+        log_for_host(nullptr, "dead letter: a message was sent to an empty ActorRef");
+    } else if (to.cell != nullptr && to.cell->runtime->get<ExternalRequests>().note_late_send()) {
+        log_for_host(to.cell->runtime, "dead letter: a message was sent after its system stopped");
     }
 }
 

@@ -19,6 +19,9 @@ void report_dead_letter(Runtime& runtime, std::string_view reason, std::string t
 // Logs an error in the C++ code around Janus, even after the node has stopped. Without a node, the
 // line goes to standard error.
 void log_for_host(Runtime* runtime, std::string const& line);
+// Logs the first message that a thread sends to no actor, and the first one to a node that has
+// stopped, because no running node reports those dead letters.
+void report_send_without_node(Address to);
 
 // Returns false for a request, whose caller would learn of its loss, and for a withdrawn message.
 bool is_wanted_send(Envelope const& envelope) noexcept;

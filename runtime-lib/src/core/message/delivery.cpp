@@ -411,7 +411,11 @@ bool ends_loop(Cell* sender, Address& full) noexcept
         return;
     }
     trace_send(*envelope);
-    Address const awaited = awaited_after_send(to, post_slow(to, envelope, Limit::policy));
+    Delivery const outcome = post_slow(to, envelope, Limit::policy);
+    if (outcome == Delivery::dead && this_thread().cell == nullptr) {
+        report_send_without_node(to);
+    }
+    Address const awaited = awaited_after_send(to, outcome);
     if (awaited.cell != nullptr) {
         pause_before_next_message(awaited);
     }

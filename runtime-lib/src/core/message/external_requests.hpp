@@ -27,7 +27,8 @@ public:
     void finish(ExternalRequest& request) noexcept;
     /// Cancels the pending requests, refuses further ones, and waits for all callbacks.
     void close();
-    bool is_closed() const noexcept { return is_closed_.load(); }
+    /// Returns true for the first call after `close`.
+    bool note_late_send() noexcept { return is_closed_ && !has_late_send_.test_and_set(); }
 
 private:
     void end_until(std::int64_t deadline, ExternalRequest::State outcome);
@@ -40,6 +41,7 @@ private:
     std::vector<std::shared_ptr<ExternalRequest>> ended_; // their callbacks have yet to run
     std::int64_t next_check_ = TimerWheel::never;         // when the thread looks for timeouts
     std::atomic<bool> is_closed_{false};
+    std::atomic_flag has_late_send_;
     EventCount wakes_;
     std::optional<WorkThread> thread_;
 };

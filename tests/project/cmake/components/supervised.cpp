@@ -60,7 +60,7 @@ int main()
         return counter.ask_blocking(CounterMsg::Next{}, janus::seconds(60)).unwrap_or(-1);
     };
     std::cout << next() << ' ' << next() << ' ';
-    counter.tell(CounterMsg::Crash{});
+    counter.send(CounterMsg::Crash{});
     std::cout << next() << '\n';
     system.stop();
 }

@@ -33,7 +33,7 @@ int main(int argc, char** argv)
     auto const window = std::make_shared<Window>();
     auto const room = system.spawn<chat::room::Room>(
         "lobby", [window](janus::String const& text) { window->show(text.to_std()); });
-    bool const said = room.tell(chat::room::RoomMsg::Say{"hello"});
+    bool const said = room.try_send(chat::room::RoomMsg::Say{"hello"});
     auto const count = room.ask_blocking(chat::room::RoomMsg::count{}, janus::seconds(60));
     system.stop();
     if (!said || !count.is_ok() || !can_travel()) {

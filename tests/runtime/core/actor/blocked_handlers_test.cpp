@@ -18,7 +18,7 @@ struct Fixture {
     void send_waits(int count, janus::Duration time)
     {
         for (int i = 0; i < count; ++i) {
-            actor.tell(ProbeMsg::Wait{time.millis(), {}});
+            actor.send(ProbeMsg::Wait{time.millis(), {}});
         }
     }
     // Does what the thread of a real node does, and sends `each` messages before each scan.

@@ -27,7 +27,7 @@ janus::Task<std::size_t> asks_meanwhile(std::vector<std::string>* notes)
     co_await starting;
     std::thread([&woken] {
         for (auto& actor : woken) {
-            actor.tell(LoopMsg::Limited{1});
+            actor.send(LoopMsg::Limited{1});
         }
     }).join();
     std::size_t asks = 0;

@@ -79,7 +79,7 @@ void start_in_a_circle(Cluster& sim, std::span<Part> parts)
     std::vector<Ref> actors;
     for (Part& part : parts) {
         actors.push_back(sim.world.node(0).spawn<Stage>(&part));
-        actors.back().tell(0);
+        static_cast<void>(actors.back().try_send(0));
     }
     for (std::size_t i = 0; i < parts.size(); ++i) {
         parts[i].to = actors[(i + 1) % parts.size()];

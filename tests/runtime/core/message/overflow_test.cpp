@@ -146,7 +146,8 @@ template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t it
     for (std::size_t sender = 0; sender < senders; ++sender) {
         threads.emplace_back([&reader, sender, items] {
             for (std::int64_t number = 0; number < items; ++number) {
-                reader.tell(NewsMsg::Item{static_cast<std::int64_t>(sender), number});
+                static_cast<void>(
+                    reader.try_send(NewsMsg::Item{static_cast<std::int64_t>(sender), number}));
             }
         });
     }
@@ -155,7 +156,7 @@ template <std::uint32_t capacity> overflow_test::Seen read_flood(std::int64_t it
     }
     // On an overloaded machine, `stop` could take a single slow turn for a stuck actor.
     overflow_test::has_read_end = false;
-    reader.tell(NewsMsg::Item{0, overflow_test::end_of_flood});
+    static_cast<void>(reader.try_send(NewsMsg::Item{0, overflow_test::end_of_flood}));
     overflow_test::has_read_end.wait(false);
     system.stop();
     return seen;
@@ -190,21 +191,21 @@ TEST_CASE("an actor handles messages while its mailbox keeps overflowing", "[mai
     overflow_test::on_echo_destroyed = [&] {
         if (handled < 2 && sent < flood_size && !std::exchange(is_sending, true)) {
             ++sent;
-            reader.tell(Echo(true));
+            static_cast<void>(reader.try_send(Echo(true)));
             is_sending = false;
         }
     };
     handle = [&] {
         if (handled == 0) {
-            reader.tell(Echo(true));
-            reader.tell(Echo(true));
+            static_cast<void>(reader.try_send(Echo(true)));
+            static_cast<void>(reader.try_send(Echo(true)));
         } else if (handled == 1) {
             sent_before_second_message = sent;
         }
         ++handled;
         handled.notify_one();
     };
-    reader.tell(Echo(false));
+    static_cast<void>(reader.try_send(Echo(false)));
     handled.wait(0);
     handled.wait(1);
     system.stop();

@@ -135,7 +135,7 @@ TEST_CASE("values that pass through a channel count as messages", "[scheduler]")
     system.run([]() -> janus::Task<> {
         auto const channel = janus::Channel<int>::buffered(100);
         for (int i = 0; i < 100; ++i) {
-            channel.try_send(i);
+            static_cast<void>(channel.try_send(i));
         }
         co_return;
     });

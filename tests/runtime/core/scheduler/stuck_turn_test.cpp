@@ -146,7 +146,7 @@ struct Fixture {
                Event* told = nullptr)
     {
         Event arrived;
-        actor.tell(BlockMsg::Block{&arrived, &open, other, told});
+        actor.send(BlockMsg::Block{&arrived, &open, other, told});
         arrived.wait();
     }
     // Advances the clock in steps of `milliseconds` until `happened()` is true.
@@ -188,7 +188,7 @@ TEST_CASE_METHOD(stuck::Fixture, "a spare worker replaces a stuck worker", "[fai
     stuck::Event told;
     block(spawn());
     block(spawn());
-    spawn().tell(stuck::BlockMsg::Tell{&told});
+    spawn().send(stuck::BlockMsg::Tell{&told});
     pass(100, [&] { return told.wait_a_moment(); });
     open.set();
 }
@@ -199,9 +199,9 @@ TEST_CASE_METHOD(stuck::Fixture, "work continues behind any number of stuck turn
     stuck::Event arrived;
     stuck::Event told;
     for (int i = 0; i < 100; ++i) {
-        spawn().tell(stuck::BlockMsg::Block{&arrived, &open, {}, nullptr});
+        spawn().send(stuck::BlockMsg::Block{&arrived, &open, {}, nullptr});
     }
-    spawn().tell(stuck::BlockMsg::Tell{&told});
+    spawn().send(stuck::BlockMsg::Tell{&told});
     pass(20, [&] { return told.wait_a_moment(); });
     open.set();
     system.stop(); // the actors still use `arrived`
@@ -220,7 +220,7 @@ TEST_CASE_METHOD(stuck::Fixture, "a spare reuses a worker whose long turn has en
         stuck::Event arrived;
         stuck::Event released;
         auto const actor = spawn();
-        actor.tell(stuck::BlockMsg::Block{&arrived, &released, {}, nullptr});
+        actor.send(stuck::BlockMsg::Block{&arrived, &released, {}, nullptr});
         arrived.wait();
         pass(100, [&] { return !has_worker(has_ended) && workers.size() > 2; });
         released.set();

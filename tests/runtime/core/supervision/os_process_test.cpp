@@ -124,10 +124,10 @@ struct Host {
     {
         auto listener = system.spawn<Listener>();
         auto shell = shells.child<OsProcess>("shell");
-        shell.tell(OsProcess::Subscribe{listener});
-        shell.tell(OsProcess::Write{janus::Bytes(input)});
+        shell.send(OsProcess::Subscribe{listener});
+        shell.send(OsProcess::Write{janus::Bytes(input)});
         if (closes) {
-            shell.tell(OsProcess::CloseInput{});
+            shell.send(OsProcess::CloseInput{});
         }
         janus::Result<janus::String> text =
             listener.ask_blocking(ListenMsg::Text{}, janus::seconds(60));

@@ -123,8 +123,8 @@ janus::Task<std::vector<int>> choose_often(int rounds)
     Numbers const one = Numbers::buffered(rounds);
     Numbers const two = Numbers::buffered(rounds);
     for (int i = 0; i < rounds; ++i) {
-        one.try_send(1);
-        two.try_send(2);
+        static_cast<void>(one.try_send(1));
+        static_cast<void>(two.try_send(2));
     }
     std::vector<int> counts(2);
     for (int i = 0; i < rounds; ++i) {

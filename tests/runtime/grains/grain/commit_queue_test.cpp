@@ -111,7 +111,7 @@ struct SlowDisk final : janus::Stores {
         auto const account = janus::grain<sample::Account>("ann");
         janus::Result<std::int64_t> answer = std::int64_t{-1};
         if (amounts[0] == 100) {
-            account.tell(AccountMsg::Deposit{100});
+            account.send(AccountMsg::Deposit{100});
             auto rest = ask_from(amounts.subspan(1), answers);
             co_await rest;
         } else if (amounts[0] < 0) {
@@ -171,7 +171,7 @@ TEST_CASE("a write that the store rejects returns the post that caused it, and n
     std::int64_t const culprit = GENERATE(1, 3, 5);
     disk.system.run([culprit]() -> janus::Task<> {
         for (std::int64_t sender = 1; sender <= 5; ++sender) {
-            janus::grain<Notes>(sender).tell(std::int64_t{sender == culprit ? 20'000 : 1});
+            janus::grain<Notes>(sender).send(std::int64_t{sender == culprit ? 20'000 : 1});
         }
         auto pause = janus::sleep(janus::seconds(30));
         co_await pause;
@@ -187,7 +187,7 @@ TEST_CASE("a supervisor restarts after a rejected write, unless it belongs to a 
     disk.system.run([&]() -> janus::Task<> {
         auto starting = janus::start<Strict>();
         janus::SupervisorRef const strict = co_await starting;
-        janus::grain<Notes>(is_post ? 1 : 0).tell(std::int64_t{20'000});
+        janus::grain<Notes>(is_post ? 1 : 0).send(std::int64_t{20'000});
         auto pause = janus::sleep(janus::seconds(30));
         co_await pause;
         restarts = strict.status()[0].restarts;

@@ -81,7 +81,7 @@ TEST_CASE("the hooks of a C++ grain may leave out their parameters", "[grain]")
     janus::ActorSystem system(sample::options_with("memory"),
                               {.clock = &clock, .executor = &executor});
     system.run([]() -> janus::Task<> {
-        janus::grain<Terse>(1).tell(std::int64_t{1});
+        janus::grain<Terse>(1).send(std::int64_t{1});
         auto pause = janus::sleep(janus::seconds(1));
         co_await pause;
     });

@@ -52,7 +52,7 @@ TEST_CASE("a grain is activated by its first message and keeps its state", "[gra
     hooks.activated = 0;
     auto ann = system.grain<Account>(janus::String("ann"));
     CHECK(hooks.activated == 0);
-    ann.tell(AccountMsg::Deposit{5});
+    ann.send(AccountMsg::Deposit{5});
     CHECK(balance(system, "ann").unwrap() == 5);
     CHECK(balance(system, "bob").unwrap() == 0);
     CHECK(deposit(system, "ann", 2).unwrap() == 7);
@@ -97,8 +97,8 @@ TEST_CASE("messages queued after the one that crashed a grain are handled", "[gr
     ActorSystem system(options_with("memory"));
     auto ann = system.grain<Account>(janus::String("ann"));
     for (int i = 0; i < 50; ++i) {
-        ann.tell(AccountMsg::Deposit{1});
-        ann.tell(AccountMsg::DepositAndCrash{1000, false});
+        ann.send(AccountMsg::Deposit{1});
+        ann.send(AccountMsg::DepositAndCrash{1000, false});
     }
     CHECK(balance(system, "ann").unwrap() == 50);
 }
@@ -199,7 +199,7 @@ TEST_CASE("many grains at once share the store's commits", "[grain][sqlite]")
         for (int i = 0; i < 300; ++i) {
             auto grain = system.grain<Account>(janus::to_text(i));
             for (int j = 0; j < 3; ++j) {
-                grain.tell(AccountMsg::Deposit{i});
+                grain.send(AccountMsg::Deposit{i});
             }
         }
         for (int i = 0; i < 300; ++i) {

@@ -58,7 +58,7 @@ TEST_CASE("each of many grains gets all its messages and runs each hook once", "
     janus::ActorSystem system(options);
     auto const deposit = [&] {
         for (int i = 0; i < grains; ++i) {
-            system.grain<Account>(janus::to_text(i)).tell(AccountMsg::Deposit{1});
+            system.grain<Account>(janus::to_text(i)).send(AccountMsg::Deposit{1});
         }
     };
     std::thread other(deposit);

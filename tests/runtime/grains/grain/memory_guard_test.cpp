@@ -136,7 +136,7 @@ TEST_CASE("a full node spares what it would lose, and then refuses activations",
     CHECK(evicted == std::vector<std::int64_t>{5});
     CHECK(!node.log.has("refuses to activate grains"));
 
-    node.grain(6).tell(AccountMsg::Deposit{1});
+    node.grain(6).send(AccountMsg::Deposit{1});
     node.poll(janus::seconds(1), [] { return 90; });
     CHECK(node.log.has("refuses to activate grains"));
     auto const refused = node.ask(7);

@@ -33,7 +33,7 @@ TEST_CASE("no message is lost between two activations", "[grain]")
                     INFO((told.is_error() ? told.error().name().view() : ""));
                     REQUIRE(told.is_ok());
                 } else {
-                    account.tell(AccountMsg::Deposit{1});
+                    account.send(AccountMsg::Deposit{1});
                 }
             }
         }

@@ -41,7 +41,7 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
     REQUIRE(deposit().is_ok());
     {
         FileSizeLimit const limit(4096);
-        ann.tell(AccountMsg::Deposit{10});
+        ann.send(AccountMsg::Deposit{10});
         // The ask waits behind the write until the store is known to be away.
         auto const is_refused = [&] {
             auto const balance = ann.ask_blocking(AccountMsg::Balance{}, janus::milliseconds(100));
@@ -50,7 +50,7 @@ TEST_CASE("a limit on file sizes delays messages, and the log says why once", "[
         };
         while (!is_refused()) {
         }
-        ann.tell(AccountMsg::Deposit{100});
+        ann.send(AccountMsg::Deposit{100});
     }
     system.stop();
     CHECK(system.exit_code() == 0);

@@ -183,8 +183,8 @@ TEST_CASE("while the disk is full, only new asks that need it are refused", "[gr
     CHECK(bank.balance("bob") == "1");
     CHECK(bank.balance("eve") == "0");
     CHECK(bank.now() < seconds(3));
-    bank.account("ann").tell(AccountMsg::Deposit{10});
-    bank.account("bob").tell(AccountMsg::Deposit{10});
+    bank.account("ann").send(AccountMsg::Deposit{10});
+    bank.account("bob").send(AccountMsg::Deposit{10});
     bank.pass(seconds(10));
     CHECK(bank.balance("ann") == "12");
     CHECK(bank.balance("bob") == "11");
@@ -194,11 +194,11 @@ TEST_CASE("a load is repeated, and an ask that already waits for it is not refus
 {
     Bank bank;
     bank.unreadable_until = seconds(10);
-    bank.account("ann").tell(AccountMsg::Deposit{5});
+    bank.account("ann").send(AccountMsg::Deposit{5});
     CHECK(bank.balance("ann") == "5");
 
     bank.unreadable_until = bank.now() + seconds(10);
-    bank.account("bob").tell(AccountMsg::Deposit{7});
+    bank.account("bob").send(AccountMsg::Deposit{7});
     bank.pass(seconds(2));
     CHECK(bank.balance("bob") == "StorageFailed");
     CHECK(bank.balance("eve") == "StorageFailed");
@@ -232,7 +232,7 @@ TEST_CASE("a send whose write fails permanently is a dead letter", "[grain]")
 {
     Bank bank;
     bank.rejected_commit = 1;
-    bank.account("ann").tell(AccountMsg::Deposit{5});
+    bank.account("ann").send(AccountMsg::Deposit{5});
     CHECK(bank.balance("ann") != "5");
     CHECK(bank.log.has("dead letter: AccountMsg.Deposit to Account(\"ann\")"));
 }
@@ -243,7 +243,7 @@ TEST_CASE("a shutdown waits for the store until --drain, and then reports the lo
     Bank bank;
     bank.full_until = seconds(returns_in_time ? 15 : 1'000);
     for (int i = 0; i < 3; ++i) {
-        bank.account("ann").tell(AccountMsg::Deposit{1});
+        bank.account("ann").send(AccountMsg::Deposit{1});
     }
     bank.system.stop();
     CHECK(bank.commits == (returns_in_time ? 3 : 0));

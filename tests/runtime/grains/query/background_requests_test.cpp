@@ -117,7 +117,7 @@ TEST_CASE("a grain that is always committing also loses its change log in time",
     auto const player = sim.world.node(0).grain<players::Player<0>>(std::int64_t{2});
     janus::Duration log_age;
     for (std::int64_t score = 2; score < 200; ++score) {
-        player.tell(score);
+        player.send(score);
         sim.world.run_for(janus::milliseconds(50));
         bool const has_log = has_changes(sim.world.store().rows().at(key).bytes);
         log_age = has_log ? log_age + janus::milliseconds(50) : janus::Duration();

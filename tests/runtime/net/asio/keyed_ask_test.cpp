@@ -109,7 +109,7 @@ TEST_CASE_METHOD(WithAdder, "cancelling a thread's ask with a key withdraws its 
 {
     Adder::gate = {};
     auto gate = Adder::gate.get_future();
-    REQUIRE(grain.tell(PortMsg::Count{-1, {}}));
+    REQUIRE(grain.try_send(PortMsg::Count{-1, {}}));
     gate.wait();
     start_in_asio(5, "withdrawn");
     context.poll();
