@@ -8,6 +8,7 @@
 
 #include <janus/core.hpp>
 
+#include <janus/await_callback.hpp>
 #include <janus/calendar.hpp>
 #include <janus/cancel_token.hpp>
 #include <janus/channel.hpp>

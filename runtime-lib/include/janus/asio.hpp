@@ -3,9 +3,9 @@
 // and `await_asio` awaits Asio in an actor. Neither blocks a thread, and neither runs code of one
 // side on a thread of the other. Asio's contexts may have any number of threads.
 
+#include <atomic>
 #include <exception>
 #include <memory>
-#include <stdexcept>
 #include <type_traits>
 #include <utility>
 
@@ -22,8 +22,8 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <janus/actor_ref.hpp>
+#include <janus/await_callback.hpp>
 #include <janus/detail/seams/lock.hpp>
-#include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/keyed_ask.hpp>
 #include <janus/task.hpp>
 
@@ -92,103 +92,72 @@ private:
     std::shared_ptr<AsioRequest<T>> const request_;
 };
 
-/// An Asio coroutine that an actor waits for.
-template <class T> class AsioJob final : public BlockingJob {
+/// An Asio coroutine that an actor waits for. Only Asio's handlers own it, so that the strand does
+/// not outlive its context.
+template <class T> class AsioJob : public std::enable_shared_from_this<AsioJob<T>> {
 public:
-    AsioJob(boost::asio::any_io_executor executor, boost::asio::awaitable<T> operation)
-        : executor_(std::move(executor)), operation_(std::move(operation))
+    AsioJob(boost::asio::any_io_executor const& executor, Completer<T> done)
+        : strand_(executor), done_(std::move(done))
     {}
-
-    void start(std::shared_ptr<BlockingJob> const& self) override
+    // A context that is destroyed drops its handlers without calling them.
+    ~AsioJob()
     {
-        auto const running = std::make_shared<Running>(std::static_pointer_cast<AsioJob>(self),
-                                                       std::exchange(executor_, {}));
-        running_ = running;
-        auto const on_completion = [running](std::exception_ptr failure) {
-            running->job->complete(std::move(failure));
-        };
-        boost::asio::co_spawn(
-            running->strand, perform(std::move(operation_), *this),
-            boost::asio::bind_cancellation_slot(running->cancellation.slot(), on_completion));
+        if (!has_ended_) {
+            done_.fail(std::make_exception_ptr(
+                boost::system::system_error(boost::asio::error::operation_aborted)));
+        }
     }
-    // Only a simulation calls this instead of `start`.
-    void run() noexcept override
+
+    void start(boost::asio::awaitable<T> operation)
     {
-        complete(std::make_exception_ptr(std::logic_error("Asio cannot run in a simulation")));
+        auto const on_end = [self = this->shared_from_this()](std::exception_ptr failure) {
+            self->has_ended_ = true;
+            if (failure) {
+                self->done_.fail(std::move(failure));
+            } else {
+                self->done_(std::move(*self->value_));
+            }
+        };
+        boost::asio::co_spawn(strand_, perform(std::move(operation)),
+                              boost::asio::bind_cancellation_slot(cancellation_.slot(), on_end));
     }
 
     /// Requests terminal cancellation of an unfinished job when the actor stops waiting for it.
     struct CancelOnExit {
-        ~CancelOnExit() { job.cancel(); }
-        AsioJob& job;
-    };
-
-    T take()
-    {
-        if (failure_) {
-            std::rethrow_exception(std::exchange(failure_, nullptr));
-        }
-        if constexpr (!std::is_void_v<T>) {
-            return std::move(*value_);
-        }
-    }
-
-private:
-    // Only Asio's handlers own this, so that the strand does not outlive its context.
-    struct Running {
-        Running(std::shared_ptr<AsioJob> started, boost::asio::any_io_executor const& executor)
-            : job(std::move(started)), strand(executor)
-        {}
-        // A context that is destroyed drops its handlers without calling them.
-        ~Running()
+        ~CancelOnExit()
         {
-            if (!job->is_finished()) {
-                job->complete(std::make_exception_ptr(
-                    boost::system::system_error(boost::asio::error::operation_aborted)));
+            if (auto const running = job.lock(); running != nullptr && !running->has_ended_) {
+                boost::asio::post(running->strand_, [running] {
+                    if (!running->has_ended_) {
+#pragma push_macro("emit") // Qt defines this name.
+#undef emit
+                        running->cancellation_.emit(boost::asio::cancellation_type::terminal);
+#pragma pop_macro("emit")
+                    }
+                });
             }
         }
-
-        std::shared_ptr<AsioJob> job;
-        boost::asio::strand<boost::asio::any_io_executor> strand;
-        boost::asio::cancellation_signal cancellation; // used only on the strand
+        std::weak_ptr<AsioJob> job;
     };
 
-    static boost::asio::awaitable<void> perform(boost::asio::awaitable<T> operation, AsioJob& job)
+private:
+    // `co_spawn` could pass the value itself, but only if `T` had a default constructor.
+    boost::asio::awaitable<void> perform(boost::asio::awaitable<T> operation)
     {
         if constexpr (std::is_void_v<T>) {
             co_await std::move(operation);
+            value_.emplace();
         } else {
             T value = co_await std::move(operation);
-            job.value_.emplace(std::move(value));
+            value_.emplace(std::move(value));
         }
     }
 
-    void cancel()
-    {
-        std::shared_ptr<Running> const running = is_finished() ? nullptr : running_.lock();
-        if (running != nullptr) {
-            boost::asio::post(running->strand, [running] {
-                if (!running->job->is_finished()) {
-#pragma push_macro("emit") // Qt defines this name.
-#undef emit
-                    running->cancellation.emit(boost::asio::cancellation_type::terminal);
-#pragma pop_macro("emit")
-                }
-            });
-        }
-    }
-
-    void complete(std::exception_ptr failure) noexcept
-    {
-        failure_ = std::move(failure);
-        finish();
-    }
-
-    boost::asio::any_io_executor executor_;
-    boost::asio::awaitable<T> operation_;
-    std::weak_ptr<Running> running_;
+    boost::asio::strand<boost::asio::any_io_executor> strand_;
+    boost::asio::cancellation_signal cancellation_; // used only on the strand
+    Completer<T> done_;
     Option<UnitIfVoid<T>> value_;
-    std::exception_ptr failure_;
+    std::atomic<bool> has_ended_{false};
 };
 
 } // namespace detail
@@ -243,12 +212,15 @@ auto async_ask_with_key(ActorRef<M> grain, Case message, String key,
 template <class T>
 Task<T> await_asio(boost::asio::any_io_executor executor, boost::asio::awaitable<T> operation)
 {
-    auto const job =
-        std::make_shared<detail::AsioJob<T>>(std::move(executor), std::move(operation));
-    typename detail::AsioJob<T>::CancelOnExit const guard{*job};
-    detail::BlockingWait waiting(job);
-    co_await waiting;
-    co_return job->take();
+    typename detail::AsioJob<T>::CancelOnExit guard;
+    std::function<void(Completer<T>)> const start = [&](Completer<T> done) {
+        auto const job =
+            std::make_shared<detail::AsioJob<T>>(std::exchange(executor, {}), std::move(done));
+        guard.job = job;
+        job->start(std::move(operation));
+    };
+    Task<T> waiting = janus::await_callback<T>(start);
+    co_return co_await waiting;
 }
 
 } // namespace janus

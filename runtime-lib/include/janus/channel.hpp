@@ -46,7 +46,7 @@ private:
 };
 
 // The untyped part of a single send or receive. The operation starts when it is constructed.
-class OneOperation {
+class OneOperation : OwnAwaiter {
 public:
     OneOperation(OneOperation const&) = delete;
     OneOperation& operator=(OneOperation const&) = delete;

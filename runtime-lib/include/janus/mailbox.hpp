@@ -100,7 +100,7 @@ public:
     };
 
     /// The awaitable that `next` returns.
-    class Next {
+    class Next : detail::OwnAwaiter {
     public:
         /// Used by `Mailbox::next`.
         explicit Next(Mailbox& mailbox) : mailbox_(mailbox) {}

@@ -21,7 +21,7 @@ namespace janus {
 /// Awaiting it yields the index of the chosen case, or one of the negative constants below. The
 /// choice among ready cases is fair. Cases of closed channels are skipped. Only the task that
 /// created the object may use it.
-class [[nodiscard]] Selecting {
+class [[nodiscard]] Selecting : detail::OwnAwaiter {
 public:
     /// The result if the timeout has passed.
     static constexpr int timed_out = detail::Selection::timed_out;

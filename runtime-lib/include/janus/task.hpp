@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <janus/detail/memory/memory_pool.hpp>
+#include <janus/detail/message/own_awaiter.hpp>
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/option.hpp>
 #include <janus/values/callbacks.hpp>
@@ -27,7 +28,7 @@ void continue_with(std::coroutine_handle<> caller) noexcept;
 // Allocates like `allocate_block`, and remembers the size for a RecursiveCall.
 void* allocate_large_frame(std::size_t size);
 
-struct TaskPromiseBase {
+struct TaskPromiseBase : AwaitsOwnAwaiters {
     static void* operator new(std::size_t size)
     {
         constexpr std::size_t large_frame = 2 * largest_block;
@@ -96,7 +97,7 @@ template <> struct TaskPromise<void> : TaskPromiseBase {
 };
 
 // Owns the coroutine of a Task, and has all methods that do not depend on the type of the result.
-class TaskHandle {
+class TaskHandle : OwnAwaiter {
 public:
     TaskHandle() noexcept = default;
     // A promise has the same place in every frame, because none is aligned to more than 16 bytes.
@@ -163,6 +164,8 @@ template <class T, class Other> Task<T> converted(Task<Other> task);
 /// The call starts when the task is awaited, and runs in the turns of the awaiting actor. If it
 /// ends with an exception, awaiting the task rethrows the exception. A task belongs to one actor,
 /// and no other thread may touch it. It can be moved, and assigning to it swaps the two calls.
+///
+/// A task can await only the awaitables of Janus. For other libraries, see `await_callback`.
 template <class T> class [[nodiscard]] Task : public detail::TaskHandle {
 public:
     /// The promise type that C++ coroutines require.

@@ -248,7 +248,7 @@ seams: seams
 observe: log metrics
 message: actor_ref future mailbox reply task tracing
 actor: registry spawn
-task: cancel_token channel context nursery select
+task: await_callback cancel_token channel context nursery select
 store: grain_view store
 grain: grain grain_ref keyed_ask query workflow
 sql: sql

@@ -64,6 +64,9 @@ void end_attempt_of(GrainActivation& grain, GrainTurn const& turn)
     }
 }
 
+// Suspends `follow_turn` until the grain resumes it.
+struct NextPhase : std::suspend_always, OwnAwaiter {};
+
 // The scheduler commits after this coroutine has returned, and then releases the turn's effects.
 Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
 {
@@ -79,10 +82,10 @@ Behaviour follow_turn(GrainActivation& grain, GrainTurn turn)
     if (TurnMessage* const message = std::get_if<TurnMessage>(&turn.code)) {
         JANUS_ASSERT(rules.on_panic != OnTurnPanic::contain); // a panic would end the `receive`
         InjectedAsk const ask(grain.cell(), std::move(*message));
-        co_await std::suspend_always{}; // until the handler has returned
+        co_await NextPhase{}; // until the handler has returned
         result.outcome = ask.outcome();
     } else {
-        co_await std::suspend_always{}; // until the grain runs this coroutine
+        co_await NextPhase{}; // until the grain runs this coroutine
         try {
             Task<> hook = std::get<Task<>>(std::move(turn.code));
             co_await hook;

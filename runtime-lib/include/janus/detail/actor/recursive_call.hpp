@@ -32,7 +32,7 @@ private:
     std::size_t inherited_depth_ = 0;
 };
 
-class RecursiveCallBase {
+class RecursiveCallBase : OwnAwaiter {
 public:
     RecursiveCallBase(RecursiveCallBase const&) = delete;
     RecursiveCallBase& operator=(RecursiveCallBase const&) = delete;

@@ -8,12 +8,13 @@
 #include <utility>
 
 #include <janus/detail/memory/memory_pool.hpp>
+#include <janus/detail/message/own_awaiter.hpp>
 
 namespace janus {
 
 class [[nodiscard]] Behaviour {
 public:
-    struct promise_type : detail::Pooled {
+    struct promise_type : detail::Pooled, detail::AwaitsOwnAwaiters {
         std::exception_ptr failure;
 
         Behaviour get_return_object()

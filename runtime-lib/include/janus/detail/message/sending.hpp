@@ -20,7 +20,7 @@ bool post_in_loop(Address to, Envelope* envelope, Address& full);
 
 } // namespace detail
 
-class [[nodiscard]] Sending {
+class [[nodiscard]] Sending : detail::OwnAwaiter {
 public:
     Sending(detail::Address to, detail::Envelope* envelope)
         : pauses_(detail::post_in_loop(to, envelope, full_))

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include <janus/detail/message/cell.hpp>
+#include <janus/detail/message/own_awaiter.hpp>
 
 namespace janus::detail {
 
