@@ -1,94 +1,119 @@
-// A C++ program that keeps its stock and its trucks in actors written in Janus. It talks to them
-// from a plain thread and from an Asio coroutine, and saves a Janus value with Boost.Serialization.
+// A game server whose frame loop is C++, and whose levels and players are in arena/game.jan. The
+// loop never waits for Janus. It collects the replies and the calls of actors once in each frame.
 //
-// expect: Rotterdam: 12 crates came in
-// expect: took 5: yes, took 50: no, left: 7
-// expect: read from a Boost archive: Delivery { town: "Delft", items: {"crates": 5} }
-// expect: the truck drives 15 km, last to Delft
-#include <warehouse/stock.jan.hpp>
+// expect: ann defeats the bat, and has: 1 coin
+// expect: ann defeats the troll, and has: 2 coin
+// expect: the attic cannot start: ActorCrashed
+// expect: ann defeats the dragon, and has: 2 coin 1 crown
+// expect-error: there is no level attic
+#include <arena/game.jan.hpp>
 
 #include <chrono>
-#include <sstream>
+#include <deque>
+#include <iostream>
+#include <string>
+#include <thread>
 
-#include <boost/archive/text_iarchive.hpp>
-#include <boost/archive/text_oarchive.hpp>
-#include <boost/asio/io_context.hpp>
-
-#include <janus/asio.hpp>
-#include <janus/boost_archives.hpp>
+#include "arena/callback_queue.hpp"
 
 namespace {
 
-namespace asio = boost::asio;
-using namespace warehouse::stock;
+using namespace arena::game;
 
-constexpr auto timeout = janus::seconds(5);
+constexpr std::chrono::microseconds frame_time{1'000'000 / 60};
+constexpr janus::Duration timeout = janus::seconds(30);
 
-asio::io_context network;
+// Only the thread of the frame loop touches the world, so it needs no lock.
+class World {
+public:
+    explicit World(janus::ActorSystem& system) : player_(system.grain<Player>("ann"))
+    {
+        auto const add_monster = [this](janus::String name) { monsters_.push_back({name}); };
+        director_ = system.start<Game>(callbacks_.wrap(add_monster)).child<DirectorMsg>("director");
+    }
 
-// tell() queues a message and returns; ask_blocking() waits for the reply.
-void take_crates(janus::ActorRef<StockMsg> stock)
-{
-    stock.tell(StockMsg::Add{"crates", 12});
-    bool const taken = stock.ask_blocking(StockMsg::Take{"crates", 5}, timeout).is_ok();
-    bool const too_many = stock.ask_blocking(StockMsg::Take{"crates", 50}, timeout).is_ok();
-    auto const left = stock.ask_blocking(StockMsg::level{"crates", {}}, timeout).unwrap();
-    janus::println("took 5: ", taken ? "yes" : "no", ", took 50: ", too_many ? "yes" : "no",
-                   ", left: ", left);
-}
+    bool is_over() const { return levels_.empty() && monsters_.empty() && open_requests_ == 0; }
 
-// Generated types and Janus's collections work with Boost's text, binary and XML archives.
-Delivery through_boost(Delivery const& delivery)
-{
-    std::stringstream file;
-    boost::archive::text_oarchive(file) << delivery;
-    Delivery loaded;
-    boost::archive::text_iarchive(file) >> loaded;
-    janus::println("read from a Boost archive: ", loaded);
-    return loaded;
-}
+    void run_frame()
+    {
+        callbacks_.run();
+        if (!monsters_.empty()) {
+            fight();
+        } else if (open_requests_ == 0 && !levels_.empty()) {
+            start_next_level();
+        }
+    }
 
-// An Asio coroutine awaits a grain, and its thread is free for other work meanwhile.
-asio::awaitable<void> dispatch(janus::ActorRef<TruckMsg> truck, Delivery delivery)
-{
-    TruckMsg::Load const load{delivery};
-    auto const loaded = co_await janus::async_ask(truck, load, timeout);
-    loaded.unwrap();
+private:
+    struct Monster {
+        janus::String name;
+        int health = 3;
+    };
 
-    TruckMsg::route const question{};
-    auto const reply = co_await janus::async_ask(truck, question, timeout);
-    warehouse::Route const route = reply.unwrap();
-    janus::println("the truck drives ", route.km(), " km, last to ", route.towns().back());
-}
+    void start_next_level()
+    {
+        std::string const level = levels_.front();
+        levels_.pop_front();
+        auto const on_reply = [this, level](janus::Result<void> const& started) {
+            --open_requests_;
+            if (started.is_error()) {
+                std::cout << "the " << level << " cannot start: " << started.error().name().view()
+                          << '\n';
+            }
+        };
+        ++open_requests_;
+        director_.ask(DirectorMsg::Start{janus::String(level)}, callbacks_.wrap(on_reply), timeout);
+    }
 
-// A timer takes the place of a call to a map service.
-asio::awaitable<std::int64_t> ask_map_service(std::string town)
-{
-    asio::steady_timer latency(co_await asio::this_coro::executor, std::chrono::milliseconds(1));
-    co_await latency.async_wait(asio::use_awaitable);
-    co_return town == "Delft" ? 15 : 100;
-}
+    void fight()
+    {
+        if (--monsters_.front().health > 0) {
+            return;
+        }
+        janus::String const monster = monsters_.front().name;
+        monsters_.pop_front();
+        auto const on_reply = [this, monster](auto const& inventory) {
+            --open_requests_;
+            std::cout << "ann defeats the " << monster.view();
+            if (inventory.is_ok()) {
+                show(*inventory);
+            } else {
+                std::cout << ", but the loot is in doubt: " << inventory.error().name().view()
+                          << '\n';
+            }
+        };
+        ++open_requests_;
+        player_.ask(PlayerMsg::Defeat{monster, {}}, callbacks_.wrap(on_reply), timeout);
+    }
+
+    static void show(arena::Inventory const& inventory)
+    {
+        std::cout << ", and has:";
+        for (auto const& [item, count] : inventory.counts()) {
+            std::cout << ' ' << count << ' ' << item;
+        }
+        std::cout << '\n';
+    }
+
+    arena::CallbackQueue callbacks_;
+    janus::ActorRef<PlayerMsg> player_;
+    janus::ActorRef<DirectorMsg> director_;
+    std::deque<std::string> levels_{"cave", "attic", "tower"};
+    std::deque<Monster> monsters_;
+    int open_requests_ = 0;
+};
 
 } // namespace
 
-// In the other direction, the grain awaits an Asio coroutine.
-janus::Task<std::int64_t> warehouse::distance_to(janus::String town)
-{
-    return janus::await_asio(network.get_executor(), ask_map_service(town.to_std()));
-}
-
+// The inventory is stored, so it grows with each run unless you pass `--store memory`.
 int main(int argc, char** argv)
 {
     janus::ActorSystem system{janus::Options::from_command_line(argc, argv)};
-    take_crates(system.spawn<Stock>("Rotterdam"));
-
-    // The route is stored, so it grows with each run unless you pass `--store memory`.
-    Delivery const delivery = through_boost(Delivery{"Delft", {{"crates", 5}}});
-    asio::co_spawn(network, dispatch(system.grain<Truck>("NL-42"), delivery),
-                   [](std::exception_ptr failure) {
-                       if (failure) {
-                           std::rethrow_exception(failure);
-                       }
-                   });
-    network.run();
+    World world(system);
+    for (auto next = std::chrono::steady_clock::now(); !world.is_over(); next += frame_time) {
+        std::this_thread::sleep_until(next);
+        world.run_frame();
+    }
+    system.stop();
+    return system.exit_code();
 }

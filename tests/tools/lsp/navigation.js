@@ -38,17 +38,17 @@ editorTest("definition leads into a read-only copy of the prelude", bank, async 
 });
 
 editorTest("definition leads into C++", `${repository}/examples/mixed_cpp`, async (editor) => {
-    const stock = "warehouse/stock.jan";
-    editor.open(stock);
+    const game = "arena/game.jan";
+    editor.open(game);
     for (const [method, from, to] of [
-        ["definition", "= ‸distance_to(", "route.hpp: janus::Task<std::int64_t> ‸distance_to("],
-        ["definition", "func ‸add_stop", "route.hpp: inline void ‸add_stop("],
-        ["definition", "planned: ‸Route", "route.hpp: class ‸Route {"],
-        ["definition", 'cpp "‸warehouse', "route.hpp: ‸#pragma once"],
-        ["declaration", "= ‸distance_to(", "stock.jan: @waits extern func ‸distance_to("],
+        ["definition", "= ‸roll_loot(", "engine.hpp: janus::Task<janus::String> ‸roll_loot("],
+        ["definition", "func ‸add_item", "engine.hpp: inline void ‸add_item("],
+        ["definition", "var inventory: ‸Inventory", "engine.hpp: class ‸Inventory {"],
+        ["definition", 'cpp "‸arena', "engine.hpp: ‸#pragma once"],
+        ["declaration", "= ‸roll_loot(", "game.jan: @waits extern func ‸roll_loot("],
     ]) {
-        const found = await jump(editor, method, stock, from);
-        assert.ok(found[0].startsWith(`warehouse/${to}`), `${from} leads to ${found}`);
+        const found = await jump(editor, method, game, from);
+        assert.ok(found[0].startsWith(`arena/${to}`), `${from} leads to ${found}`);
     }
 });
 
