@@ -49,3 +49,10 @@ foreach(name members bare_server)
 endforeach()
 target_link_libraries(net_members PRIVATE janus_private_headers)
 target_link_libraries(net_members PRIVATE CLI11::CLI11 fmt::fmt)
+
+# Compares the asks of a host's thread with those of Janus code. It counts syncs with Linux's calls.
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  add_executable(host_asks host_asks/main.cpp)
+  set_target_properties(host_asks PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+  janus_add_sources(host_asks MODULE_ROOT host_asks SOURCES host_asks/asks.jan)
+endif()
