@@ -160,6 +160,7 @@ command_test() {
         (set_up && "test_$name" "$@") || status=1
     done
     [[ -z "$all" ]] || require_test_tools
+    [[ -z "$all" ]] || packages+=(qtbase5-dev libuv1-dev)
     [[ -z "$presets" ]] || test_builds "$presets" "$@" || status=1
     ((status == 0)) || fail "there were failures"
 }
