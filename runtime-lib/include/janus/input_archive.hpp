@@ -140,7 +140,7 @@ void InputArchive::read_field(std::uint32_t tag, std::string_view name, T& targe
 template <class T> void InputArchive::read_value(Value value, T& target)
 {
     using namespace detail;
-    [[maybe_unused]] constexpr Kind kind = archived_kind<T>();
+    [[maybe_unused]] constexpr Kind kind = archived_kind<T, InputArchive>();
     if constexpr (ArchivedNumber<T>) {
         using Number = NumberFor<T>;
         u128 const max = std::is_same_v<T, bool> ? 1 : static_cast<u128>(max_of<Number>);
@@ -153,6 +153,8 @@ template <class T> void InputArchive::read_value(Value value, T& target)
         } else {
             read_value(content_of_option(value), target.emplace());
         }
+    } else if constexpr (StrongTypedef<T, InputArchive>) {
+        read_value(value, target.t);
     } else if constexpr (is_janus_value<T> && !StdTuple<T> && !FixedArray<T>) {
         std::string field(1, static_cast<char>(1U << 3 | static_cast<unsigned>(value.kind)));
         field += value.bytes;
@@ -173,22 +175,39 @@ template <class T> void InputArchive::read_body(std::string_view body, T& target
     using namespace detail;
     if constexpr (std::is_same_v<T, std::string>) {
         target = body;
-    } else if constexpr (StdCollection<T>) {
+    } else if constexpr (std::is_same_v<T, boost::uuids::uuid>) {
+        if (body.size() != target.size()) {
+            fail("is not a UUID");
+        }
+        body.copy(reinterpret_cast<char*>(target.begin()), body.size());
+    } else if constexpr (ArchivedCollection<T, InputArchive>) {
         read_collection(elements_in(body), target);
     } else if constexpr (FixedArray<T>) {
         read_array(elements_in(body), std::span(target));
     } else if constexpr (is_instance<boost::serialization::array_wrapper, T>) {
         read_array(elements_in(body), std::span(target.address(), target.count()));
-    } else {
+    } else if constexpr (StdTuple<T> || has_serialize<T, InputArchive>()) {
         read_class(body, target);
+    } else if constexpr (TextPrimitive<T>) {
+        if (!parse_primitive(body, target)) {
+            fail("has a text that its operator >> cannot read");
+        }
+    } else {
+        refuse_type<T>();
     }
 }
 
 template <class T> void InputArchive::read_collection(Elements elements, T& target)
 {
+    using Element = typename detail::LoadedElement<T>::type;
+    static_assert(
+        requires { Element{}; }, "Janus loads only elements that have a default constructor");
+    if (elements.count > target.max_size()) {
+        fail("has more elements than its type can hold");
+    }
     target.clear();
     for (std::size_t i = 0; i < elements.count; ++i) {
-        typename detail::LoadedElement<T>::type element{};
+        Element element{};
         read_value(next_element(elements), element);
         target.insert(target.end(), std::move(element));
     }
@@ -219,7 +238,11 @@ template <class T> void InputArchive::read_class(std::string_view body, T& targe
     Record outer = std::exchange(record_, Record{detail::ByteCursor(body)});
     constexpr unsigned current = boost::serialization::version<T>::value;
     unsigned const saved = read_class_version(current);
-    if constexpr (detail::StdTuple<T>) {
+    if constexpr (detail::is_instance<std::pair, T>) {
+        // Boost's code for maps loads into a pair with a constant key, before it inserts that pair.
+        *this >> const_cast<std::remove_const_t<typename T::first_type>&>(target.first);
+        *this >> target.second;
+    } else if constexpr (detail::StdTuple<T>) {
         std::apply([this](auto&... parts) { (void)(*this >> ... >> parts); }, target);
     } else {
         boost::serialization::serialize_adl(*this, target, saved);

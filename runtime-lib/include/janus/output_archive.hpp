@@ -23,9 +23,10 @@
 
 namespace janus {
 
-/// Saves classes that have `serialize` or `save`, standard containers and Janus's own types, but
-/// no pointers. A name-value pair becomes a field of that name. Values without a name become the
-/// fields 1, 2 and so on, so an archive of one such value equals the result of `janus::encode`.
+/// Saves classes that have `serialize` or `save`, Boost's primitive types, containers and Janus's
+/// own types. Any other type, such as a pointer, fails to compile. A name-value pair becomes a
+/// field of that name. Values without a name become the fields 1, 2 and so on, so an archive of one
+/// such value equals the result of `janus::encode`.
 class OutputArchive {
 public:
     /// Tells Boost that this archive saves.
@@ -33,8 +34,9 @@ public:
     /// Tells Boost that this archive does not load.
     using is_loading = boost::mpl::false_;
 
-    /// Appends a value. Throws ArchiveError if it nests deeper than 64 levels, and lets the
-    /// exceptions of a `save` function pass. The archive is unusable after an exception.
+    /// Appends a value. Throws ArchiveError if it nests deeper than 64 levels, or if the `>>` of a
+    /// primitive type cannot read what its `<<` writes. Lets the exceptions of a `save` function
+    /// pass. The archive is unusable after an exception.
     template <class T> OutputArchive& operator<<(T const& value)
     {
         if constexpr (detail::is_instance<boost::serialization::nvp, T>) {
@@ -72,7 +74,7 @@ private:
     // Writes the kind first if the type does not determine it.
     template <class T> void write_element(T const& value)
     {
-        if constexpr (detail::archived_kind<T>() == Kind::mixed) {
+        if constexpr (detail::archived_kind<T, OutputArchive>() == Kind::mixed) {
             std::size_t const position = bytes_.size();
             bytes_ += '\0';
             set_kind(position, write_value(value));
@@ -83,6 +85,7 @@ private:
     template <class T> Kind write_value(T const& value);
     template <class T> void write_body(T const& value);
     template <class Element, class Range> void write_elements(Range const& elements);
+    template <class T> void write_primitive(T const& value);
 
     void set_kind(std::size_t position, Kind kind);
     // Appends the value of the only field that `writer` holds.
@@ -99,7 +102,7 @@ private:
 template <class T> detail::WireKind OutputArchive::write_value(T const& value)
 {
     using namespace detail;
-    constexpr Kind kind = archived_kind<T>();
+    constexpr Kind kind = archived_kind<T, OutputArchive>();
     if constexpr (ArchivedNumber<T>) {
         auto const number = static_cast<NumberFor<T>>(value);
         append_varint(bytes_, kind == Kind::signed_number ? zigzag(static_cast<i128>(number))
@@ -113,8 +116,10 @@ template <class T> detail::WireKind OutputArchive::write_value(T const& value)
             return Kind::null;
         }
         write_element(*value);
-        constexpr Kind content = archived_kind<typename T::value_type>();
+        constexpr Kind content = archived_kind<typename T::value_type, OutputArchive>();
         return content == Kind::mixed ? Kind::some : content;
+    } else if constexpr (StrongTypedef<T, OutputArchive>) {
+        return write_value(value.t);
     } else if constexpr (is_janus_value<T> && !StdTuple<T> && !FixedArray<T>) {
         StateWriter writer(depth_);
         writer.write_field(1, value);
@@ -132,7 +137,9 @@ template <class T> void OutputArchive::write_body(T const& value)
     using namespace detail;
     if constexpr (std::is_same_v<T, std::string>) {
         bytes_ += value;
-    } else if constexpr (StdCollection<T>) {
+    } else if constexpr (std::is_same_v<T, boost::uuids::uuid>) {
+        bytes_.append(value.begin(), value.end());
+    } else if constexpr (ArchivedCollection<T, OutputArchive>) {
         write_elements<typename T::value_type>(value);
     } else if constexpr (FixedArray<T>) {
         write_elements<std::remove_cvref_t<decltype(value[0])>>(value);
@@ -142,7 +149,7 @@ template <class T> void OutputArchive::write_body(T const& value)
     } else if constexpr (StdTuple<T>) {
         std::uint32_t tag = 0;
         std::apply([&](auto const&... parts) { (write_field(++tag, parts), ...); }, value);
-    } else {
+    } else if constexpr (has_serialize<T, OutputArchive>()) {
         constexpr unsigned version = boost::serialization::version<T>::value;
         if constexpr (version != 0) {
             write_field(class_version_tag, version);
@@ -151,12 +158,29 @@ template <class T> void OutputArchive::write_body(T const& value)
         // `serialize` is one function for both directions, and therefore not const.
         boost::serialization::serialize_adl(*this, const_cast<T&>(value), version);
         unnamed_fields_ = outer;
+    } else if constexpr (TextPrimitive<T>) {
+        write_primitive(value);
+    } else {
+        refuse_type<T>();
     }
+}
+
+template <class T> void OutputArchive::write_primitive(T const& value)
+{
+    std::string const text =
+        detail::primitive_text(std::addressof(value), [](std::ostream& out, void const* source) {
+            out << *static_cast<T const*>(source);
+        });
+    // A grain could never be activated again if it stored such a text, for example "inf".
+    if (T copy = value; !detail::parse_primitive(text, copy)) {
+        throw ArchiveError("the operator >> of a primitive type cannot read what its << writes");
+    }
+    bytes_ += text;
 }
 
 template <class Element, class Range> void OutputArchive::write_elements(Range const& elements)
 {
-    constexpr auto kind = static_cast<unsigned>(detail::archived_kind<Element>());
+    constexpr auto kind = static_cast<unsigned>(detail::archived_kind<Element, OutputArchive>());
     detail::append_varint(bytes_, (static_cast<u128>(std::size(elements)) << 3) | kind);
     for (Element const& element : elements) {
         write_element(element);

@@ -2,7 +2,7 @@
 # Checks the installed headers. <janus/actor.hpp> must not include Asio, Boost's archives or fmt,
 # and every name in generated code must be declared by the header that janusc includes for it. With
 # the argument `each`, it checks that every header compiles by itself. A hook that the runtime
-# cannot call must not compile.
+# cannot call must not compile, and neither must a type that the archives cannot store.
 set -eu
 
 include="$STAGING/include"
@@ -59,6 +59,25 @@ for hook in on_start on_stop on_down on_activate on_deactivate on_migrate on_rem
 done
 grep -q 'error.*on_crash. cannot wait' "$WORK/errors"
 grep -q 'error.*remove .final. from the class' "$WORK/errors"
+
+cat >"$WORK/unsupported.cpp" <<'END'
+#include <janus/input_archive.hpp>
+#include <janus/output_archive.hpp>
+#include <variant>
+struct Raw {};
+BOOST_CLASS_IMPLEMENTATION(Raw, boost::serialization::primitive_type)
+struct Made {
+    explicit Made(int);
+    void serialize(auto&, unsigned) {}
+};
+void save(janus::OutputArchive& archive) { archive << std::variant<int>() << Raw() << &archive; }
+void load(janus::InputArchive& archive, std::vector<Made>& made) { archive >> made; }
+END
+"$CXX_COMPILER" -std=c++20 "-I$include" -fsyntax-only "$WORK/unsupported.cpp" 2>"$WORK/errors" &&
+    exit 1
+for advice in 'give it a .serialize' 'its operators' 'not pointers' 'default constructor'; do
+    grep -q "error.*Janus.*$advice" "$WORK/errors" || { echo "no error says: $advice"; exit 1; }
+done
 
 # Include the headers one by one, each followed by the names that it must provide. Repeat that in
 # reverse order, so that no header relies on those before it.

@@ -1,8 +1,25 @@
 #include <catch2.hpp>
 
+#include <istream>
+#include <limits>
+#include <ostream>
+
+#include <boost/container/flat_map.hpp>
+#include <boost/container/flat_set.hpp>
+#include <boost/container/small_vector.hpp>
+#include <boost/container/static_vector.hpp>
 #include <boost/serialization/base_object.hpp>
 #include <boost/serialization/binary_object.hpp>
 #include <boost/serialization/forward_list.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
+#include <boost/unordered_map.hpp>
+#include <boost/unordered_set.hpp>
+#include <boost/uuid/uuid.hpp>
+#include <boost/version.hpp>
+#if BOOST_VERSION < 108400
+#include <boost/serialization/boost_unordered_set.hpp>
+#endif
 
 #include <janus/codec.hpp>
 #include <janus/input_archive.hpp>
@@ -178,4 +195,97 @@ struct Account {
 TEST_CASE("a decoder leaves out no default inside a C++ class")
 {
     CHECK(janus::detail::placeholder_to_decode<janus::Serialized<Account>>()->limit == 5);
+}
+
+namespace {
+
+// A space is a value that the operators of a stream would lose.
+BOOST_STRONG_TYPEDEF(char, Grade)
+
+struct Metres final {
+    double value = 0;
+    friend std::ostream& operator<<(std::ostream& out, Metres m) { return out << m.value; }
+    friend std::istream& operator>>(std::istream& in, Metres& m) { return in >> m.value; }
+};
+
+class Sealed : Cash<int> {
+    friend class boost::serialization::access;
+    template <class Archive> void serialize(Archive& archive, unsigned number)
+    {
+        Cash::serialize(archive, number);
+    }
+};
+
+struct Seat {};
+using Seats = boost::container::vector<Seat>;
+template <class Archive> void serialize(Archive&, Seats&, unsigned) {}
+
+template <class T, class Standard> void check_stored_like(Standard const& standard)
+{
+    T const value(standard.begin(), standard.end());
+    CHECK(archived(value) == archived(standard));
+    CHECK((restored<T>(archived(standard)) == value));
+}
+
+} // namespace
+
+BOOST_CLASS_IMPLEMENTATION(Grade, boost::serialization::primitive_type)
+BOOST_CLASS_IMPLEMENTATION(Metres, boost::serialization::primitive_type)
+BOOST_CLASS_IMPLEMENTATION(Sealed, boost::serialization::primitive_type)
+
+TEST_CASE("a UUID is stored as its 16 bytes")
+{
+    std::string const bytes = archived(std::string("0123456789abcdef"));
+    auto const id = restored<boost::uuids::uuid>(bytes);
+    CHECK(*id.begin() == '0');
+    CHECK(archived(id) == bytes);
+    CHECK_THROWS_WITH(restored<boost::uuids::uuid>(archived(std::string("short"))),
+                      "the value is not a UUID");
+}
+
+TEST_CASE("a primitive type of Boost is stored as the value that it wraps, or as its text")
+{
+    CHECK(archived(std::vector{Grade(' ')}) == archived(std::vector{' '}));
+    CHECK(restored<Grade>(archived(' ')).t == ' ');
+
+    CHECK(archived(Metres{2.5}) == archived(std::string("2.5")));
+    CHECK(restored<Metres>(archived(Metres{1.0 / 3})).value == 1.0 / 3);
+    CHECK_THROWS_WITH(restored<Metres>(archived(std::string("2.5 km"))),
+                      "the value has a text that its operator >> cannot read");
+    CHECK_THROWS_WITH(archived(Metres{std::numeric_limits<double>::infinity()}),
+                      ContainsSubstring("cannot read what its << writes"));
+}
+
+TEST_CASE("the containers of Boost have the stored form of the standard ones")
+{
+    namespace container = boost::container;
+    std::map<int, std::string> const map{{1, "one"}};
+    check_stored_like<boost::unordered_map<int, std::string>>(map);
+    check_stored_like<boost::unordered_multimap<int, std::string>>(map);
+    check_stored_like<boost::unordered_flat_map<int, std::string>>(map);
+    check_stored_like<container::flat_map<int, std::string>>(map);
+    check_stored_like<boost::unordered_flat_set<int>>(std::set{1});
+    std::vector const twice{1, 1};
+    check_stored_like<container::flat_multiset<int>>(twice);
+    check_stored_like<container::small_vector<int, 1>>(twice);
+    CHECK_THROWS_WITH(restored<container::flat_set<int>>(archived(twice)),
+                      "the value has a duplicate key");
+    CHECK_THROWS_WITH((restored<container::static_vector<int, 1>>(archived(twice))),
+                      "the value has more elements than its type can hold");
+}
+
+TEST_CASE("a type keeps the stored form that its own `serialize` gives it")
+{
+    STATIC_REQUIRE(janus::detail::BoostPrimitive<Sealed>);
+    CHECK(archived(Sealed{}) == archived(Cash<int>{}));
+    CHECK(archived(Seats(3)) == archived(Nothing{}));
+
+    boost::unordered_set<int> const set{1};
+    CHECK(archived(set) != archived(std::set{1}));
+    CHECK((restored<boost::unordered_set<int>>(archived(set)) == set));
+}
+
+TEST_CASE("a pair with a constant key loads, as Boost's code for maps requires")
+{
+    CHECK(restored<std::pair<int const, int>>(archived(std::pair(1, 2))).first == 1);
 }

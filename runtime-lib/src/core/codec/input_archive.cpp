@@ -2,10 +2,21 @@
 
 #include <algorithm>
 #include <bit>
+#include <locale>
+#include <sstream>
 
 #include <fmt/format.h>
 
 namespace janus {
+
+bool detail::parse_primitive(std::string_view text, void* value, void (*read)(std::istream&, void*))
+{
+    std::istringstream in{std::string(text)};
+    in.imbue(std::locale::classic());
+    read(in, value);
+    // A stream fails to read an empty string, which is a usual initial value.
+    return text.empty() || (!in.fail() && (in >> std::ws).eof());
+}
 
 void InputArchive::load_binary(void* data, std::size_t size)
 {

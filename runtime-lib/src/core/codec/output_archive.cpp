@@ -1,6 +1,19 @@
 #include <janus/output_archive.hpp>
 
+#include <limits>
+#include <locale>
+#include <sstream>
+
 namespace janus {
+
+std::string detail::primitive_text(void const* value, void (*write)(std::ostream&, void const*))
+{
+    std::ostringstream out;
+    out.imbue(std::locale::classic());
+    out.precision(std::numeric_limits<double>::max_digits10);
+    write(out, value);
+    return std::move(out).str();
+}
 
 namespace {
 
