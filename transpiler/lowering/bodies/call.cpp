@@ -212,8 +212,13 @@ cpp::Expr Calls::call(Expr& expression)
     if (!function.suspends) {
         return called;
     }
-    return awaited(std::move(called), task_type(made, module_.spell_task(function_result(made))),
-                   AwaitNames::of_call(function.name), function_result(made), wanted);
+    // The variable of the result shows the type, if there is a result. An impl that binds a trait's
+    // parameter to `void` returns a `Task<>`, which must be converted for a generic caller.
+    TypeRef const result = function_result(made);
+    bool const may_convert = is_trait_method(function) && result->kind == TypeKind::parameter;
+    std::string const task = is_void(result) || may_convert ? module_.spell_task(result) : "auto";
+    return awaited(std::move(called), task_type(made, task), AwaitNames::of_call(function.name),
+                   result, wanted);
 }
 
 void Calls::annotate_function_types(Call const& call, TypeKind wanted,
@@ -413,10 +418,8 @@ cpp::Expr Calls::call_builtin(Expr& expression)
         return called;
     }
     if (waits_for_reply) {
-        return awaited(
-            std::move(called),
-            fmt::format("janus::Asking<{}>", module_.spell(expression.type->arguments[0])),
-            {"pending_reply", "reply"}, expression.type, wanted);
+        return awaited(std::move(called), "auto", {"pending_reply", "reply"}, expression.type,
+                       wanted);
     }
     // A method with a callback that waits returns a task, and others return any awaitable.
     return awaited(std::move(called), takes_callbacks(function) ? task_type(made, "auto") : "auto",

@@ -80,15 +80,9 @@ cpp::Expr Intrinsics::ask(Expr& expression)
                                     expression.type, reply_value);
     }
     std::vector<cpp::Expr> arguments(parts.begin() + 1, parts.end());
-    // Without a `Reply` field, the request waits for the acknowledgement, which has no value.
-    Expr const& message = *made.arguments[1];
-    bool const has_reply = message.kind == ExprKind::construct_case &&
-                           as<ConstructCase>(message).case_->reply_field >= 0;
-    std::string const content = has_reply ? module_.spell(expression.type->arguments[0]) : "void";
-    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)),
-                                fmt::format("janus::Asking<{}>", content),
-                                AwaitNames::of_request(name_hint(message)), expression.type,
-                                reply_value);
+    return parts_.calls.awaited(cpp::method(parts[0], "ask", std::move(arguments)), "auto",
+                                AwaitNames::of_request(name_hint(*made.arguments[1])),
+                                expression.type, reply_value);
 }
 
 cpp::Expr Intrinsics::query(IntrinsicCall& made)

@@ -251,7 +251,7 @@ private:
         std::string const code = names.make("code");
         if (waits_) {
             std::string const handled = names.make("handled");
-            body.push_back(cpp::declare("janus::Task<std::int64_t>", handled, std::move(call)));
+            body.push_back(cpp::declare("auto", handled, std::move(call)));
             call = cpp::prefix("co_await ", cpp::name(handled));
         }
         body.push_back(cpp::declare("std::int64_t const", code, std::move(call)));
