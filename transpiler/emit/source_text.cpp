@@ -102,6 +102,21 @@ void define(Writer& writer, cpp::Supervisor const& supervisor)
     }
 }
 
+/// Defines the functions through which the module calls C++. Few readers want to see their checks.
+void define_extern_wrappers(Writer& writer, cpp::Unit const& unit)
+{
+    if (unit.extern_wrappers.empty()) {
+        return;
+    }
+    writer.text(fmt::format("\n// Each `extern func` checks the types of its C++ function, and "
+                            "then calls it.\nnamespace {} {{\n",
+                            unit.name_space));
+    for (std::size_t const index : unit.extern_wrappers) {
+        define(writer, unit.functions[index]);
+    }
+    writer.text("\n}  // namespace " + unit.name_space + "\n");
+}
+
 /// Returns the code that registers the module's tests.
 std::string tests_text(cpp::Unit const& unit, std::string const& source_name)
 {
@@ -336,6 +351,7 @@ std::string source_text_with(std::string const& includes, cpp::Unit const& unit,
                                                   {"main", unit.main},
                                                   {"readiness", readiness}}));
     }
+    define_extern_wrappers(writer, unit);
     writer.checks(unit.checks);
     return writer.take();
 }

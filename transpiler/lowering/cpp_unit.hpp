@@ -293,6 +293,8 @@ struct Unit {
     std::vector<ImportedSchema> imported_schemas;
     std::vector<Supervisor> supervisors;
     std::vector<Definition> definitions;
+    /// The indices of the `functions` that check and call C++ functions. They end the source file.
+    std::vector<std::size_t> extern_wrappers;
     std::vector<Check> checks;
     Lines opening_comments;  // at the top of the file
     Lines closing_comments;  // after the last declaration

@@ -8,6 +8,8 @@ expect_tests cpp_types.jan
 
 run compile --out-dir out mismatches.jan
 expect_code 0
+[ "$(sed -n '/^}  .. namespace/q; /static_assert/p' out/mismatches.jan.cpp)" = "" ] ||
+    fail "the checks of the externs come before the module's own code"
 wanted=$(grep -niE 'extern \w+ wrong' mismatches.jan | cut -d: -f1 | xargs)
 for compiler in g++ 'clang++-19 -ferror-limit=0'; do
     command -v "${compiler%% *}" >/dev/null || continue

@@ -222,7 +222,7 @@ void wrap_cpp_function(ModuleContext& module, Function const& function, cpp::Uni
 {
     unit.functions.push_back(CppWrapper(module, function).run());
     if (!unit.functions.back().in_header) {
-        unit.definitions.push_back({cpp::Definition::Kind::function, unit.functions.size() - 1});
+        unit.extern_wrappers.push_back(unit.functions.size() - 1);
     }
 }
 
