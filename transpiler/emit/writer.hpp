@@ -1,6 +1,7 @@
 //! Writes a generated file and counts its lines, so that `#line` can point back into it. The user's
 //! statements are mapped to their `.jan` lines. A directive is written only where the compiler
-//! would otherwise assume a wrong line. Used by one thread.
+//! would otherwise assume a wrong line for code or for an error. It names the file only if that
+//! changes. Used by one thread.
 #pragma once
 
 #include "emit/statement_text.hpp"
@@ -38,27 +39,33 @@ class Writer {
 public:
     Writer(source::SourceSet const& sources, LineNames const& names);
 
-    /// Appends one or more lines unchanged.
+    /// Appends lines that have no place in the Janus file.
     void text(std::string_view lines);
     /// Appends lines, and maps each of them to its place in the Janus file.
     void checks(std::vector<lowering::cpp::Check> const& lines);
     void blank() { text("\n"); }
-    /// Appends a function, and then maps the following lines to the generated file again. `written`
-    /// is the function in the Janus file, at whose first line coverage tools and debuggers look for
-    /// it.
+    /// Appends a function. `written` is the function in the Janus file, at whose first line
+    /// coverage tools and debuggers look for it.
     void function(std::string const& head, std::vector<lowering::cpp::Stmt> const& statements,
                   source::Span written);
 
     [[nodiscard]] bool is_empty() const { return text_.empty(); }
-    std::string take() { return std::move(text_); }
+    std::string take();
     /// Returns the marks of a header. Line 1 is the first line of this writer's text.
     std::vector<MarkedLine> take_marked() { return std::move(marked_); }
 
 private:
-    /// Counts the line ends in `text_` from offset `begin` on.
-    void count_lines(std::size_t begin);
+    [[nodiscard]] bool writes_directives() const { return enabled_ && !header_; }
+    [[nodiscard]] bool begin_on_same_line(source::Span a, source::Span b) const;
+    /// Appends lines without a directive before them.
+    void append(std::string_view lines);
+    /// Appends `opening`, the statements from `begin` until `end` and a closing brace as one line,
+    /// which needs only one directive. Returns false instead unless they fit, and all come from the
+    /// Janus line of `origin`.
+    bool join(std::string opening, source::Span origin, Lines const& lines, std::size_t begin,
+              std::size_t end);
     /// Appends the statements between the braces, indented once.
-    void body(std::vector<lowering::cpp::Stmt> const& statements);
+    void body(Lines const& lines);
     void map_begin(source::Span written);
     void map_end(source::Span written);
     void map(source::SourceFile const& file, std::uint32_t offset);

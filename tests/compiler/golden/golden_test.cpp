@@ -178,7 +178,7 @@ TEST_CASE("generated lines fit where the source allows")
 
 TEST_CASE("every line directive names a line that exists")
 {
-    std::regex const directive(R"(^#line (\d+) \"(.*)\"$)");
+    std::regex const directive(R"(^#line (\d+)(?: \"(.*)\")?$)");
     for (std::string const& name : programs()) {
         std::string const source = read(source_of(name));
         auto const lines = std::count(source.begin(), source.end(), '\n');
@@ -186,13 +186,15 @@ TEST_CASE("every line directive names a line that exists")
         std::string const made = emitted(*result, true).source;
         std::istringstream text(made);
         int number = 0;
+        std::string file;
         for (std::string line; std::getline(text, line);) {
             ++number;
             std::smatch match;
             if (!std::regex_match(line, match, directive))
                 continue;
             INFO(name << ": " << line);
-            if (match[2] == source_of(name).filename().string())
+            file = match[2].matched ? match[2].str() : file;
+            if (file == source_of(name).filename().string())
                 CHECK(std::stoi(match[1]) <= lines);
             else
                 CHECK(std::stoi(match[1]) == number + 1);

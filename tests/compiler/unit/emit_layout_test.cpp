@@ -111,16 +111,15 @@ TEST_CASE("a line directive is written only where the line number would be wrong
     writer.function("void f()\n", {at(0), at(4), at(15)}, {});
     writer.text("next\n");
     CHECK(writer.take() == "void f()\n{\n#line 1 \"dir/a.jan\"\n    f();\n    f();\n"
-                           "#line 5 \"dir/a.jan\"\n    f();\n}\n#line 10 \"a.jan.cpp\"\nnext\n");
+                           "#line 5\n    f();\n}\n#line 10 \"a.jan.cpp\"\nnext\n");
 
     // Every line that is generated for the second statement maps to that statement's source line.
     cpp::Stmt guarded = cpp::if_(n("x"), {cpp::expression(cpp::call("g", {}))});
     guarded.span = {0, 4, 5};
     Writer long_one(sources, {true, "a.jan", "a.jan.cpp"});
     long_one.function("", {at(0), guarded, cpp::expression(cpp::call("h", {}))}, {});
-    CHECK(long_one.take() ==
-          "{\n#line 1 \"a.jan\"\n    f();\n    if (x) {\n#line 2 \"a.jan\"\n        g();\n"
-          "#line 2 \"a.jan\"\n    }\n#line 2 \"a.jan\"\n    h();\n}\n#line 13 \"a.jan.cpp\"\n");
+    CHECK(long_one.take() == "{\n#line 1 \"a.jan\"\n    f();\n    if (x) { g(); }\n"
+                             "#line 2\n    h();\n}\n#line 9 \"a.jan.cpp\"\n");
 
     Writer plain(sources, {false, "dir/a.jan", "a.jan.cpp"});
     plain.function("", {at(0)}, {0, 0, 5});
@@ -135,6 +134,56 @@ TEST_CASE("a whole function is mapped to the lines where the user wrote it")
     statement.span = {0, 18, 21};
     Writer writer(sources, {true, "a.jan", "a.jan.cpp"});
     writer.function("void f()\n", {statement}, {0, 2, 26});
-    CHECK(writer.take() == "#line 3 \"a.jan\"\nvoid f()\n#line 3 \"a.jan\"\n{\n    f();\n"
-                           "#line 6 \"a.jan\"\n}\n#line 9 \"a.jan.cpp\"\n");
+    writer.text("\n// A comment needs no directive.\n");
+    writer.function("void g()\n", {statement}, statement.span);
+    writer.function("void generated()\n", {}, {});
+    writer.function("void wrapped(\n    int x)\n", {statement}, {0, 2, 26});
+    CHECK(writer.take() == R"(#line 3 "a.jan"
+void f() {
+    f();
+#line 6
+}
+
+// A comment needs no directive.
+#line 4
+void g() { f(); }
+#line 11 "a.jan.cpp"
+void generated()
+{
+}
+#line 3 "a.jan"
+void wrapped(
+    int x)
+#line 3
+{
+    f();
+#line 6
+}
+#line 23 "a.jan.cpp"
+)");
+}
+
+TEST_CASE("a line without code gets no directive")
+{
+    janus::source::SourceSet sources;
+    sources.add("a.jan", "a", "one\n");
+    std::string const wide(88, 'w');
+    cpp::Stmt leaving = cpp::if_(n("x"), {cpp::jump("return", n(wide.substr(6)))});
+    leaving.span = {0, 0, 3};
+    cpp::Stmt const check =
+        cpp::expression(cpp::call("static_assert", {n("sizeof(x) == 4"), n('"' + wide + '"')}));
+    Writer writer(sources, {true, "a.jan", ""});
+    writer.function("", {leaving, check}, {});
+    std::string const text = writer.take();
+    CHECK(text.find("w;\n    }\n#line 1\n    static_assert(") != std::string::npos);
+    CHECK(text.find("== 4,\n        \"w") != std::string::npos);
+}
+
+TEST_CASE("each check names its file, because the preprocessor may skip the one before")
+{
+    janus::source::SourceSet sources;
+    sources.add("a.jan", "a", "one\ntwo\n");
+    Writer writer(sources, {true, "a.jan", ""});
+    writer.checks({{{0, 0, 3}, "one"}, {{}, "#endif"}, {{0, 4, 7}, "two"}});
+    CHECK(writer.take().ends_with("#endif\n#line 2 \"a.jan\"\ntwo\n"));
 }

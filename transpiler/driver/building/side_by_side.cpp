@@ -75,15 +75,16 @@ private:
     std::string text_;
 };
 
-/// Returns the line number in a #line directive, or 0 if the directive names another file.
-std::size_t mapped_line(std::string_view directive, std::string_view source_path)
+/// Returns the line number in a #line directive, or 0 if it refers to another file. A directive
+/// without a file keeps the current one.
+std::size_t mapped_line(std::string_view directive, std::string_view source_path, bool is_in_source)
 {
     directive.remove_prefix(std::string_view{"#line "}.size());
     std::size_t number = 0;
     auto const parsed = std::from_chars(directive.begin(), directive.end(), number);
     std::string_view const rest{parsed.ptr, static_cast<std::size_t>(directive.end() - parsed.ptr)};
     std::string const quoted = fmt::format(" \"{}\"", source_path);
-    return rest == quoted ? number : 0;
+    return rest == quoted || (rest.empty() && is_in_source) ? number : 0;
 }
 
 } // namespace
@@ -95,11 +96,11 @@ std::string side_by_side(std::string_view source, std::string_view source_path,
     std::size_t mapped = 0;
     for (std::string_view line : lines_of(generated)) {
         if (line.starts_with("#line ")) {
-            mapped = mapped_line(line, source_path);
+            mapped = mapped_line(line, source_path, mapped != 0);
             continue;
         }
-        // An opening brace on a line of its own has no counterpart in the Janus source.
-        page.row(line == "{" ? 0 : mapped, line);
+        // An opening brace and the lines between functions have no counterpart in the Janus source.
+        page.row(line == "{" || line.empty() || line.starts_with("//") ? 0 : mapped, line);
         mapped += mapped != 0;
     }
     return page.finish();

@@ -30,9 +30,13 @@ TEST_CASE("each line of C++ is shown beside its source line")
 
 TEST_CASE("a line that became several is shown once")
 {
-    CHECK(side_by_side("ask\n", "a.jan", "#line 1 \"a.jan\"\none\n#line 1 \"a.jan\"\ntwo\n") ==
+    CHECK(side_by_side("ask\n", "a.jan", "#line 1 \"a.jan\"\none\n#line 1\ntwo\n") ==
           "ask | one\n"
           "    | two\n");
+    // A directive without a file stays in the current one, and a comment takes no line either.
+    CHECK(side_by_side("f\ng\n", "a.jan", "#line 1 \"a.jan\"\nf\n// why\n#line 2\ng\n") ==
+          "f | f\n  | // why\ng | g\n");
+    CHECK(side_by_side("f\n", "a.jan", "#line 5 \"b.jan\"\n#line 1\ng\n") == "  | g\nf |\n");
     // The opening brace takes no line of the source.
     CHECK(side_by_side("f\nbody\n", "a.jan", "#line 1 \"a.jan\"\nf()\n{\n#line 2 \"a.jan\"\ng\n") ==
           "f    | f()\n     | {\nbody | g\n");
