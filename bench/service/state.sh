@@ -15,20 +15,20 @@ postgresql() { bash "$here/../../tests/harness/postgresql.sh" "$1" "$server" "${
 trap 'kill_nodes; postgresql kill >/dev/null || true; rm -rf "$work" "$server"' EXIT
 cd "$work"
 
-# Opening a named pipe for both reading and writing does not wait for the other end.
-run_with_pipes() { exec "${@:2}" <>"$1.in" 1<>"$1.out"; } # NODE COMMAND...
+# The script keeps the pipes open, so that they hold a command until its node has started.
+mkfifo {a,b}.{in,out}
+exec 5<>a.in 6<>a.out 7<>b.in 8<>b.out
+run_with_pipes() { exec "${@:2}" <"$1.in" >"$1.out"; } # NODE COMMAND...
 
 start() { # NODE PROGRAM [OPTION...]
-    rm -f "$1.in" "$1.out"
-    mkfifo "$1.in" "$1.out"
     start_node "$1" run_with_pipes "$1" env -u JANUS_NODE \
         "./$2" --store "$store" --workers 1 "${@:3}"
     ask "$1" 0 0 read
 }
 
 ask() { # NODE FIRST_ID COUNT COMMAND...
-    echo "${@:2}" 1<>"$1.in"
-    until read -r -t 1 <>"$1.out"; do
+    echo "${@:2}" >"$1.in"
+    until read -r -t 1 <"$1.out"; do
         kill -0 "${process[$1]}" 2>/dev/null || give_up "node $1 has ended"
     done
 }
