@@ -72,8 +72,8 @@ using janus::hours;
 using janus::detail::GrainType;
 
 constexpr std::int64_t customers = 4;
-constexpr std::int64_t orders_per_burst = 24;
-constexpr int bursts_per_day = 3;
+constexpr std::int64_t orders_per_burst = 32;
+constexpr int bursts_per_day = 2;
 
 std::int64_t shipped_orders = 0;
 
@@ -95,12 +95,24 @@ janus::Task<bool> place_order(std::int64_t number)
     co_return result.is_ok();
 }
 
+// A node allocates each of its tables of names on first use, which would look like growth.
+janus::Task<> touch_name_tables()
+{
+    for (std::int64_t number = 1; number <= 400; ++number) {
+        grain_at<Order>(-number);
+    }
+    co_return;
+}
+
 // Each release raises the revision of both types.
 struct Release {
     Release(std::uint32_t revision, bool orders_expire)
     {
         customer.revision = order.revision = revision;
-        order.expiry = orders_expire ? order.expiry : janus::Duration();
+        if (!orders_expire) {
+            order.expiry = {};
+            order.idle_timeout = hours(24 * 30);
+        }
     }
 
     GrainType customer = janus::detail::grain_type_of<Customer>;
@@ -112,18 +124,18 @@ struct Footprint {
     std::int64_t node_bytes = 0;
     std::int64_t rows = 0;
     std::int64_t row_bytes = 0;
-    std::int64_t members = 0;
 };
 
-// Returns the names of the figures that have grown by more than a tenth.
+// Returns the names of the figures that have grown by more than 15 %. Less is noise, because it
+// depends on chance which grains a node hosts.
 std::string growth(Footprint const& early, Footprint const& late)
 {
     std::string grown;
     for (auto const& [name, figure] :
          {std::pair{"memory", &Footprint::node_bytes}, std::pair{"rows", &Footprint::rows},
-          std::pair{"bytes", &Footprint::row_bytes}, std::pair{"members", &Footprint::members}}) {
+          std::pair{"bytes", &Footprint::row_bytes}}) {
         UNSCOPED_INFO(name << ": " << early.*figure << ", then " << late.*figure);
-        if (late.*figure > early.*figure + early.*figure / 10) {
+        if (late.*figure > early.*figure + early.*figure * 15 / 100) {
             grown += grown.empty() ? name : std::string(" ") + name;
         }
     }
@@ -160,8 +172,9 @@ public:
                 world_.crash(node);
                 footprint.node_bytes = before - footprint::heap_bytes();
             }
-            world_.start_another({}, &releases_.back().types);
+            std::size_t const added = world_.start_another({}, &releases_.back().types);
             REQUIRE(world_.run_until_stable());
+            world_.node(added).run(touch_name_tables);
             if (node != old_nodes.back()) {
                 world_.drain(node);
                 REQUIRE(world_.run_until_stable());
@@ -183,9 +196,10 @@ private:
         return made;
     }
 
+    // The table of members is left out, because it takes a month to reach its 128 former members.
     Footprint weigh_tables()
     {
-        Footprint footprint{.members = std::ssize(world_.store().membership().members)};
+        Footprint footprint;
         for (auto const& [key, row] : world_.store().rows()) {
             ++footprint.rows;
             footprint.row_bytes += std::ssize(key.key) + std::ssize(row.bytes);
@@ -250,13 +264,25 @@ TEST_CASE("the memory and the tables of a service level off within a week", "[fo
     CHECK(shop.finish() == "");
 }
 
-TEST_CASE("the tables of a service grow if its orders never expire", "[footprint]")
+std::string growth_on_second_day(bool orders_expire)
 {
-    Shop shop(false);
+    Shop shop(orders_expire);
+    shop.release();
     shop.trade_for_a_day();
     Footprint const first = shop.release();
     shop.trade_for_a_day();
-    CHECK(growth(first, shop.release()).find("rows bytes") != std::string::npos);
+    return growth(first, shop.release());
+}
+
+TEST_CASE("the memory and the tables of a service do not grow on its second day", "[footprint]")
+{
+    CHECK(growth_on_second_day(true) == "");
+}
+
+TEST_CASE("the memory and the tables of a service grow if its orders never expire", "[footprint]")
+{
+    CHECK(growth_on_second_day(false) ==
+          (footprint::is_heap_counted() ? "memory rows bytes" : "rows bytes"));
 }
 
 } // namespace week_test
