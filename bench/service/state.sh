@@ -44,17 +44,18 @@ record() { # NODE FIELD STATE_BYTES TITLE
     figures[$side/$4]=$(awk "BEGIN { printf \"%.2f\", $grown * 1024 / $3 }")
 }
 
-# The first grains fill the buffers and caches of the node, and are not counted.
+# The first grains fill the buffers and caches of the node, and are not counted. The others must be
+# few, so that none has been idle for long when the last one replies.
 weigh_many() { # SHAPE [KEY]
     local title="50 kB, $1${2:+, calls with keys}" size=50000
     store=$1$#.$side.db
-    start a "$side" && ask a 0 1200 fill "$1" $size && kill_nodes
-    start a "$side" && ask a 0 200 add "${@:2}"
+    start a "$side" && ask a 0 500 fill "$1" $size && kill_nodes
+    start a "$side" && ask a 0 200 add && ask a 0 1 add "${@:2}"
     mark a RssAnon
-    ask a 200 1000 add "${@:2}"
-    record a RssAnon $((1000 * size)) "$title: active"
+    ask a 200 300 add "${@:2}"
+    record a RssAnon $((300 * size)) "$title: active"
     sleep "$idle_seconds"
-    record a RssAnon $((1000 * size)) "$title: idle"
+    record a RssAnon $((300 * size)) "$title: idle"
     kill_nodes
     rm "$store"*
 }
