@@ -5,7 +5,6 @@
 #include <janus/keyed_ask.hpp>
 
 #include "../sim/sample_cluster.hpp"
-#include "commit/grain_bugs.hpp"
 #include "message/program_types.hpp"
 
 namespace undo_test {
@@ -103,9 +102,9 @@ template <int version> janus::Task<std::int64_t> place(Order order)
 }
 
 // Returns what the simulator's own checks report.
-std::string refuse_after_upgrade(std::uint64_t seed, std::optional<janus::detail::PlantedBug> bug)
+std::string refuse_after_upgrade(std::uint64_t seed)
 {
-    auto settings = world_test::Cluster::settings(2, "none", bug);
+    auto settings = world_test::Cluster::settings(2, "none");
     settings.types = program<1>();
     settings.thresholds = janus::detail::DrawnThresholds::invisible;
     world_test::Cluster sim(seed, settings);
@@ -123,16 +122,10 @@ std::string refuse_after_upgrade(std::uint64_t seed, std::optional<janus::detail
 
 TEST_CASE("undoing a turn restores a field that an upgrade has added", "[undo]")
 {
-    std::uint64_t seed = 1;
-    if (janus::detail::has_planted_bugs) {
-        std::string found;
-        while ((found = refuse_after_upgrade(seed, janus::detail::bugs::adopts_other_layout)) ==
-               "") {
-            REQUIRE(++seed < 50);
-        }
-        CHECK(found == "Shop(1) has kept a change of a turn that was undone");
+    // Half of the seeds make the state count as huge.
+    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+        CHECK(refuse_after_upgrade(seed) == "");
     }
-    CHECK(refuse_after_upgrade(seed, {}) == "");
 }
 
 TEST_CASE("undoing a turn forces no snapshot, and decodes only a changed state", "[undo]")

@@ -8,7 +8,6 @@ namespace janus::detail::bugs {
 // -- grain
 inline constexpr PlantedBug sends_before_commit{"sends_before_commit"};
 inline constexpr PlantedBug drops_failed_write{"drops_failed_write"};
-inline constexpr PlantedBug adopts_other_layout{"adopts_other_layout", PlantedBug::always};
 inline constexpr PlantedBug trusts_machine_clock{"trusts_machine_clock", PlantedBug::always};
 inline constexpr PlantedBug reminds_early{"reminds_early"};
 inline constexpr PlantedBug forgets_reminder{"forgets_reminder", PlantedBug::always};

@@ -133,9 +133,7 @@ int search_for_bugs(Arguments const& arguments)
         missed += finds(bug, arguments) ? 0 : 1;
     }
     if (!arguments.has_browsers) {
-        for (auto const bug : {denies_execution, adopts_other_layout}) {
-            missed += finds_in_turns(bug, arguments) ? 0 : 1;
-        }
+        missed += finds_in_turns(denies_execution, arguments) ? 0 : 1;
     }
     return missed == 0 ? 0 : 1;
 }

@@ -11,7 +11,6 @@
 #include "activation/rows/row_decoder.hpp"
 #include "activation/types/schemas.hpp"
 #include "actor/failure.hpp"
-#include "commit/grain_bugs.hpp"
 #include "memory/prefault.hpp"
 #include "message/runtime.hpp"
 #include "store/grain_thresholds.hpp"
@@ -154,9 +153,7 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
     if (reader.saw_unknown()) {
         report_unknown_fields(grain, reader);
     }
-    loaded.has_own_layout =
-        (!fitted && !decoder.changes_layout() && reader.absent_field().empty()) ||
-        grain.runtime().should_inject(bugs::adopts_other_layout);
+    loaded.has_own_layout = !fitted && !decoder.changes_layout() && reader.absent_field().empty();
     return type.upgraded_state_varies && !reader.absent_field().empty();
 }
 
