@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from nodes import configure, fetch, join, request
-from processes import expect, expect_equal, wait_until
+from processes import expect, expect_equal, run, wait_until
 
 
 def start(name, text):
@@ -17,6 +17,7 @@ def start(name, text):
 configure(cluster="bags", store="bags.db")
 source = Path(__file__).with_suffix(".jan").read_text()
 old = start("old", source)
+run("janusc", "cluster", "pause-rebalancing")
 new = start("new", source.replace("//next ", ""))
 
 outcomes = dict(new.logged(r"^= (.*): (.*)"))
