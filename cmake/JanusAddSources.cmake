@@ -32,10 +32,18 @@ function(janus_source_path result source module_root)
 endfunction()
 
 # Writes configuration files that make clang-format and clang-tidy skip the generated code.
-function(janus_keep_tools_out out_dir)
+function(janus_keep_tools_out target out_dir)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-format" CONTENT "DisableFormat: true\n" @ONLY)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-tidy"
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
+  # CMake ignores SKIP_LINTING before version 3.27, and clang-tidy fails on a file that it cannot
+  # compile, for example because of g++'s precompiled header.
+  get_target_property(linter "${target}" CXX_CLANG_TIDY)
+  if(linter AND CMAKE_VERSION VERSION_LESS 3.27)
+    file(CONFIGURE OUTPUT "${out_dir}/lint.sh" @ONLY
+      CONTENT [[case "$*" in *.jan.cpp* | *cmake_pch.hxx.cxx*) ;; *) exec "$@" ;; esac]])
+    set_property(TARGET "${target}" PROPERTY CXX_CLANG_TIDY sh "${out_dir}/lint.sh" ${linter})
+  endif()
 endfunction()
 
 # Removes the outputs of modules that have left the target. The header of one that has moved to a
@@ -70,9 +78,7 @@ function(janus_precompile_for_generated target header)
   get_target_property(own "${target}" PRECOMPILE_HEADERS)
   get_target_property(reused "${target}" PRECOMPILE_HEADERS_REUSE_FROM)
   get_target_property(disabled "${target}" DISABLE_PRECOMPILE_HEADERS)
-  # An older CMake runs clang-tidy on the generated sources too, and it cannot read g++'s header.
-  get_target_property(linter "${target}" CXX_CLANG_TIDY)
-  if(own OR reused OR disabled OR (linter AND CMAKE_VERSION VERSION_LESS 3.27))
+  if(own OR reused OR disabled)
     return()
   endif()
   get_target_property(others "${target}" SOURCES)
@@ -226,7 +232,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   endif()
 
   set(out_dir "${CMAKE_CURRENT_BINARY_DIR}/${target}_janus")
-  janus_keep_tools_out("${out_dir}")
+  janus_keep_tools_out("${target}" "${out_dir}")
   set(own_files "")
   foreach(source IN LISTS arg_SOURCES)
     janus_source_path(path "${source}" "${arg_MODULE_ROOT}")
@@ -329,7 +335,6 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   target_include_directories("${target}" ${scope} "$<BUILD_INTERFACE:${arg_MODULE_ROOT}>")
   janus_add_native_code("${target}" ${scope} "${packages}")
   janus_link_libraries("${target}" ${scope} ${libraries})
-  # CMake ignores SKIP_LINTING before version 3.27.
   set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
   # An actor need not use its parameters.
   set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
