@@ -23,7 +23,7 @@ expect "uses of -lbacktrace" 0 "$(grep -c -e -lbacktrace "$build/build.ninja")"
 # Only g++ gets options that clang's tools do not know, or loses its precompiled header to a scan.
 # The linter `false` must not be run on a generated source.
 CXX_COMPILER=g++ configure_project "$project" "$with_gcc" "-DJanus_ROOT=$STAGING" \
-    -DCMAKE_CXX_CLANG_TIDY=false
+    -DCMAKE_CXX_CLANG_TIDY=/usr/bin/false
 "$CMAKE" --build "$with_gcc" --target CMakeFiles/shared.dir/shared_janus/loaded.jan.cpp.o
 expect "generated sources that are scanned for modules" 0 \
     "$(grep -c -e '"command".*-fmodules.*[.]jan[.]cpp' "$with_gcc/compile_commands.json")"
