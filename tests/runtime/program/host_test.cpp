@@ -118,6 +118,17 @@ TEST_CASE("a forked child is told that a system does not survive", "[host]")
     CHECK(system->run([] { return 1; }) == 1);
 }
 
+TEST_CASE("a system that starts after a fork has threads for blocking calls", "[host]")
+{
+    auto const blocks = +[]() -> janus::Task<> {
+        auto running = janus::run("/bin/sh", {"-c", "exit"});
+        auto const result = co_await running;
+        janus::println(result.is_ok());
+    };
+    janus::ActorSystem(in_memory()).run(blocks);
+    CHECK(forked_program::run({}, blocks).out == "true\n");
+}
+
 TEST_CASE("actors do not inherit the host's floating-point modes", "[host]")
 {
     std::fesetround(FE_UPWARD);

@@ -112,7 +112,11 @@ private:
 void run_on_blocking_pool(std::function<void()> work)
 {
     // The pool is never destroyed, because a thread may be reading standard input at exit.
-    static BlockingPool* const threads = new BlockingPool;
+    static BlockingPool* threads = [] {
+        // A forked child has none of the pool's threads, and may start a system of its own.
+        ::pthread_atfork(nullptr, nullptr, [] { threads = new BlockingPool; });
+        return new BlockingPool;
+    }();
     threads->run(std::move(work));
 }
 
