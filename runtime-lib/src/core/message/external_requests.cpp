@@ -15,6 +15,7 @@ bool ExternalRequest::try_begin(std::shared_ptr<ExternalRequest> const& self, Ad
                                 Duration timeout)
 {
     if (to.cell != nullptr) {
+        to.cell->runtime->refuse_if_inherited(); // before taking a lock that the parent may hold
         self->runtime_ = to.cell->runtime;
         self->slot_.deadline = self->runtime_->elapsed_milliseconds() + timeout.millis();
         if (self->runtime_->get<ExternalRequests>().try_add(self)) {
