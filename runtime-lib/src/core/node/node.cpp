@@ -13,7 +13,9 @@
 #include "actor/name_registry.hpp"
 #include "actor/stuck_handlers.hpp"
 #include "memory/unused_memory.hpp"
+#include "message/dead_letter.hpp"
 #include "message/external_requests.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "node/absent_options.hpp"
 #include "node/startup.hpp"
 #include "node/stop_actors.hpp"
@@ -154,7 +156,14 @@ Node::~Node()
     // Actors can still exist after a crash or a shutdown that timed out. They must be destroyed
     // before the objects that they use, and their destructors must not activate a grain.
     runtime_->grains = nullptr;
-    runtime_->for_each_cell([this](Cell& cell) { runtime_->life().abandon(cell); });
+    runtime_->for_each_cell([this](Cell& cell) {
+        // The mailbox of an inactive grain stays open after `stop`, so its sender noticed nothing.
+        if (!is_simulated() && cell.owner == Owner::grain && cell.phase == Phase::inactive &&
+            messages_of(inbox_level(cell.inbox)) != 0) {
+            report_send_without_node(address_of(cell));
+        }
+        runtime_->life().abandon(cell);
+    });
     stop_stage(NodeStage::objects);
 }
 

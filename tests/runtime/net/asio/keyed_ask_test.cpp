@@ -1,4 +1,4 @@
-// Tests the asks with a key that come from threads outside the actor system.
+// Tests the calls to a grain, most with a key, that come from threads outside the actor system.
 
 #include <catch2.hpp>
 
@@ -9,6 +9,7 @@
 #include <janus/asio.hpp>
 #include <janus/system.hpp>
 
+#include "../../core/actor/virtual_world.hpp"
 #include "../../core/wire/sample_messages.hpp"
 
 namespace keyed_ask_test {
@@ -131,6 +132,20 @@ TEST_CASE_METHOD(WithAdder, "a thread's ask with a key may have run if the syste
     system.stop();
     context.run();
     CHECK(reply.error().maybe_executed());
+}
+
+TEST_CASE("a thread's message to a grain of a stopped system is logged")
+{
+    bool const is_late = GENERATE(true, false);
+    virtual_world::KeptLog log;
+    {
+        janus::ActorSystem system{WithAdder::options(), janus::Seams{.log = &log}};
+        if (is_late) {
+            system.stop();
+        }
+        system.grain<Adder>(1).send(PortMsg::Count{1, {}});
+    }
+    CHECK(log.has("sent after its system stopped") == is_late);
 }
 
 } // namespace keyed_ask_test
