@@ -192,7 +192,7 @@ janus::Task<> main_()
 {
     janus::ActorRef<Clash> a = janus::spawn<clash>(std::int64_t{1}, janus::String("n"));
     Message m{"t", 4};
-    janus::Asking<Message> message_request = a.ask(Clash::Message{m, {}});
+    auto message_request = a.ask(Clash::Message{m, {}});
     janus::Result<Message> message_reply = co_await message_request;
     janus::println(message_reply);
     a.send(Clash::clash{Clash2{3, "x"}});

@@ -32,7 +32,7 @@ struct Clash2 {
 struct Clash {
     struct Message {
         ::clash::Message Message_;
-        janus::Reply<::clash::Message> reply;
+        janus::Reply<::clash::Message> reply{};
         static constexpr auto reply_pointer = &Message::reply;
 
         friend bool operator==(Message const&, Message const&) = default;
@@ -73,7 +73,7 @@ struct Clash {
     };
 
     enum class Case : std::uint8_t { Message, Case_, value_, clash, Clash3 };
-    janus::Variant<Message, Case_, value_, clash, Clash3> value;
+    janus::Variant<Message, Case_, value_, clash, Clash3> value = Message{};
 
     friend bool operator==(Clash const&, Clash const&) = default;
 };

@@ -63,7 +63,7 @@ janus::Task<> main_()
     janus::ActorRef<CounterMsg> c = janus::spawn<Counter>();
     c.send(CounterMsg::increment{});
     c.send(CounterMsg::increment{});
-    janus::Asking<std::int64_t> get_request = c.ask(CounterMsg::get{});
+    auto get_request = c.ask(CounterMsg::get{});
     janus::Result<std::int64_t> get_reply = co_await get_request;
     if (get_reply.is_error()) {
         janus::AskError const& e = get_reply.error();

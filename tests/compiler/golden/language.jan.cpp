@@ -286,11 +286,11 @@ janus::Task<> main_()
     std::int64_t number_3 = next();
     janus::println(number_3, next());
     janus::ActorRef<M> a = janus::spawn<Act>(std::int64_t{1});
-    janus::Asking<std::int64_t> go_request = a.ask(M::Go{2, {}});
+    auto go_request = a.ask(M::Go{2, {}});
     janus::Result<std::int64_t> go_reply = co_await go_request;
     janus::println(go_reply);
     a.send(M::Calc{fields_t{4, "c"}});
-    janus::Asking<std::int64_t> go_request_2 = a.ask(M::Go{20, {}});
+    auto go_request_2 = a.ask(M::Go{20, {}});
     janus::Result<std::int64_t> go_reply_2 = co_await go_request_2;
     janus::println(go_reply_2);
     janus::String classify2_result =

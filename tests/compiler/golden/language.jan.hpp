@@ -87,7 +87,7 @@ struct fields_t {
 struct M {
     struct Go {
         std::int64_t n;
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &Go::reply;
 
         friend bool operator==(Go const&, Go const&) = default;
@@ -109,7 +109,7 @@ struct M {
     };
 
     enum class Case : std::uint8_t { Go, Calc, Bad };
-    janus::Variant<Go, Calc, Bad> value;
+    janus::Variant<Go, Calc, Bad> value = Go{};
 
     friend bool operator==(M const&, M const&) = default;
 };

@@ -48,46 +48,38 @@ void Counter::handle(CounterMsg& message)
 // one more
 // | CounterMsg.increment =>
 #line 10 "lines_counter.jan"
-void Counter::on_increment()
-#line 10 "lines_counter.jan"
-{
+void Counter::on_increment() {
     count = janus::add(count, 1);  // checked
 }
-#line 57 "lines_counter.jan.cpp"
 
 // | CounterMsg.get(reply) =>
-#line 13 "lines_counter.jan"
-void Counter::on_get(janus::Reply<std::int64_t> reply)
-#line 13 "lines_counter.jan"
-{
+#line 13
+void Counter::on_get(janus::Reply<std::int64_t> reply) {
     reply.send(count);
 }
-#line 66 "lines_counter.jan.cpp"
 
-#line 18 "lines_counter.jan"
-janus::Task<> main_()
-#line 18 "lines_counter.jan"
-{
+#line 18
+janus::Task<> main_() {
     janus::ActorRef<CounterMsg> c = janus::spawn<Counter>();
     c.send(CounterMsg::increment{});
     c.send(CounterMsg::increment{});
-    janus::Asking<std::int64_t> get_request = c.ask(CounterMsg::get{});
-#line 22 "lines_counter.jan"
+    auto get_request = c.ask(CounterMsg::get{});
+#line 22
     janus::Result<std::int64_t> get_reply = co_await get_request;
-#line 22 "lines_counter.jan"
+#line 22
     if (get_reply.is_error()) {
-#line 22 "lines_counter.jan"
+#line 22
         janus::AskError const& e = get_reply.error();
         janus::println("failed: ", e);
         co_return;
     }
-#line 22 "lines_counter.jan"
+#line 22
     std::int64_t const n = *get_reply;
-#line 26 "lines_counter.jan"
+#line 26
     janus::println("count is {n}");
     janus::println("count is ", n);
 }
-#line 91 "lines_counter.jan.cpp"
+#line 83 "lines_counter.jan.cpp"
 
 }  // namespace lines_counter
 

@@ -11,7 +11,7 @@ struct CounterMsg {
         void serialize(auto&, unsigned) {}
     };
     struct get {
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &get::reply;
 
         friend bool operator==(get const&, get const&) = default;

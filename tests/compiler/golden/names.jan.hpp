@@ -28,7 +28,7 @@ struct delete_ {
         }
     };
     struct register_ {
-        janus::Reply<std::int64_t> item0;
+        janus::Reply<std::int64_t> item0{};
         static constexpr auto reply_pointer = &register_::item0;
 
         friend bool operator==(register_ const&, register_ const&) = default;

@@ -418,7 +418,9 @@ janus::GrainSchema const Shipment{"order.Shipment", R"json({
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "order.Parcel": ["struct", ["number", "i64"]],
-    "order.ShipmentFrame": ["struct"]}})json"};
+    "order.ShipmentFrame": ["struct"]}})json",
+    1, {"order.Parcel", "order.ShipmentFrame"}
+};
 
 janus::GrainSchema const Order{"order.Order", R"json({
   "name": "order.Order", "revision": 1, "migrates": [], "steps": [], "key": ["tuple", "String"],
@@ -438,6 +440,8 @@ janus::GrainSchema const Order{"order.Order", R"json({
         ["for.sent.items", ["list", "order.Parcel"]], ["sent", "order.Parcel"],
         ["for.parcel.index", "i64"], ["for.parcel.items", ["list", "order.Parcel"]],
         ["parcel", "order.Parcel"]],
-    "order.Parcel": ["struct", ["number", "i64"]]}})json"};
+    "order.Parcel": ["struct", ["number", "i64"]]}})json",
+    1, {"order.Cart", "order.OrderFrame", "order.Parcel"}
+};
 
 }  // namespace order::janus_schemas

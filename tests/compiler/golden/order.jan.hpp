@@ -34,7 +34,7 @@ struct Cart {
 struct StockMsg {
     struct Reserve {
         std::int64_t count;
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &Reserve::reply;
 
         friend bool operator==(Reserve const&, Reserve const&) = default;
@@ -52,7 +52,7 @@ struct StockMsg {
     };
 
     enum class Case : std::uint8_t { Reserve, Release };
-    janus::Variant<Reserve, Release> value;
+    janus::Variant<Reserve, Release> value = Reserve{};
 
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
 };

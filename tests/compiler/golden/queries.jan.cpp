@@ -115,8 +115,7 @@ janus::Task<janus::Result<janus::Unit, janus::Error>> main_()
         co_return std::move(by_tier_result).failure();
     }
     janus::println(list, list_2, *std::move(by_tier_result));
-    janus::Task<janus::Result<janus::List<AccountRow>, janus::Error>> richest_task =
-        queries::richest(janus::none);
+    auto richest_task = queries::richest(janus::none);
     janus::Result<janus::List<AccountRow>, janus::Error> richest_result = co_await richest_task;
     if (richest_result.is_error()) {
         co_return std::move(richest_result).failure();

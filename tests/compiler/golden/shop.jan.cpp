@@ -156,14 +156,14 @@ janus::Task<janus::Result<janus::Unit>> main_()
     janus::SupervisorRef watch = co_await start_task;
     janus::ActorRef<AuditMsg> audit = watch.child<AuditMsg>("Audit");
     janus::ActorRef<StockMsg> shop = janus::grain<Shop>(janus::String("Bern"), std::int64_t{1});
-    janus::Asking<janus::Unit> add_request = shop.ask(StockMsg::Add{"bread", 2, {}});
+    auto add_request = shop.ask(StockMsg::Add{"bread", 2, {}});
     janus::Result<janus::Unit> add_reply = co_await add_request;
     if (add_reply.is_error()) {
         co_return std::move(add_reply).failure();
     }
     janus::List<janus::String> const items{"bread", "milk"};
     for (janus::String const& item : items) {
-        janus::Asking<bool> take_request = shop.ask(StockMsg::Take{item, {}});
+        auto take_request = shop.ask(StockMsg::Take{item, {}});
         janus::Result<bool> take_reply = co_await take_request;
         if (take_reply.is_error()) {
             co_return std::move(take_reply).failure();
@@ -173,14 +173,13 @@ janus::Task<janus::Result<janus::Unit>> main_()
             co_await sold_send;
         }
     }
-    janus::Asking<std::int64_t> count_request = audit.ask(AuditMsg::Count{});
+    auto count_request = audit.ask(AuditMsg::Count{});
     janus::Result<std::int64_t> count_reply = co_await count_request;
     if (count_reply.is_error()) {
         co_return std::move(count_reply).failure();
     }
     std::int64_t number = *count_reply;
-    janus::Asking<janus::List<std::tuple<janus::String, std::int64_t>>> list_request =
-        shop.ask(StockMsg::List{});
+    auto list_request = shop.ask(StockMsg::List{});
     janus::Result<janus::List<std::tuple<janus::String, std::int64_t>>> list_reply =
         co_await list_request;
     if (list_reply.is_error()) {

@@ -11,7 +11,7 @@ struct StockMsg {
     struct Add {
         janus::String item;
         std::int64_t count;
-        janus::Reply<janus::Unit> reply;
+        janus::Reply<janus::Unit> reply{};
         static constexpr auto reply_pointer = &Add::reply;
 
         friend bool operator==(Add const&, Add const&) = default;
@@ -24,7 +24,7 @@ struct StockMsg {
     };
     struct Take {
         janus::String item;
-        janus::Reply<bool> reply;
+        janus::Reply<bool> reply{};
         static constexpr auto reply_pointer = &Take::reply;
 
         friend bool operator==(Take const&, Take const&) = default;
@@ -35,7 +35,7 @@ struct StockMsg {
         }
     };
     struct List {
-        janus::Reply<janus::List<std::tuple<janus::String, std::int64_t>>> item0;
+        janus::Reply<janus::List<std::tuple<janus::String, std::int64_t>>> item0{};
         static constexpr auto reply_pointer = &List::item0;
 
         friend bool operator==(List const&, List const&) = default;
@@ -43,7 +43,7 @@ struct StockMsg {
     };
 
     enum class Case : std::uint8_t { Add, Take, List };
-    janus::Variant<Add, Take, List> value;
+    janus::Variant<Add, Take, List> value = Add{};
 
     friend bool operator==(StockMsg const&, StockMsg const&) = default;
 };
@@ -56,7 +56,7 @@ struct AuditMsg {
         void serialize(auto& archive, unsigned) { archive & boost::make_nvp("item", item); }
     };
     struct Count {
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &Count::reply;
 
         friend bool operator==(Count const&, Count const&) = default;

@@ -186,7 +186,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     janus::ActorRef<TillMsg> till = janus::spawn<Till>(log);
     janus::List<std::int64_t> const items{5, 15, 25};
     for (std::int64_t const n : items) {
-        janus::Asking<std::int64_t> pay_request = till.ask(TillMsg::Pay{n, {}});
+        auto pay_request = till.ask(TillMsg::Pay{n, {}});
         janus::Result<std::int64_t> pay_reply = co_await pay_request;
         if (pay_reply.is_ok()) {
             std::int64_t const v = *pay_reply;
@@ -203,7 +203,7 @@ janus::Task<janus::Result<janus::Unit>> main_()
     till.send(TillMsg::Report{log});
     auto idle_task = janus::cluster::idle();
     co_await idle_task;
-    janus::Asking<janus::List<janus::String>> dump_request = log.ask(LogMsg::Dump{});
+    auto dump_request = log.ask(LogMsg::Dump{});
     janus::Result<janus::List<janus::String>> dump_reply = co_await dump_request;
     if (dump_reply.is_error()) {
         co_return std::move(dump_reply).failure();

@@ -36,7 +36,7 @@ struct LogMsg {
         void serialize(auto& archive, unsigned) { archive & boost::make_nvp("0", item0); }
     };
     struct Dump {
-        janus::Reply<janus::List<janus::String>> reply;
+        janus::Reply<janus::List<janus::String>> reply{};
         static constexpr auto reply_pointer = &Dump::reply;
 
         friend bool operator==(Dump const&, Dump const&) = default;
@@ -52,7 +52,7 @@ struct LogMsg {
 struct TillMsg {
     struct Pay {
         std::int64_t amount;
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &Pay::reply;
 
         friend bool operator==(Pay const&, Pay const&) = default;
@@ -74,7 +74,7 @@ struct TillMsg {
     };
 
     enum class Case : std::uint8_t { Pay, Reset, Report };
-    janus::Variant<Pay, Reset, Report> value;
+    janus::Variant<Pay, Reset, Report> value = Pay{};
 
     friend bool operator==(TillMsg const&, TillMsg const&) = default;
 };

@@ -142,7 +142,7 @@ janus::Task<> Box::on_check(std::int64_t limit_2, janus::Reply<bool> reply)
 {
     if (peer.is_some()) {
         janus::ActorRef<BoxMsg> p = *peer;
-        janus::Asking<std::int64_t> get_request = p.ask(BoxMsg::get{});
+        auto get_request = p.ask(BoxMsg::get{});
         janus::Result<std::int64_t> get_reply = co_await get_request;
         std::int64_t const theirs = get_reply.unwrap_or(0);
         reply.send(theirs < limit_2 && value < limit_2);
@@ -176,7 +176,7 @@ void Box::self_put(std::int64_t v)
 
 janus::Task<janus::Result<std::int64_t>> fetch(janus::ActorRef<BoxMsg> b)
 {
-    janus::Asking<std::int64_t> get_request = b.ask(BoxMsg::get{}, janus::milliseconds(200));
+    auto get_request = b.ask(BoxMsg::get{}, janus::milliseconds(200));
     janus::Result<std::int64_t> get_reply = co_await get_request;
     if (get_reply.is_error()) {
         co_return std::move(get_reply).failure();
@@ -188,7 +188,7 @@ janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes)
 {
     std::int64_t best = 0;
     for (janus::ActorRef<BoxMsg> const& b : boxes) {
-        janus::Task<janus::Result<std::int64_t>> fetch_task = waiting_::fetch(b);
+        auto fetch_task = waiting_::fetch(b);
         janus::Result<std::int64_t> fetch_result = co_await fetch_task;
         if (fetch_result.is_error()) {
             continue;
@@ -203,17 +203,17 @@ janus::Task<std::int64_t> largest(janus::List<janus::ActorRef<BoxMsg>> boxes)
 
 janus::Task<bool> is_small(janus::ActorRef<BoxMsg> b)
 {
-    janus::Task<janus::Result<std::int64_t>> fetch_task = waiting_::fetch(b);
+    auto fetch_task = waiting_::fetch(b);
     janus::Result<std::int64_t> fetch_result = co_await fetch_task;
     bool both = fetch_result.unwrap_or(100) < 10;
     if (both) {
-        janus::Task<janus::Result<std::int64_t>> fetch_task_2 = waiting_::fetch(b);
+        auto fetch_task_2 = waiting_::fetch(b);
         janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
         both = fetch_result_2.unwrap_or(100) > 0;
     }
     bool either = both;
     if (!either) {
-        janus::Task<janus::Result<std::int64_t>> fetch_task_3 = waiting_::fetch(b);
+        auto fetch_task_3 = waiting_::fetch(b);
         janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
         either = fetch_result_3.unwrap_or(0) == 42;
     }
@@ -222,7 +222,7 @@ janus::Task<bool> is_small(janus::ActorRef<BoxMsg> b)
 
 janus::Task<janus::Result<std::int64_t, BoxError>> checked(janus::ActorRef<BoxMsg> b)
 {
-    janus::Task<janus::Result<std::int64_t>> fetch_task = waiting_::fetch(std::move(b));
+    auto fetch_task = waiting_::fetch(std::move(b));
     janus::Result<std::int64_t> fetch_result = co_await fetch_task;
     std::int64_t v{};
     if (fetch_result.is_ok()) {
@@ -254,35 +254,33 @@ janus::Task<> main_()
     janus::ActorRef<BoxMsg> a = janus::spawn<Box>(std::int64_t{3});
     janus::ActorRef<BoxMsg> b = janus::spawn<Box>(std::int64_t{42});
     a.send(BoxMsg::put{5});
-    janus::Task<std::int64_t> largest_task =
-        waiting_::largest(janus::List<janus::ActorRef<BoxMsg>>{a, b});
+    auto largest_task = waiting_::largest(janus::List<janus::ActorRef<BoxMsg>>{a, b});
     std::int64_t largest_result = co_await largest_task;
     janus::println("largest ", largest_result);
-    janus::Task<bool> is_small_task = waiting_::is_small(a);
+    auto is_small_task = waiting_::is_small(a);
     bool is_small_result = co_await is_small_task;
-    janus::Task<bool> is_small_task_2 = waiting_::is_small(b);
+    auto is_small_task_2 = waiting_::is_small(b);
     bool is_small_result_2 = co_await is_small_task_2;
     janus::println("small ", is_small_result, is_small_result_2);
-    janus::Asking<std::int64_t> swap_request = a.ask(BoxMsg::swap{77, {}});
+    auto swap_request = a.ask(BoxMsg::swap{77, {}});
     janus::Result<std::int64_t> swap_reply = co_await swap_request;
     std::int64_t const old = swap_reply.unwrap_or(-1);
-    janus::Task<janus::Result<std::int64_t>> fetch_task = waiting_::fetch(a);
+    auto fetch_task = waiting_::fetch(a);
     janus::Result<std::int64_t> fetch_result = co_await fetch_task;
     janus::println("old ", old, " now ", fetch_result.unwrap_or(-1));
     for (;;) {
-        janus::Task<janus::Result<std::int64_t>> fetch_task_2 = waiting_::fetch(a);
+        auto fetch_task_2 = waiting_::fetch(a);
         janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
         if (!(fetch_result_2.unwrap_or(0) > 74)) {
             break;
         }
-        janus::Task<janus::Result<std::int64_t>> fetch_task_3 = waiting_::fetch(a);
+        auto fetch_task_3 = waiting_::fetch(a);
         janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
         std::int64_t const v = fetch_result_3.unwrap_or(0);
         auto put_send = a.send_when_ready(BoxMsg::put{janus::subtract(v, 1)});
         co_await put_send;
     }
-    janus::Task<janus::Result<std::int64_t, BoxError>> checked_task =
-        waiting_::checked(std::move(a));
+    auto checked_task = waiting_::checked(std::move(a));
     janus::Result<std::int64_t, BoxError> checked_result = co_await checked_task;
     std::int64_t number{};
     if (checked_result.is_ok()) {
@@ -293,7 +291,7 @@ janus::Task<> main_()
         number = 0;
     }
     janus::println(number);
-    janus::Task<janus::Result<std::int64_t, BoxError>> checked_task_2 = waiting_::checked(b);
+    auto checked_task_2 = waiting_::checked(b);
     janus::Result<std::int64_t, BoxError> checked_result_2 = co_await checked_task_2;
     std::int64_t number_2{};
     if (checked_result_2.is_ok()) {
@@ -304,7 +302,7 @@ janus::Task<> main_()
         number_2 = 0;
     }
     janus::println(number_2);
-    janus::Task<janus::Result<std::int64_t>> fetch_task_2 = waiting_::fetch(b);
+    auto fetch_task_2 = waiting_::fetch(b);
     janus::Result<std::int64_t> fetch_result_2 = co_await fetch_task_2;
     std::int64_t n{};
     if (fetch_result_2.unwrap_or(0) == 42) {
@@ -313,10 +311,10 @@ janus::Task<> main_()
         n = 2;
     }
     janus::println(n);
-    janus::Task<std::int64_t> twice_task = waiting_::twice(
+    auto twice_task = waiting_::twice(
         janus::bind_coroutine(
             [](janus::ActorRef<BoxMsg> b_2, std::int64_t x) -> janus::Task<std::int64_t> {
-                janus::Task<janus::Result<std::int64_t>> fetch_task_3 = waiting_::fetch(b_2);
+                auto fetch_task_3 = waiting_::fetch(b_2);
                 janus::Result<std::int64_t> fetch_result_3 = co_await fetch_task_3;
                 co_return janus::add(x, fetch_result_3.unwrap_or(0));
             },

@@ -13,7 +13,7 @@ struct BoxMsg {
         void serialize(auto& archive, unsigned) { archive & boost::make_nvp("value", value); }
     };
     struct get {
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &get::reply;
 
         friend bool operator==(get const&, get const&) = default;
@@ -21,7 +21,7 @@ struct BoxMsg {
     };
     struct swap {
         std::int64_t value;
-        janus::Reply<std::int64_t> reply;
+        janus::Reply<std::int64_t> reply{};
         static constexpr auto reply_pointer = &swap::reply;
 
         friend bool operator==(swap const&, swap const&) = default;
@@ -33,7 +33,7 @@ struct BoxMsg {
     };
     struct check {
         std::int64_t limit;
-        janus::Reply<bool> reply;
+        janus::Reply<bool> reply{};
         static constexpr auto reply_pointer = &check::reply;
 
         friend bool operator==(check const&, check const&) = default;

@@ -183,7 +183,11 @@ janus::GrainSchema const Wide{"workflow_classes.Wide", R"json({
     "workflow_classes.Message": ["struct", ["text", "String"]],
     "workflow_classes.WideFrame": ["struct"],
     "workflow_classes.WorkflowGrain": ["struct", ["n", "i64"]],
-    "workflow_classes.frame": ["struct", ["n", "i64"]]}})json"};
+    "workflow_classes.frame": ["struct", ["n", "i64"]]}})json",
+    2, {
+    "workflow_classes.Message", "workflow_classes.WideFrame", "workflow_classes.WorkflowGrain",
+    "workflow_classes.frame"}
+};
 
 janus::GrainSchema const Plain{"workflow_classes.Plain", R"json({
   "name": "workflow_classes.Plain", "revision": 1, "migrates": [], "steps": [], "key": ["tuple"],
@@ -195,6 +199,8 @@ janus::GrainSchema const Plain{"workflow_classes.Plain", R"json({
   "in_place": [["frame"]], "is_workflow": true, "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
-    "workflow_classes.PlainFrame": ["struct"]}})json"};
+    "workflow_classes.PlainFrame": ["struct"]}})json",
+    1, {"workflow_classes.PlainFrame"}
+};
 
 }  // namespace workflow_classes::janus_schemas

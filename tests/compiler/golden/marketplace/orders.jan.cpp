@@ -191,8 +191,7 @@ janus::Task<> Order::janus_resume()
             janus::bind_coroutine(
                 [](janus::String id_3, std::int64_t total_2)
                     -> janus::Task<janus::Result<bool, janus::Error>> {
-                    janus::Task<janus::Result<bool, janus::Error>> charge_task =
-                        orders::charge(id_3, total_2);
+                    auto charge_task = orders::charge(id_3, total_2);
                     janus::Result<bool, janus::Error> charge_result = co_await charge_task;
                     co_return charge_result;
                 },
@@ -250,8 +249,7 @@ janus::Task<> Order::janus_resume()
             "refund",
             janus::bind_coroutine(
                 [](janus::String id_3) -> janus::Task<janus::Result<janus::Unit, janus::Error>> {
-                    janus::Task<janus::Result<janus::Unit, janus::Error>> refund_task =
-                        orders::refund(id_3);
+                    auto refund_task = orders::refund(id_3);
                     janus::Result<janus::Unit, janus::Error> refund_result = co_await refund_task;
                     co_return refund_result;
                 },
@@ -305,8 +303,7 @@ void Order::on_Track(janus::Reply<Progress> reply)
 /// Returns whether the card was accepted. A refusal is a value, because an error would be retried.
 janus::Task<janus::Result<bool, janus::Error>> charge(janus::String order, std::int64_t cents)
 {
-    janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider_task =
-        orders::call_provider("PUT", std::move(order), janus::concat(cents));
+    auto call_provider_task = orders::call_provider("PUT", std::move(order), janus::concat(cents));
     janus::Result<std::int64_t, janus::Error> call_provider_result = co_await call_provider_task;
     if (call_provider_result.is_error()) {
         co_return std::move(call_provider_result).failure();
@@ -321,8 +318,7 @@ janus::Task<janus::Result<bool, janus::Error>> charge(janus::String order, std::
 /// Refunds the order if it was charged, and makes the provider refuse a charge that arrives late.
 janus::Task<janus::Result<janus::Unit, janus::Error>> refund(janus::String order)
 {
-    janus::Task<janus::Result<std::int64_t, janus::Error>> call_provider_task =
-        orders::call_provider("DELETE", std::move(order), "");
+    auto call_provider_task = orders::call_provider("DELETE", std::move(order), "");
     janus::Result<std::int64_t, janus::Error> call_provider_result = co_await call_provider_task;
     if (call_provider_result.is_error()) {
         co_return std::move(call_provider_result).failure();
@@ -396,6 +392,8 @@ janus::GrainSchema const Order{"orders.Order", R"json({
     "orders.Stage": ["enum", ["Reserving", 0, "Reserving"], ["Paying", 1, "Paying"],
         ["Packing", 2, "Packing"], ["Shipped", 3, "Shipped"]],
     "products.Line": ["struct", ["seller", "String"], ["product", "String"], ["quantity", "i64"],
-        ["price", "i64"]]}})json"};
+        ["price", "i64"]]}})json",
+    1, {"orders.OrderFrame", "products.Line"}
+};
 
 }  // namespace orders::janus_schemas

@@ -31,7 +31,7 @@ struct Progress {
 
 struct OrderMsg {
     struct Track {
-        janus::Reply<Progress> item0;
+        janus::Reply<Progress> item0{};
         static constexpr auto reply_pointer = &Track::item0;
 
         friend bool operator==(Track const&, Track const&) = default;
@@ -39,7 +39,7 @@ struct OrderMsg {
     };
 
     enum class Case : std::uint8_t { Track };
-    janus::Variant<Track> value;
+    janus::Variant<Track> value = Track{};
 
     friend bool operator==(OrderMsg const&, OrderMsg const&) = default;
 };

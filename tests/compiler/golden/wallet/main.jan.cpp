@@ -261,8 +261,7 @@ janus::Task<janus::Result<janus::HttpResponse, janus::Error>> respond(janus::Htt
     janus::Result<janus::Unit> outcome{};
     if (method == "GET" && segments.len() == 2 && segments.at(0) == "accounts") {
         janus::String const& owner = segments.at(1);
-        janus::Asking<std::int64_t> balance_request =
-            janus::grain<Account>(owner).ask(AccountMsg::Balance{});
+        auto balance_request = janus::grain<Account>(owner).ask(AccountMsg::Balance{});
         janus::Result<std::int64_t> balance_reply = co_await balance_request;
         if (balance_reply.is_error()) {
             co_return std::move(balance_reply).failure();

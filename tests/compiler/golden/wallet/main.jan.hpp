@@ -42,7 +42,7 @@ struct AccountMsg {
         }
     };
     struct Balance {
-        janus::Reply<std::int64_t> item0;
+        janus::Reply<std::int64_t> item0{};
         static constexpr auto reply_pointer = &Balance::item0;
 
         friend bool operator==(Balance const&, Balance const&) = default;
