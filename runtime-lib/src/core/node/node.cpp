@@ -34,8 +34,8 @@ namespace {
 
 // This is short, because most drains have nothing to wait for or are over at once.
 constexpr Duration drain_poll_interval = milliseconds(2);
-// The memory of a burst thus returns to the system within 30 s of the burst's end.
-constexpr unsigned scans_per_release = 15'000 / HandlerAges::scan_interval.millis();
+// The memory of a burst thus returns to the system about 20 s after the burst's end.
+constexpr unsigned scans_per_release = 10'000 / HandlerAges::scan_interval.millis();
 
 // The real time would make the output of a simulation differ between runs of one seed.
 LogFormat log_format_for(Options const& options, Seams const& seams)

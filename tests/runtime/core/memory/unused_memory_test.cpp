@@ -15,7 +15,7 @@ namespace unused_memory_test {
 
 using namespace janus::detail;
 
-TEST_CASE("the pool returns the memory of a burst, and keeps the blocks in use", "[memory]")
+TEST_CASE("the pool returns the memory of a burst, and keeps the blocks in use", "[pool]")
 {
     if (JANUS_SANITIZED || !platform::resident_bytes()) {
         return;
