@@ -6,6 +6,7 @@
 #include <janus/mailbox.hpp>
 
 #include "activation/admission.hpp"
+#include "activation/incarnation.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/signal.hpp"
 #include "peer/cluster_bugs.hpp"
@@ -421,6 +422,13 @@ void Route::ended(ExitReason const& reason)
 {
     if (Hosting* const here = state_as<Hosting>()) {
         here->report_end(reason);
+        // The cell and the route of an inactive grain are larger than a small hibernating grain.
+        if (grain().is_active() && !here->has_watchers() &&
+            grain().incarnation().idle().reason() == DeactivationReason::memory &&
+            context_.placement.host.memory_guard.is_short()) {
+            context_.retain_until = {};
+            here->revoke_subscriptions();
+        }
         here->after_incarnation(reason);
     } else {
         context_.pending().commands.push_back({GrainControl::kill});

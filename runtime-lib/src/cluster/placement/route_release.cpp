@@ -34,12 +34,8 @@ bool Route::try_release_cell()
             return try_release_cell(*subscription);
         }
         subscription->release(context_);
-    } else if (Hosting* const here = hosting()) {
-        bool const is_short = host.memory_guard.is_short();
-        if (is_short && !here->has_watchers()) {
-            here->revoke_subscriptions();
-        }
-        if ((context_.now() < context_.retain_until && !is_short) || here->has_subscribers()) {
+    } else if (Hosting const* const here = hosting()) {
+        if (context_.now() < context_.retain_until || here->has_subscribers()) {
             context_.wake_within(RouteContext::retention_time);
             return false;
         }
