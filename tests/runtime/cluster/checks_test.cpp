@@ -138,7 +138,7 @@ TEST_CASE("the checks detect a lost message that fires no monitor", "[cluster]")
         sim.pass(janus::seconds(10));
         sim.world.heal();
         sim.pass(janus::seconds(20));
-        CHECK((bug || notes == std::vector<std::string>{"down error(\"message_lost\")"}));
+        CHECK((bug || notes == std::vector<std::string>{"down error(message_lost)"}));
         return sim.finish();
     });
 }
