@@ -52,6 +52,8 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
         account,
         "            visits +=",
     );
+    const refusing = "    | _ when balance < 0 => reply.";
+    await offers(editor, refusing, ["send", "fail"], ["ok", "wait"], account, "        | Close");
     const push = (await items(editor, '["a"].pu')).find(({ label }) => label === "push");
     assert.match(push.detail, /^func push\(self, \w+: String\)$/);
 });

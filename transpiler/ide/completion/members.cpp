@@ -55,6 +55,7 @@ private:
         } else if (site.type && site.kind == MemberSite::Kind::value) {
             add_value_members(site.type);
             add_channel_result(site.type);
+            remove_unusable_replies();
         } else if (site.type) {
             add_cases(site.type, found_);
             if (follows_name()) {
@@ -113,6 +114,16 @@ private:
             if (Local const& parameter = *function->parameters[at]; parameter.name == name) {
                 add_cases(parameter.type, found_);
             }
+        }
+    }
+
+    /// Leaves only the methods that send an error if the receiver is a `Local::only_fails`.
+    void remove_unusable_replies()
+    {
+        if (tokens_.text(dot_ - 1) == "reply" &&
+            std::ranges::any_of(visible_.locals, &Local::only_fails)) {
+            std::erase_if(found_,
+                          [](auto const& one) { return one.name != "send" && one.name != "fail"; });
         }
     }
 
