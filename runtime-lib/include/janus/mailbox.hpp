@@ -99,11 +99,11 @@ public:
         detail::Cell& cell_;
     };
 
-    /// The awaitable that `next` returns.
-    class Next : detail::OwnAwaiter {
+    /// The awaiter of `Next`.
+    class NextAwaiter {
     public:
-        /// Used by `Mailbox::next`.
-        explicit Next(Mailbox& mailbox) : mailbox_(mailbox) {}
+        /// Used by `Next`.
+        explicit NextAwaiter(Mailbox& mailbox) : mailbox_(mailbox) {}
 
         /// Destroys the previous message. Returns true if the next one can be handled at once.
         bool await_ready() noexcept
@@ -135,6 +135,13 @@ public:
         Mailbox& mailbox_;
         detail::Envelope* taken_;
         detail::LazyWaiter<detail::MessageWaiter> late_;
+    };
+
+    /// The awaitable that `next` returns.
+    struct Next : detail::OwnAwaiter {
+        Mailbox& mailbox; ///< The mailbox to wait for.
+        /// Used by `co_await`.
+        NextAwaiter make_awaiter() const { return NextAwaiter(mailbox); }
     };
 
     /// The awaitable that `receive_for` returns.
@@ -192,7 +199,7 @@ public:
     Receive receive() { return Receive(cell_); }
     /// Returns an awaitable that yields a reference to the next message, which avoids moving it.
     /// The reference is valid until the result of the following `next` is awaited.
-    Next next() { return Next(*this); }
+    Next next() { return Next{{}, *this}; }
     /// Returns an awaitable that yields the next message, or `none` if none arrives within `time`.
     ReceiveFor receive_for(Duration time) { return ReceiveFor(cell_, time); }
 

@@ -55,6 +55,14 @@ struct AwaitsOwnAwaiters {
                       "<janus/await_callback.hpp>");
         return {awaiter};
     }
+
+    // Every message passes through `Mailbox::next`, where an AwaiterRef would cost 8 instructions.
+    template <class T, class A = std::remove_reference_t<T>>
+        requires std::is_base_of_v<OwnAwaiter, A> && requires { &A::make_awaiter; }
+    [[gnu::always_inline, gnu::artificial]] static inline auto await_transform(T&& next) noexcept
+    {
+        return next.make_awaiter();
+    }
 };
 
 } // namespace janus::detail
