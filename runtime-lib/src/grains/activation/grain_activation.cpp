@@ -425,6 +425,9 @@ void GrainActivation::ended(Phase phase, ExitReason const& reason)
         std::optional<Duration> const delay = incarnation_->end(phase, reason);
         set_alarm(delay, phase == Phase::starting || (alarm_ && reason.is_abnormal()));
         former_commits_ = incarnation_->committer().queue();
+        if (incarnation_->idle().frees_memory) {
+            host().memory_guard.end_deactivation();
+        }
         incarnation_.reset();
         idle_since.store(not_active, std::memory_order_relaxed);
         runtime().get<GrainMetrics>().grains.add(-1, type().name);

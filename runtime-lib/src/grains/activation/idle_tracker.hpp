@@ -59,6 +59,8 @@ public:
 
     /// MemoryGuard sets this. The grain's next idle moment resets it, and may deactivate the grain.
     bool is_memory_wanted = false;
+    /// Is set once the grain has begun that deactivation.
+    bool frees_memory = false;
 
 private:
     Duration idle_since() const { return idle_since_.load(std::memory_order_relaxed); }

@@ -32,6 +32,10 @@ constexpr std::int64_t max_batch_size = 512;
 constexpr Duration max_batch_time = milliseconds(50);
 // Activations wait this long after the last deactivation, before their asks are refused.
 constexpr Duration max_wait_for_memory = seconds(1);
+// An `on_deactivate` may ask an inactive grain, and then frees its memory only after an activation.
+// So while deactivations are stalled, one poll in this time admits activations, up to a reserve.
+constexpr Duration max_deactivation_stall = milliseconds(20);
+constexpr std::int64_t reserve_percent = 90;
 
 // Returns whether a deactivation would lose variables of any grain of this type.
 bool has_unstored_variables(GrainType const& type)
@@ -67,6 +71,7 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
 void MemoryGuard::count_deactivation() noexcept
 {
     ++deactivations_;
+    ++unfinished_deactivations_;
     host_.runtime().get<GrainMetrics>().memory_deactivations.increment();
 }
 
@@ -93,7 +98,10 @@ void MemoryGuard::update_admission(std::int64_t used_bytes, Duration now)
         before == Admission::open) {
         refuses_from_ = now + max_wait_for_memory;
     }
-    bool const is_full = used_bytes >= percent_of_limit(full_percent) && !host_.is_stopping();
+    bool const is_stalled = unfinished_deactivations_.load() > 0 &&
+                            now >= refuses_from_ - max_wait_for_memory + max_deactivation_stall;
+    std::int64_t const max_bytes = percent_of_limit(is_stalled ? reserve_percent : full_percent);
+    bool const is_full = used_bytes >= max_bytes && !host_.is_stopping();
     Admission const after = !is_full              ? Admission::open
                             : now < refuses_from_ ? Admission::waiting
                                                   : Admission::refusing;

@@ -33,6 +33,8 @@ public:
     bool is_short() const noexcept { return is_short_.load(std::memory_order_relaxed); }
     /// Reports that a grain is deactivated at the guard's request.
     void count_deactivation() noexcept;
+    /// Reports that such a deactivation has ended.
+    void end_deactivation() noexcept { --unfinished_deactivations_; }
 
 private:
     struct Candidate {
@@ -58,6 +60,7 @@ private:
     std::atomic<Admission> admission_{Admission::open};
     std::atomic<bool> is_short_{false};
     std::atomic<std::int64_t> deactivations_{0};
+    std::atomic<std::int64_t> unfinished_deactivations_{0};
     std::atomic<std::int64_t> unhandled_requests_{0};
     // The grains of the last survey that have had no request yet, with the longest idle first.
     std::deque<Candidate> candidates_;

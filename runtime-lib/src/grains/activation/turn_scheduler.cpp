@@ -276,7 +276,9 @@ TurnScheduler::Step TurnScheduler::step_for_deactivation()
         idle_.is_memory_wanted = false;
         if (!idle_.is_deactivation_requested() && may_leave() && !holds_resources(grain_) &&
             !committer_.awaits_interval() && !grain_.parts.need(PartNeed::to_stay_active)) {
-            grain_.host().memory_guard.count_deactivation();
+            if (!std::exchange(idle_.frees_memory, true)) {
+                grain_.host().memory_guard.count_deactivation();
+            }
             idle_.set_reason(DeactivationReason::memory);
             return Step::sleep;
         }

@@ -11,7 +11,7 @@ namespace memory_guard_test {
 
 using sample::AccountMsg;
 
-enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, stateless };
+enum class Kind : std::uint8_t { plain, with_timer, transient, in_memory, lazy, stateless, asking };
 
 // The keys of the grains that have been deactivated with the reason `memory`, in order.
 inline std::vector<std::int64_t> evicted;
@@ -36,11 +36,19 @@ public:
         }
     }
     void on_activate() { ++activations; }
-    void on_deactivate(janus::DeactivationReason reason)
+    janus::Task<> on_deactivate(janus::DeactivationReason reason)
     {
+        if constexpr (kind == Kind::asking) {
+            using Other = Cached<kind == Kind::asking ? Kind::transient : kind>;
+            auto asking = janus::grain<Other>(key_).ask(AccountMsg::Balance{});
+            if (auto const result = co_await asking; result.is_error()) {
+                co_return;
+            }
+        }
         if (reason == janus::DeactivationReason::memory) {
             evicted.push_back(key_);
         }
+        co_return;
     }
     template <class Archive> void serialize(Archive& archive, unsigned)
     {
@@ -52,8 +60,8 @@ private:
     std::int64_t count_ = 0;
 };
 
-constexpr std::array<std::string_view, 6> type_names{"memory.A", "memory.B", "memory.C",
-                                                     "memory.D", "memory.E", "memory.F"};
+constexpr std::array<std::string_view, 7> type_names{"memory.A", "memory.B", "memory.C", "memory.D",
+                                                     "memory.E", "memory.F", "memory.G"};
 
 } // namespace memory_guard_test
 
@@ -147,6 +155,14 @@ TEST_CASE("a full node spares what it would lose, and then refuses activations",
     node.poll(janus::milliseconds(10), [] { return 50; });
     CHECK(node.ask(6).unwrap() == 2); // the send has waited
     CHECK(node.ask(7).unwrap() == 1);
+}
+
+TEST_CASE("a deactivation that frees memory may activate another grain", "[grain][memory]")
+{
+    Node node;
+    REQUIRE(node.ask<Kind::asking>(1).is_ok());
+    node.poll(janus::milliseconds(500), [] { return 85; });
+    CHECK(evicted == std::vector<std::int64_t>{1});
 }
 
 TEST_CASE("an ask that outruns the deactivations waits for them", "[grain][memory]")
