@@ -19,6 +19,7 @@
 #include "actor/condition_wait.hpp"
 #include "actor/stop_grace.hpp"
 #include "message/countdown.hpp"
+#include "message/mailbox/inbox_level.hpp"
 #include "message/observation/actor_name.hpp"
 #include "message/runtime.hpp"
 #include "node/node.hpp"
@@ -201,6 +202,7 @@ Task<> stop_all(Node& node)
 void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
 {
     std::size_t count = 0;
+    std::uint64_t messages = 0;
     std::string names;
     runtime.for_each_cell([&](Cell& cell) {
         Phase const phase = cell.phase.load(std::memory_order_relaxed);
@@ -208,9 +210,11 @@ void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
         // Only the program's own actors have protocols.
         if (phase != Phase::dead && phase != Phase::down && phase != Phase::inactive &&
             kind != nullptr && kind->protocols != nullptr &&
-            std::ranges::count(owners, cell.owner.load(std::memory_order_relaxed)) != 0 &&
-            ++count <= max_named_actors) {
-            names += (names.empty() ? "" : ", ") + name_for_log(address_of(cell));
+            std::ranges::count(owners, cell.owner.load(std::memory_order_relaxed)) != 0) {
+            messages += messages_of(level_seen_from_outside(cell));
+            if (++count <= max_named_actors) {
+                names += (names.empty() ? "" : ", ") + name_for_log(address_of(cell));
+            }
         }
     });
     if (count != 0) {
@@ -219,6 +223,11 @@ void report_unfinished(Runtime& runtime, std::initializer_list<Owner> owners)
             fmt::format("shutdown: {}{} did not stop in time ({} in all). Shorten "
                         "their handlers and hooks, or increase --drain and --shutdown",
                         names, count > max_named_actors ? " and others" : "", count));
+    }
+    if (messages != 0) {
+        runtime.log().write(
+            LogLevel::warning,
+            fmt::format("shutdown: about {} messages in their mailboxes are lost", messages));
     }
 }
 
