@@ -1,5 +1,7 @@
 #include "message/external_requests.hpp"
 
+#include <cstdlib>
+
 #include <fmt/format.h>
 
 #include <janus/values/panic.hpp>
@@ -7,9 +9,19 @@
 #include "message/dead_letter.hpp"
 #include "message/observation/request_trace.hpp"
 #include "message/runtime.hpp"
+#include "observe/process_output.hpp"
 #include "scheduler/this_thread.hpp"
 
 namespace janus::detail {
+
+namespace {
+
+// A callback that asks again after every error would otherwise recurse until the stack overflows.
+constexpr int max_nested_refusals = 100;
+thread_local constinit int refusals_in_progress = 0; // since the outermost one began
+thread_local constinit ExternalRequests const* served_by_this_thread = nullptr;
+
+} // namespace
 
 bool ExternalRequest::try_begin(std::shared_ptr<ExternalRequest> const& self, Address to,
                                 Duration timeout)
@@ -25,7 +37,16 @@ bool ExternalRequest::try_begin(std::shared_ptr<ExternalRequest> const& self, Ad
         }
     }
     self->state_ = State::refused;
-    self->run_callback();
+    int const earlier = refusals_in_progress++;
+    if (earlier < max_nested_refusals || self->kind_ != CallbackKind::deferred) {
+        self->run_callback();
+    } else if (earlier == max_nested_refusals) {
+        log_for_host(self->runtime_, "a callback keeps asking although its system has stopped or "
+                                     "its reference is empty, so it is no longer called");
+    }
+    if (earlier == 0) {
+        refusals_in_progress = 0;
+    }
     return false;
 }
 
@@ -138,6 +159,15 @@ void ExternalRequests::finish(ExternalRequest& request) noexcept
     }
 }
 
+void ExternalRequests::refuse_stop_from_callback() const noexcept
+{
+    if (served_by_this_thread == this) {
+        process_output().error("janus: the callback of an ask must not stop or destroy its system; "
+                               "leave that to another thread\n");
+        std::abort();
+    }
+}
+
 void ExternalRequests::close()
 {
     {
@@ -172,6 +202,7 @@ void ExternalRequests::end_until(std::int64_t deadline, ExternalRequest::State o
 // Runs the queued callbacks, or else sleeps. Returns false once the thread may end.
 bool ExternalRequests::serve()
 {
+    served_by_this_thread = this;
     std::uint32_t const epoch = wakes_.epoch();
     std::int64_t const now = runtime_.elapsed_milliseconds();
     end_until(now, ExternalRequest::State::timed_out);

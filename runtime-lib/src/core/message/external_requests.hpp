@@ -25,6 +25,8 @@ public:
     bool try_add(std::shared_ptr<ExternalRequest> const& request);
     /// Runs or queues the callback of a request that has just ended, and forgets the request.
     void finish(ExternalRequest& request) noexcept;
+    /// Aborts with a message on the thread of the callbacks, for which `close` would wait.
+    void refuse_stop_from_callback() const noexcept;
     /// Cancels the pending requests, refuses further ones, and waits for all callbacks.
     void close();
     /// Returns true for the first call after `close`.

@@ -232,6 +232,11 @@ void Node::simulate_signal()
 
 void Node::stop()
 {
+    runtime_->get<ExternalRequests>().refuse_stop_from_callback();
+    std::optional<LockGuard<Lock>> guard; // would block the other threads of a simulation
+    if (!is_simulated()) {
+        guard.emplace(drain_.stop_lock);
+    }
     if (stopped_) {
         return;
     }

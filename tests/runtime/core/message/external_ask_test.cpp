@@ -170,4 +170,37 @@ TEST_CASE_METHOD(Host, "a thread's send is delivered beyond the limit, or is log
     CHECK(log.has("dead letter: a message was sent after its system stopped"));
 }
 
+TEST_CASE_METHOD(Host, "a callback that always asks again does not outlast the stop", "[external]")
+{
+    std::function<void(Number)> const again = [&](Number) {
+        actor.ask(ProbeMsg::Take{}, again, no_timeout);
+    };
+    again(0);
+    system.stop();
+    CHECK(log.has("a callback keeps asking"));
+}
+
+TEST_CASE_METHOD(Host, "a second stop returns only when the system has stopped", "[external]")
+{
+    std::promise<void> stopping;
+    std::atomic<bool> has_ended{false};
+    // This callback runs near the end of the first stop.
+    std::function<void(Number)> const again = [&](Number result) {
+        if (result.is_error() && result.error().name() == "ActorDead") {
+            stopping.set_value();
+            for (int i = 0; i < 1'000; ++i) {
+                std::this_thread::yield();
+            }
+            has_ended = true;
+        } else {
+            actor.ask(ProbeMsg::Take{}, again, no_timeout);
+        }
+    };
+    again(0);
+    std::jthread const first([&] { system.stop(); });
+    stopping.get_future().wait();
+    system.stop();
+    CHECK(has_ended);
+}
+
 } // namespace external_ask_test
