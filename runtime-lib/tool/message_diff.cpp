@@ -187,8 +187,7 @@ std::optional<Difference> describe_required(LayoutDifference const& change, Type
     }
     std::string const text = fmt::format(
         "is {}, and `{}` is stored, so {} nodes refuse {}. {} can then fail, or wait as a post or "
-        "a "
-        "step; to avoid that, {}{}",
+        "a step; to avoid that, {}{}. A `send` with such a value is dropped",
         is_new ? "new" : "gone", change.owner, is_new ? "old" : "new",
         varies ? "every value, because its default varies"
                : "a value in which it is not the default",
