@@ -189,9 +189,9 @@ std::int64_t& GrainRows::cached_row_id(StoreKey const& key)
 
 bool GrainRows::try_fast_write(StoreWrite const& write, bool is_piece)
 {
-    static std::string const plain = fast_update_sql(false);
-    static std::string const indexed = fast_update_sql(true);
-    static std::string const with_pieces = fast_update_sql(false, "bytes = x''");
+    static auto const& plain = *new std::string(fast_update_sql(false));
+    static auto const& indexed = *new std::string(fast_update_sql(true));
+    static auto const& with_pieces = *new std::string(fast_update_sql(false, "bytes = x''"));
     std::int64_t& row_id = cached_row_id(write.key);
     auto const update_by = [&](std::string const& sql) {
         return write_row(tables_.statement(write.key.type, sql.c_str()).bind(12, row_id), write,

@@ -67,11 +67,11 @@ std::vector<PurgeCandidate> RowPurging::list(CandidateQuery const& query)
 
 SqliteStatement& RowPurging::statement_for(RowEdit const& change)
 {
-    static std::string const remove = if_unchanged("DELETE FROM grains");
-    static std::string const postpone = if_unchanged("UPDATE grains SET purge_at = ?7");
-    static std::string const rewrite =
-        if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
-                     " revision = ?10, stored_at = ?11, etag = etag + 1");
+    static auto const& remove = *new std::string(if_unchanged("DELETE FROM grains"));
+    static auto const& postpone = *new std::string(if_unchanged("UPDATE grains SET purge_at = ?7"));
+    static auto const& rewrite =
+        *new std::string(if_unchanged("UPDATE grains SET purge_at = ?7, bytes = ?8, checksum = ?9,"
+                                      " revision = ?10, stored_at = ?11, etag = etag + 1"));
     StoreRow const& row = change.row;
     auto const prepared = [&](std::string const& sql) -> SqliteStatement& {
         return tables_.statement(change.key.type, sql.c_str())

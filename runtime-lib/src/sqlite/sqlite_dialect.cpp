@@ -107,8 +107,8 @@ public:
     // factors apply its bits, because not every build of SQLite has `pow`.
     std::string real_from_bits(std::string const& bits) const override
     {
-        static std::string const middle = eight_powers_of_two(-52, 32);
-        static std::string const high = eight_powers_of_two(-1022, 256);
+        static auto const& middle = *new std::string(eight_powers_of_two(-52, 32));
+        static auto const& high = *new std::string(eight_powers_of_two(-1022, 256));
         std::string const magnitude = fmt::format("max({0}, ~{0})", bits);
         std::string const exponent = fmt::format("max(({} >> 52) - 1, 0)", magnitude);
         return fmt::format("CAST(1.0 * sign({0}) * ({1} - ({2} << 52)) * (1 << ({2} & 31))"

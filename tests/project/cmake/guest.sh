@@ -11,7 +11,7 @@ rm -rf "$build" "$with_gcc"
 configure_project "$project" "$build" "-DJanus_ROOT=$STAGING" -DCMAKE_CXX_FLAGS_DEBUG=-g0
 "$CMAKE" --build "$build"
 
-expect "output" "hello ann 2, true false, false true, Timeout Rude" \
+expect "output" "hello ann 2, true false, false true, Timeout Rude, entry 1" \
     "$("$build/host" | paste -sd, | sed 's/,/, /g')"
 expect "grains of the archive" 1 \
     "$(grep -cm1 'grain_type_registration<archived::Ledger>' <(nm -C "$build/host"))"

@@ -13,7 +13,7 @@ namespace {
 
 std::vector<Component>& component_list()
 {
-    static std::vector<Component> components;
+    static auto& components = *new std::vector<Component>;
     return components;
 }
 
@@ -21,7 +21,7 @@ std::vector<Component>& component_list()
 
 bool claim_registration(std::string_view component)
 {
-    static std::set<std::string_view> claimed;
+    static auto& claimed = *new std::set<std::string_view>;
     return claimed.insert(component).second;
 }
 

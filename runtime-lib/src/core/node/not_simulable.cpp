@@ -4,7 +4,7 @@ namespace janus {
 
 std::vector<std::string_view>& detail::functions_not_simulable()
 {
-    static std::vector<std::string_view> names;
+    static auto& names = *new std::vector<std::string_view>;
     return names;
 }
 

@@ -35,7 +35,7 @@ struct KnownHeader {
 
 std::vector<KnownHeader>& known_headers()
 {
-    static std::vector<KnownHeader> headers; // written before `main` only
+    static auto& headers = *new std::vector<KnownHeader>; // written before `main` only
     return headers;
 }
 

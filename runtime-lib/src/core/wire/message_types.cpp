@@ -122,7 +122,7 @@ List<MessageTypeEntry> message_type_list(ProgramTypes const* types)
     if (types != nullptr) {
         return build_type_list(types);
     }
-    static List<MessageTypeEntry> const of_process = build_type_list(nullptr);
+    static auto const& of_process = *new List<MessageTypeEntry>(build_type_list(nullptr));
     return of_process;
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 std::vector<StoreEngine>& store_engine_list()
 {
-    static std::vector<StoreEngine> engines{
+    static auto& engines = *new std::vector<StoreEngine>{
         {.name = "memory",
          .kind = StoreKind::memory,
          .usage = "memory",

@@ -21,7 +21,7 @@ constexpr std::int64_t file_part = 256 * 1024;
 
 String type_of_file(std::string const& path)
 {
-    static std::map<String, String> const types{
+    static auto const& types = *new std::map<String, String>{
         {"html", "text/html"},        {"css", "text/css"},          {"js", "text/javascript"},
         {"mjs", "text/javascript"},   {"txt", "text/plain"},        {"md", "text/markdown"},
         {"csv", "text/csv"},          {"json", "application/json"}, {"xml", "application/xml"},

@@ -80,7 +80,7 @@ void Batch::queue_text(Tables const& tables, std::string_view sql,
 
 void Batch::queue_candidates(Request& request)
 {
-    static std::string const sql = fmt::format(R"(
+    static auto const& sql = *new std::string(fmt::format(R"(
         SELECT type, {}, key, purge_at, stored_at, owner,
             /*-NOT pg_try_advisory_xact_lock_shared(owner)*/ /*+true*/
         FROM (SELECT type, key, purge_at, stored_at, owner FROM janus_grains
@@ -88,7 +88,7 @@ void Batch::queue_candidates(Request& request)
                   /*+AND bucket = ?*/
                   AND (purge_at, type, key) > ($3::int8, $1::text, $2::bytea)
               ORDER BY purge_at, type, key LIMIT $5) g)",
-                                               whole_key_sql());
+                                                          whole_key_sql()));
     auto const take = [&request](Rows const& rows) {
         request.list_result = {StoreStatus::done};
         request.purge->found.clear();

@@ -14,7 +14,7 @@ namespace {
 
 std::vector<SettingsStruct>& settings_registry()
 {
-    static std::vector<SettingsStruct> all; // written before `main`
+    static auto& all = *new std::vector<SettingsStruct>; // written before `main`
     return all;
 }
 

@@ -1,5 +1,6 @@
 #include <iostream>
 #include <limits>
+#include <memory>
 
 // Qt's headers define these macros.
 #define emit
@@ -10,16 +11,21 @@
 
 #include <greeter.jan.hpp>
 
+// This system stops after the destructors of most other static objects.
+std::unique_ptr<janus::ActorSystem> global_system;
+
 int main()
 {
     using greeter::GreeterMsg;
     using Limits = std::numeric_limits<double>;
-    janus::ActorSystem system({.store = "memory"});
+    global_system = std::make_unique<janus::ActorSystem>(janus::Options{.store = "memory"});
+    janus::ActorSystem& system = *global_system;
     auto const actor = system.spawn<greeter::Greeter>();
     std::string const greeting = *actor.ask_blocking(GreeterMsg::Greet{"ann", 2});
     std::cout << greeting << '\n'
               << *actor.ask_blocking(GreeterMsg::Judge{Limits::quiet_NaN()}) << '\n'
               << *actor.ask_blocking(GreeterMsg::Judge{Limits::min()}) << '\n'
               << janus::AskError{janus::AskError::Timeout{}} << ' '
-              << greeter::GreetError{greeter::GreetError::Rude{}} << '\n';
+              << greeter::GreetError{greeter::GreetError::Rude{}} << std::endl;
+    system.grain<greeter::Diary>(1).send(greeter::DiaryMsg::Write{});
 }

@@ -16,7 +16,8 @@ namespace {
 
 std::vector<std::pair<std::string_view, std::string_view>>& program_schemas()
 {
-    static std::vector<std::pair<std::string_view, std::string_view>> all; // written before `main`
+    static auto& all =
+        *new std::vector<std::pair<std::string_view, std::string_view>>; // written before `main`
     return all;
 }
 
