@@ -22,7 +22,7 @@ def expect_whole():
 
 def restore_a_part():
     """Kills restores at ever later writes, until one has written a grain."""
-    for number in itertools.count(10, 10):
+    for number in itertools.count(4, 2):
         done, _ = interrupted("kill", number, *RESTORE, "shop.dump")
         expect(done.returncode == KILLED, f"the restore has ended by itself: {done.stderr}")
         if store.count_carts() > 1:
