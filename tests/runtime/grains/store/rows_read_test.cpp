@@ -563,6 +563,10 @@ void check_readings(std::vector<Step> const& steps, std::vector<Reading> const& 
         if (step == steps.end() || reading.position < step->begin) {
             continue;
         }
+        // This runs once a second on another thread, and is charged the pages of the step.
+        if (reading.statement.starts_with("UPDATE processes SET counter")) {
+            continue;
+        }
         std::size_t const limit = reading.allowance.fixed + step->rows * reading.allowance.per_row;
         if (reading.count <= limit) {
             continue;
