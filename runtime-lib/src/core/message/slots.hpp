@@ -39,7 +39,7 @@ public:
     }
 
 private:
-    static constexpr std::size_t max_types = 32; // all components together have about a dozen
+    static constexpr std::size_t max_types = 64; // all components together have about 40
 
     // A type has the index 0, whose slot stays empty, until any node attaches an object of the
     // type.
