@@ -94,7 +94,7 @@ private:
 
     // Either a worker or the thread that stops the node begins the drain.
     struct Drain {
-        Lock stop_lock; // makes a second `stop` wait for the first
+        Lock stop_lock;                                  // makes a second `stop` wait for the first
         Lock lock;                                       // is also held while its end is set
         std::map<NodeModule const*, Duration> deadlines; // of the modules that have begun
         bool is_simulated = false;                       // see `simulate_signal`
