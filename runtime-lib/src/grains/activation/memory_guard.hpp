@@ -64,7 +64,7 @@ private:
     std::atomic<std::int64_t> unhandled_requests_{0};
     // The grains of the last survey that have had no request yet, with the longest idle first.
     std::deque<Candidate> candidates_;
-    std::int64_t surveyed_grains_ = 0; // includes those that are no candidates
+    std::int64_t surveyed_grains_ = 0; // includes those that are not candidates
     std::optional<Round> round_;
     Duration next_round_at_;
     Duration short_until_;
