@@ -7,11 +7,11 @@
 
 #include "activation/grain_host.hpp"
 #include "client/client_frames.hpp"
+#include "client/cluster_client.hpp"
 #include "peer/client_rules.hpp"
 #include "peer/deadlock_check.hpp"
 #include "peer/peer.hpp"
 #include "raw_client.hpp"
-#include "roles/cluster_client.hpp"
 #include "sample_grains.hpp"
 
 namespace client_test {

@@ -1,7 +1,7 @@
 #pragma once
 // Lets a test ask a grain with a copy of a delivery.
 
-#include "parts/posts/post_messages.hpp"
+#include "posts/post_messages.hpp"
 
 template <> struct janus::reply_field<janus::detail::PostDelivery> {
     static constexpr auto pointer = &janus::detail::PostDelivery::reply;

@@ -23,15 +23,12 @@
 #include "membership/membership_view.hpp"
 #include "newer_fields.hpp"
 #include "parts/keys/keyed_call.hpp"
-#include "parts/posts/dead_letter_command.hpp"
-#include "parts/posts/post_messages.hpp"
 #include "parts/reminders/reminder_list.hpp"
-#include "parts/workflows/join_notice.hpp"
-#include "parts/workflows/stored_workflow.hpp"
-#include "parts/workflows/workflows.hpp"
 #include "peer/actors/actor_frames.hpp"
 #include "peer/deadlock_check.hpp"
 #include "placement/cached_subscriptions.hpp"
+#include "posts/dead_letter_command.hpp"
+#include "posts/post_messages.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "rebalancing/exchange_frame.hpp"
 #include "session/session_frame.hpp"
@@ -39,6 +36,9 @@
 #include "wire/fields.hpp"
 #include "wire/value_reader.hpp"
 #include "wire/value_writer.hpp"
+#include "workflows/join_notice.hpp"
+#include "workflows/stored_workflow.hpp"
+#include "workflows/workflows.hpp"
 
 namespace frozen_formats_test {
 

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "parts/purge/purge_scan.hpp"
-#include "parts/workflows/effect_gate.hpp"
 #include "sample_grains.hpp"
 #include "store/grain_thresholds.hpp"
+#include "workflows/effect_gate.hpp"
 
 namespace idle_node_test {
 

@@ -9,13 +9,13 @@
 #include "message/program_types.hpp"
 #include "newer_fields.hpp"
 #include "parts/reminders/reminder_list.hpp"
-#include "parts/workflows/stored_workflow.hpp"
 #include "quarantine/attempt_ledger.hpp"
 #include "remote_workers.hpp"
 #include "sample_grains.hpp"
 #include "session/session_row.hpp"
 #include "session_workload.hpp"
 #include "store/checksum.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace newer_fields_test {
 

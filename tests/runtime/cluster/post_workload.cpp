@@ -11,7 +11,7 @@
 #include "commit/grain_bugs.hpp"
 #include "delivery_ask.hpp"
 #include "message/program_types.hpp"
-#include "parts/posts/post_messages.hpp"
+#include "posts/post_messages.hpp"
 #include "roles/cluster_member.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fault_table.hpp"

@@ -12,12 +12,12 @@
 #include "codec/change_log.hpp"
 #include "codec/encoded_fields.hpp"
 #include "delivery/stored_message.hpp"
-#include "parts/workflows/stored_frame.hpp"
-#include "parts/workflows/stored_workflow.hpp"
 #include "runtime_record.hpp"
 #include "schema/migration_rules.hpp"
 #include "wire/fields.hpp"
 #include "wire/no_references.hpp"
+#include "workflows/stored_frame.hpp"
+#include "workflows/stored_workflow.hpp"
 
 namespace runtime_record {
 

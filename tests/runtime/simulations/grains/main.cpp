@@ -8,8 +8,8 @@
 
 #include "api/api_bugs.hpp"
 #include "commit/grain_bugs.hpp"
-#include "parts/workflows/workflows.hpp"
 #include "seams/forked.hpp"
+#include "workflows/workflows.hpp"
 #include "workload.hpp"
 
 namespace {

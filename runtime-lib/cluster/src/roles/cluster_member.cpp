@@ -1,0 +1,326 @@
+#include "roles/cluster_member.hpp"
+
+#include <fmt/format.h>
+
+#include "group/groups.hpp"
+#include "peer/cluster_bugs.hpp"
+#include "peer/peer.hpp"
+#include "placement/activation_trials.hpp"
+#include "placement/route.hpp"
+#include "platform/platform.hpp"
+#include "quarantine/quarantine.hpp"
+#include "transport/certificate_monitor.hpp"
+
+namespace janus::detail {
+
+ClusterMember::ClusterMember(Options const& options, Net* net, Clock& clock, GrainHost& host)
+    : options_(options), runtime_(host.runtime()), clock_(clock),
+      network_(
+          options, net,
+          [this](auto line) { peers_.rejections().add(Rejected::unauthenticated, line); },
+          &runtime_),
+      lease_(clock), peers_(runtime_, network_.net(), options.cluster.name),
+      placement_(host, peers_, lease_), drain_(placement_), operator_commands_(placement_),
+      // In a simulation, routine lines would only bury the program's own output.
+      log_(runtime_, network_.is_simulated() ? LogLevel::debug : LogLevel::info)
+{}
+
+ClusterMember::~ClusterMember() = default;
+
+void ClusterMember::start()
+{
+    // This node may be given a dead member's grain before its own view shows the death.
+    peers_.on_disconnected = [this](NodeId node) {
+        auto const view = placement_.membership();
+        if (view->is_active(node) && !view->find(node)->is_draining) {
+            note_process_loss(runtime_);
+        }
+    };
+    runtime_.get<Groups>().connect(peers_);
+    FencedStore& store = placement_.host.shared_store();
+    Identity identity(network_.listen(peers_, placement_.host), options_.cluster.node.empty());
+    reach_.monitor.start(identity.description.program);
+    membership_ = std::make_unique<Membership>(
+        Membership::Settings{
+            std::move(identity),
+            options_.cluster.store_grace_period,
+            {[this] { return report(); }, [this] { return reach_.monitor.has_first_results(); }}},
+        store, peers_, clock_, lease_);
+    membership_->add_listener(log_);
+    membership_->add_listener(*this);
+    membership_->add_listener(sessions_);
+    membership_->add_listener(watchers_);
+    membership_->add_listener(runtime_.get<Groups>());
+    network_.net().after(0, [this] {
+        membership_->start();
+        balancer_.start();
+        leveller_.start();
+    });
+}
+
+void ClusterMember::wait_until_joined()
+{
+    while (!runtime_.block_until([this] { return lease_.is_held(); },
+                                 runtime_.elapsed_milliseconds() + 2)) {
+        if (life_.is_ending && !placement_.membership()->is_active(lease_.holder())) {
+            throw ClusterError("the node was stopped before it had joined the cluster");
+        }
+        if (std::string const refusal = log_.refusal(); !refusal.empty()) {
+            throw ClusterError(
+                fmt::format("cannot join the cluster '{}': {}", peers_.cluster(), refusal));
+        }
+    }
+    notify_service_manager_if_ready();
+}
+
+void ClusterMember::begin_serving()
+{
+    network_.net().after(0, [this] {
+        membership_->begin_serving();
+        gateway_.publish_status();
+    });
+}
+
+// Readiness follows the view, because another node may be stopped as soon as this one is ready, and
+// must then find its successor there.
+bool ClusterMember::is_listed_as_starting()
+{
+    auto const view = placement_.membership();
+    return view->is_live(member_id()) && view->find(member_id())->is_starting;
+}
+
+void ClusterMember::notify_service_manager_if_ready()
+{
+    if (lease_.is_held() && !life_.is_ending && !runtime_.is_starting && !is_listed_as_starting() &&
+        !life_.has_reported_readiness.exchange(true)) {
+        platform::notify_service_manager("READY=1");
+    }
+}
+
+bool ClusterMember::has_serving_peer()
+{
+    auto const view = placement_.membership();
+    return std::ranges::any_of(view->members, [this](Member const& member) {
+        return member.is_serving() && member.id != member_id();
+    });
+}
+
+// The grains that `main` has called while no node served must not run the calls of other nodes.
+void ClusterMember::hand_over_if_starting()
+{
+    constexpr std::size_t batch_size = 1'000; // the rest follows with the next heartbeats
+    if (runtime_.is_starting && has_serving_peer()) {
+        for (Address const grain : placement_.next_hosted(life_.handover_cursor, batch_size)) {
+            post_to_route(
+                grain, [](Route& route) { route.request_migration(PlacementReason::rebalance); });
+        }
+    }
+}
+
+void ClusterMember::request_end()
+{
+    if (!life_.is_ending.exchange(true)) {
+        note_stop_request(runtime_);
+        // A node that has lost its supervisor must not keep serving without it.
+        network_.net().after(runtime_.has_root_failed() ? 0 : options_.cluster.drain_delay.millis(),
+                             [this] { runtime_.request_end(); });
+    }
+}
+
+void ClusterMember::begin_draining()
+{
+    platform::notify_service_manager("STOPPING=1");
+    life_.is_ending = true;
+    placement_.is_draining = true;
+    peers_.begin_draining();
+    gateway_.begin_draining();
+    network_.net().after(0, [this] {
+        membership_->begin_draining();
+        drain_.start();
+    });
+}
+
+// A message passes from its route to a peer, so the routes are checked first.
+bool ClusterMember::has_undelivered_messages()
+{
+    bool has_any = placement_.undelivered.count() != 0;
+    peers_.directory().for_each([&](PeerDirectory::Entry const& entry) {
+        has_any =
+            has_any || (!is_client_id(entry.node) && entry.handle.peer->has_undelivered_messages());
+    });
+    return has_any;
+}
+
+void ClusterMember::begin_leaving()
+{
+    network_.net().after(0, [this] { membership_->begin_leaving(); });
+}
+
+void ClusterMember::disconnect()
+{
+    network_.net().stop();
+    lease_.revoke();
+}
+
+std::string ClusterMember::describe(NodeId node)
+{
+    auto const membership = placement_.membership();
+    Member const* const member = membership->find(node);
+    return member != nullptr ? fmt::format("node '{}'", member->name.view()) : "a node";
+}
+
+// Without a holder of the lease, only hibernating grains are left, and these are lost already.
+bool ClusterMember::has_grains()
+{
+    return lease_.holder() != 0 &&
+           std::ranges::any_of(placement_.hosted.counts(),
+                               [](auto const& count) { return count.second != 0; });
+}
+
+std::string ClusterMember::readiness_problem()
+{
+    if (life_.is_ending) {
+        return "draining";
+    }
+    if (!lease_.is_held()) {
+        return is_member()
+                   ? "cannot reach a majority of the members, or the store grace period is over"
+                   : "not a member";
+    }
+    if (is_listed_as_starting() && !runtime_.should_inject(bugs::is_ready_while_starting)) {
+        return "starting";
+    }
+    // If no node reaches the store, a load balancer has no better node to choose.
+    if (membership_->is_cut_off_from_store()) {
+        return "cannot reach the store, but other nodes can";
+    }
+    std::string const problem = reach_.monitor.readiness_problem();
+    return problem.empty() ? runtime_.get<ActivationTrials>().readiness_problem(placement_)
+                           : problem;
+}
+
+void ClusterMember::add_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    runtime_.begin_pending();
+    network_.net().after(0, [this, actor] {
+        watchers_.add(actor, *placement_.membership());
+        runtime_.end_pending();
+    });
+}
+
+void ClusterMember::remove_watcher(ActorRef<ClusterEvent> const& actor)
+{
+    network_.net().after(0, [this, actor] { watchers_.remove(actor); });
+}
+
+// The peers are updated before the placement, because routes send to a member as soon as they see
+// it.
+void ClusterMember::on_view_changed(ViewChange const& change)
+{
+    if (std::ranges::count(change.changed_members(), Member::dead, &Member::status) != 0) {
+        note_process_loss(runtime_);
+    }
+    update_peers(change);
+    placement_.set_membership(change.after);
+    gateway_.publish_status();
+    notify_service_manager_if_ready();
+    hand_over_if_starting();
+    operator_commands_.on_settings(change.after.settings);
+    if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
+        request_end();
+    }
+}
+
+void ClusterMember::update_peers(ViewChange const& change)
+{
+    auto const& [before, after, self] = change;
+    bool const is_new_member = peers_.self() != self;
+    if (is_new_member) {
+        peers_.begin_as(self);
+        // Resuming the idle grains, so that each notices the loss, would take five times their
+        // memory.
+        forget_grains_if(placement_.host, [](NameRecord const& name) {
+            auto const* const activation = name.state_as<GrainActivation>();
+            if (activation != nullptr) {
+                wake(activation->cell());
+            }
+            return activation == nullptr;
+        });
+    }
+    for (Member const& member : before.members) {
+        // A joining node that the store has forgotten may apply again with the same id.
+        bool const is_forgotten = is_new_member && after.find(member.id) == nullptr;
+        if (member.is_live() && !after.is_live(member.id) && member.id != self && !is_forgotten) {
+            peers_.lost(member.id);
+        }
+    }
+    bool const has_own_status_changed =
+        is_new_member || before.is_active(self) != after.is_active(self);
+    for (Member const& member : after.members) {
+        Member const* const known = before.find(member.id);
+        bool const is_news =
+            has_own_status_changed || known == nullptr || known->status != member.status;
+        if (member.is_live() && member.id != self && is_news) {
+            // Two nodes are certain to know each other only when both are active.
+            bool const may_dial = after.is_active(self) && member.status == Member::active;
+            peers_.joined(member.id, may_dial ? member.address.to_std() : "");
+        }
+    }
+}
+
+void ClusterMember::on_heartbeats(std::map<NodeId, std::int64_t> const& loads,
+                                  std::set<NodeId> const& overdue)
+{
+    placement_.chooser.set_loads(loads);
+    placement_.overdue.assign(overdue);
+}
+
+void ClusterMember::on_reports(Heartbeats const& heartbeats)
+{
+    reach_.monitor.on_reports(heartbeats);
+    reach_.evacuation.start_if_needed();
+    runtime_.get<ActivationTrials>().advance(placement_);
+    notify_service_manager_if_ready();
+    hand_over_if_starting();
+}
+
+StatusFrame ClusterMember::status_for_clients()
+{
+    StatusFrame status{.is_serving = lease_.is_held() && !runtime_.is_starting};
+    auto const membership = placement_.membership();
+    for (Member const& member : membership->members) {
+        if (member.status == Member::active) {
+            status.nodes.push({member.id, member.name, member.address, member.is_draining});
+        } else if (member.status == Member::dead || member.has_evacuated()) {
+            status.dead.push(member.id);
+        }
+    }
+    return status;
+}
+
+NodeReport ClusterMember::report()
+{
+    NodeReport report;
+    std::string const problem = runtime_.get<ActivationTrials>().problem();
+    if (!problem.empty()) {
+        report.warnings.push(String(problem + ". Its log gives the cause"));
+    }
+    report.reach = reach_.monitor.report(reach_.evacuation.is_running() || !problem.empty());
+    report.disconnected = peers_.disconnected();
+    for (auto const& [type, count] : placement_.hosted.counts()) {
+        report.grains.push({String(type), count});
+    }
+    for (std::string const& warning : runtime_.get<CertificateMonitor>().warnings()) {
+        report.warnings.push(String(warning));
+    }
+    Duration const now = milliseconds(runtime_.elapsed_milliseconds());
+    for (std::string const& warning :
+         {runtime_.clock().warning(), runtime_.handler_ages.blocked_warning(now)}) {
+        if (!warning.empty()) {
+            report.warnings.push(String(warning));
+        }
+    }
+    return report;
+}
+
+} // namespace janus::detail

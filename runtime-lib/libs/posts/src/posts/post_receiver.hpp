@@ -1,0 +1,105 @@
+#pragma once
+// PostReceiver decides which delivered posts a grain must handle, records them in its marks, and
+// sends the receipts. It works on one delivery at a time. Only the grain's turns use it.
+
+#include <list>
+#include <memory>
+#include <optional>
+
+#include "commit/grain_context.hpp"
+#include "delivery/durable_call.hpp"
+#include "delivery/post_state.hpp"
+#include "message/owned_envelope.hpp"
+#include "posts/crashed_posts.hpp"
+#include "posts/post_messages.hpp"
+#include "turn/turn_runner.hpp"
+
+namespace janus::detail {
+
+class PostReceiver {
+public:
+    /// All arguments must outlive the receiver.
+    PostReceiver(GrainContext const& grain, PostState& state, CrashedPosts& crashed)
+        : grain_(grain), state_(state), crashed_(crashed)
+    {}
+
+    void accept(PostDelivery delivery);
+    /// Replies to deliveries until it finds a post that the grain must handle. Call it just before
+    /// a commit, which releases the receipts.
+    void prepare_turn();
+    bool is_idle() const { return deliveries_.empty(); }
+    /// Returns true if a recovered delivery waits for its Attempt. It holds up no other request.
+    bool has_parked() const { return !parked_.empty(); }
+    /// Returns true if a higher floor could make a delivery stale that is waiting or expected.
+    bool needs_present_floor() const
+    {
+        return !is_idle() || has_parked() || expects_stale_sender();
+    }
+    bool has_turn() const { return message_ != nullptr; }
+    /// Returns the turn of the post that was found.
+    GrainTurn take_turn();
+    /// Returns true from then until the post has its outcome.
+    bool is_in_turn() const { return is_in_turn_; }
+    /// Returns a string that identifies that post among all posts.
+    String id_of_turn() const;
+    /// Notifies the sender that the handler of the post has crashed.
+    void report_crash();
+    /// Reports that the state has been encoded. `write_id` is that of a write which the store gets
+    /// at once, so that it holds no other turn, or else 0.
+    void note_encoded(std::uint64_t write_id);
+    /// Counts a crash for the post, if any, whose turn has left a state that cannot be encoded.
+    void blame_encoding();
+    /// Counts a crash for the post, if any, that was alone in a write which the store has rejected.
+    void blame_write(std::uint64_t write_id);
+
+private:
+    struct Accepted : PostDelivery {
+        Attempt attempt = {};
+        bool has_added_mark = false;
+    };
+    struct BegunPost {
+        GrainId sender;
+        CrashedPosts::Run run;
+        std::uint64_t write_id = 0;
+    };
+    // A sender that has been told to raise its clock, and has yet to come back.
+    struct StaleSender {
+        GrainId sender;
+        Duration expected_until;
+    };
+
+    std::optional<PostReceipt> examine(PostDelivery const& delivery);
+    std::optional<PostReceipt> examine_new_post(DeliveredPost const& post, PostNumber mark);
+    std::optional<PostReceipt> pass_notice_on(PostNumber mark);
+    AttemptVerdict request_attempt();
+    void finish_turn(TurnOutcome outcome);
+    PostReceipt give_up();
+    void examine_deliveries();
+    void unpark();
+    bool expects_stale_sender() const;
+    Reply<PostNumber> request_report() const;
+    void forget_first_delivery();
+    void count_crash(BegunPost const& post);
+    PostReceipt crash_receipt() const;
+    void send_receipt(PostReceipt receipt);
+
+    GrainContext const& grain_;
+    PostState& state_;
+    CrashedPosts& crashed_;
+    std::list<Accepted> deliveries_;
+    std::list<Accepted> parked_;
+    HashMap<GrainId, std::list<Accepted>::iterator> parked_by_sender_;
+    std::size_t turns_since_unparking_ = 0;
+    std::optional<Duration> busy_since_;    // when the first post of the first delivery was chosen
+    DeliveredPost const* chosen_ = nullptr; // a post of the first delivery
+    OwnedEnvelope message_;                 // of the chosen post, until its handler begins
+    // The purge horizon at the first use. It stays fixed, so that a backlog makes no delivery
+    // stale.
+    std::optional<PostNumber> horizon_;
+    std::unique_ptr<StaleSender> stale_sender_;
+    std::optional<BegunPost> unencoded_; // from the start of its turn until its commit begins
+    std::optional<BegunPost> written_;   // the last post that has had a write of its own
+    bool is_in_turn_ = false;
+};
+
+} // namespace janus::detail

@@ -1,0 +1,443 @@
+#include "posts/posts_part.hpp"
+
+#include <vector>
+
+#include <fmt/format.h>
+
+#include <janus/grain.hpp>
+
+#include "activation/grain_host.hpp"
+#include "activation/incarnation.hpp"
+#include "activation/part_calls.hpp"
+#include "activation/startup_wait.hpp"
+#include "commit/grain_bugs.hpp"
+#include "delivery/stored_message.hpp"
+#include "message/observation/request_trace.hpp"
+#include "posts/crashed_posts.hpp"
+#include "posts/dead_letter_command.hpp"
+#include "posts/early_effects.hpp"
+#include "posts/mark_pruning.hpp"
+#include "posts/outbox_backpressure.hpp"
+#include "posts/post_receiver.hpp"
+#include "posts/post_sender.hpp"
+#include "posts/returned_posts.hpp"
+#include "store/purge_period.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This keeps a grain that crashes right after its activation from using a whole core.
+constexpr Duration recovery_delay_after_crash = milliseconds(50);
+// Every sender repeats a failed delivery within a minute, and so within this time.
+constexpr Duration post_isolation_time = minutes(2);
+
+// The state of the protocol, which ends with the incarnation.
+struct PostProtocol : Pooled {
+    PostProtocol(GrainContext const& grain, PostState& field, CrashedPosts& crashed)
+        : state(field), sender(grain, field), returned(grain, field),
+          receiver(grain, field, crashed), backpressure(grain, field, sender.progress()),
+          pruning(grain, field)
+    {}
+
+    PostState& state;
+    PostSender sender;
+    ReturnedPosts returned;
+    PostReceiver receiver;
+    OutboxBackpressure backpressure;
+    std::vector<OutboxQuery> queries;
+    std::vector<DeadLetterCommand> repairs;
+    MarkPruning pruning;
+    StartupWait startup;
+};
+
+class PostsPart final : public GrainPart, public Pooled {
+public:
+    static constexpr int rank = 50;
+
+    explicit PostsPart(GrainActivation& grain) : grain_(grain) {}
+
+    PostNumber add(StoredPost post);
+    // Returns null unless the incarnation has used posts.
+    static PostProtocol* protocol_of(GrainActivation const& grain)
+    {
+        auto const* const part = grain.parts.find<PostsPart>();
+        return part != nullptr ? part->active_.get() : nullptr;
+    }
+    Option<String> id_of_turn() const
+    {
+        return is_in_post() ? Option<String>(active_->receiver.id_of_turn()) : none;
+    }
+
+    void on_restore(StoreRow const&) override
+    {
+        if (grain_.incarnation().state().hidden.find<PostState>() != nullptr) {
+            protocol();
+        }
+        if (has_pending_posts()) {
+            active_->startup.begin(grain_);
+        }
+    }
+    void before_last_commit() override
+    {
+        if (active_) {
+            active_->sender.clean_up();
+        }
+    }
+    std::optional<Duration> on_end(IncarnationEnd const& end) override;
+
+    void before_commit() override;
+    Step next_step(bool is_committing) override;
+    void add_to_commit(Commit& commit) override
+    {
+        if (active_) {
+            bool const is_alone = commit.row && !committer().has_unstored_turns();
+            active_->receiver.note_encoded(is_alone ? commit.row->write_id : 0);
+        }
+    }
+    bool needs(PartNeed what) const override;
+    Behaviour begin_turn() override;
+    void on_message_end() override
+    {
+        if (active_) {
+            active_->backpressure.on_message_end();
+        }
+    }
+    bool accept(Envelope& request, bool) override;
+
+private:
+    PostProtocol& protocol();
+    Committer& committer() const { return grain_.incarnation().committer(); }
+    bool has_pending_posts() const { return active_ && active_->state.has_pending_work(); }
+    bool is_in_post() const { return active_ && active_->receiver.is_in_turn(); }
+    // A grain that has hibernated has its hidden field, but no protocol.
+    bool is_pruning_requested() const
+    {
+        auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+        return field != nullptr && field->is_pruning_requested;
+    }
+    bool may_send() const;
+    bool counts_as_crash(IncarnationEnd const& end) const;
+    void blame_unstorable_state();
+    bool try_end_call(PostNumber number);
+    void repair_dead_letter(DeadLetterCommand& command);
+
+    GrainActivation& grain_;
+    CrashedPosts crashed_;
+    std::optional<Duration> isolates_posts_until_; // a time of `GrainContext::now`
+    std::unique_ptr<PostProtocol> active_;         // null until the incarnation first needs it
+};
+
+PostProtocol& PostsPart::protocol()
+{
+    if (!active_) {
+        active_ = std::make_unique<PostProtocol>(
+            grain_, grain_.incarnation().state().ensure_field<PostState>(), crashed_);
+    }
+    return *active_;
+}
+
+PostNumber PostsPart::add(StoredPost post)
+{
+    GrainType const& type = grain_.type();
+    if (!type.posts || type.persist != Persist::turn) {
+        panic("P004", fmt::format("{} cannot post; its type needs `Persist::turn` and `posts = "
+                                  "true` in its `actor_traits`",
+                                  grain_.text()));
+    }
+    if (post.receiver.type.is_empty()) {
+        panic("P004", "this `GrainRef` refers to no grain; assign a grain to it before `post`");
+    }
+    // A receiver may still have a mark from before this grain's row was deleted.
+    Timestamp const former_life = grain_.runtime().get<PurgePeriod>().deleted_logical_time();
+    protocol().state.raise_clock(lowest_number_at(former_life));
+    protocol().state.add(std::move(post), wall_time(grain_));
+    active_->startup.end(); // a new post must not overtake the stored ones
+    active_->sender.on_post();
+    active_->backpressure.on_post();
+    // The post may have its cause in the fields, so the row must have them from now on.
+    grain_.incarnation().state().unstored_fields.reset();
+    return active_->state.stored().clock;
+}
+
+bool PostsPart::accept(Envelope& request, bool)
+{
+    if (request.operations == &payload_operations<PostDelivery>) {
+        protocol().receiver.accept(std::move(*static_cast<PostDelivery*>(request.payload())));
+    } else if (request.operations == &payload_operations<DeadLetterCommand>) {
+        protocol().repairs.push_back(
+            std::move(*static_cast<DeadLetterCommand*>(request.payload())));
+    } else {
+        protocol().queries.push_back(std::move(*static_cast<OutboxQuery*>(request.payload())));
+    }
+    return true;
+}
+
+// A grain with another mode has its outbox from another version. Each change of the outbox is then
+// saved at once.
+bool PostsPart::may_send() const
+{
+    return grain_.type().persist == Persist::turn ||
+           (active_->state.stored().recover_at != 0 &&
+            grain_.incarnation().scheduler().is_between_handlers());
+}
+
+void PostsPart::before_commit()
+{
+    if (grain_.phase() != Phase::running || !(active_ || is_pruning_requested())) {
+        return;
+    }
+    PostProtocol& posts = protocol();
+    posts.startup.poll(grain_);
+    // A grain whose outbox is full takes no call.
+    if (posts.startup.is_waiting() &&
+        (is_awaited_workflow(grain_) || posts.state.is_full(grain_.type()))) {
+        posts.startup.end();
+    }
+    // The deliveries of a node that is ending wait in the store for the next start.
+    bool const sends = may_send() && !grain_.host().is_stopping() && !posts.startup.is_waiting();
+    if (sends) {
+        EarlyEffects const planted(grain_.runtime(), bugs::delivers_post_early);
+        if (workflow_has_ended(grain_)) {
+            posts.sender.expect_no_post();
+        }
+        posts.sender.poll();
+        if (posts.sender.only_awaits_cleaning() &&
+            grain_.incarnation().state().has_changed(Moment::mid_turn)) {
+            posts.sender.clean_up(); // the row is about to be written anyway
+        }
+        // A post that has been chosen was checked against the marks as they are now.
+        if (!posts.receiver.has_turn()) {
+            posts.pruning.poll();
+        }
+    }
+    if (!grain_.incarnation().scheduler().is_between_handlers()) {
+        return;
+    }
+    has_message(grain_.cell()); // passes the requests at the front of the mailbox to `accept`
+    for (OutboxQuery& query : std::exchange(posts.queries, {})) {
+        if (grain_.type().persist == Persist::turn) {
+            EarlyEffects const planted(grain_.runtime(), bugs::reports_outbox_early);
+            query.reply.send(posts.sender.report_for(query));
+        }
+    }
+    for (DeadLetterCommand& command : std::exchange(posts.repairs, {})) {
+        repair_dead_letter(command);
+    }
+    for (PostNumber const number : posts.sender.take_returned()) {
+        if (!try_end_call(number)) {
+            posts.returned.add(number);
+        }
+    }
+    if (grain_.is_in_use() || !posts.returned.needs_hook()) {
+        posts.returned.prepare_turn();
+    }
+    posts.receiver.prepare_turn();
+    if (sends && !posts.receiver.needs_present_floor()) {
+        posts.pruning.prune_with_write();
+    }
+    if (sends && grain_.type().persist != Persist::turn && posts.state.is_changed()) {
+        committer().request_save();
+    }
+}
+
+// Returns true if the workflow has taken the outcome of a durable call, which then leaves the
+// outbox.
+bool PostsPart::try_end_call(PostNumber number)
+{
+    StoredPost const& post = active_->state.stored().outbox.at(number);
+    if (post.kind != PostKind::call || !pass_reply_to_workflow(grain_, number, *post.outcome)) {
+        return false;
+    }
+    active_->state.remove(number);
+    active_->sender.clean_up();
+    return true;
+}
+
+// The reply and the delivery leave after the commit.
+void PostsPart::repair_dead_letter(DeadLetterCommand& command)
+{
+    Option<StoredPost> const post = active_->state.take_dead_letter(command.number);
+    if (post.is_some() && command.retries) {
+        active_->state.add_again(*post, wall_time(grain_));
+        if (grain_.type().persist == Persist::turn && !grain_.host().is_stopping()) {
+            active_->sender.poll();
+        }
+    }
+    command.reply.send(post.is_some());
+}
+
+// After the store has rejected a write, each post gets a write of its own for a while, so that the
+// next rejection can be blamed on the right one.
+GrainPart::Step PostsPart::next_step(bool is_committing)
+{
+    bool const waits = isolates_posts_until_ && is_committing && active_ &&
+                       active_->receiver.has_turn() && grain_.now() < *isolates_posts_until_;
+    return waits ? Step::wait : Step::proceed;
+}
+
+Behaviour PostsPart::begin_turn()
+{
+    Grain& object = *grain_.incarnation().state().object;
+    return start_turn(grain_, active_->returned.has_turn() ? active_->returned.take_turn(object)
+                                                           : active_->receiver.take_turn());
+}
+
+bool PostsPart::needs(PartNeed what) const
+{
+    if (!active_) {
+        return what == PartNeed::cell && !crashed_.is_empty();
+    }
+    PostProtocol const& posts = *active_;
+    switch (what) {
+    case PartNeed::turn:
+        return posts.returned.has_turn() || posts.receiver.has_turn();
+    case PartNeed::to_reply:
+        return !posts.queries.empty() || !posts.repairs.empty() || !posts.receiver.is_idle();
+    case PartNeed::to_stay_active:
+        return has_pending_posts() || posts.receiver.has_parked();
+    case PartNeed::hooks:
+        return posts.returned.needs_hook();
+    case PartNeed::cell:
+        // `recover_at` is 0 only once the outbox is empty and has been cleaned.
+        return !crashed_.is_empty() || needs(PartNeed::to_reply) || posts.receiver.has_parked() ||
+               posts.state.stored().recover_at != 0 || posts.state.is_changed() ||
+               needs_pruning(posts.state);
+    default:
+        return false;
+    }
+}
+
+// A handler can also end its grain with `kill()`, `stop()` or a link, and would do so again. The
+// post is not to blame if the store is away, or if the node ends or gives the grain away.
+bool PostsPart::counts_as_crash(IncarnationEnd const& end) const
+{
+    auto const* const failure = get_if<ExitReason::error>(&end.reason.value);
+    if (failure != nullptr && failure->item0.view() == repeated_turn_failed) {
+        return true;
+    }
+    return which(end.error) == AskError::Case::ActorCrashed && !grain_.host().is_stopping() &&
+           get_if<ExitReason::migrated>(&end.reason.value) == nullptr;
+}
+
+void PostsPart::blame_unstorable_state()
+{
+    auto const& commits = committer().queue();
+    if (commits && commits->state() == CommitQueue::State::failed) {
+        isolates_posts_until_ = grain_.now() + post_isolation_time;
+        active_->receiver.blame_write(commits->failure().write_id);
+    } else {
+        active_->receiver.blame_encoding();
+    }
+}
+
+std::optional<Duration> PostsPart::on_end(IncarnationEnd const& end)
+{
+    if (active_ && is_unstorable(end.error)) {
+        blame_unstorable_state();
+    } else if (is_in_post() && counts_as_crash(end)) {
+        active_->receiver.report_crash();
+    }
+    // A crash leaves the row of an emptied outbox due, and a store in memory may have no scan.
+    auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
+    bool const stays_due = end.reason.is_abnormal() && grain_.route() == nullptr &&
+                           grain_.type().persist == Persist::turn && field != nullptr &&
+                           field->stored().recover_at != 0;
+    bool const is_needed_again = has_pending_posts() || stays_due;
+    active_.reset();
+    if (!is_needed_again) {
+        return std::nullopt;
+    }
+    return end.reason.is_abnormal() ? recovery_delay_after_crash : Duration();
+}
+
+class PostsKind final : public PartKind {
+public:
+    GrainPart& ensure(GrainActivation& grain) const override
+    {
+        return grain.parts.ensure<PostsPart>(grain);
+    }
+    void read_fields(StateReader& reader, GrainState& state) const override
+    {
+        Option<StoredPosts> stored;
+        reader.read_hidden_field(StoredPosts::tag, stored);
+        if (stored.is_some()) { // the object stays, because a delivery may already refer to it
+            state.ensure_field<PostState>() = PostState(*std::move(stored));
+        }
+    }
+    bool is_needed_for(GrainState const& state, StoreRow const&) const override
+    {
+        auto const* const field = state.hidden.find<PostState>();
+        return field != nullptr && (field->stored().recover_at != 0 || field->has_pending_work() ||
+                                    needs_pruning(*field));
+    }
+    bool has_work_in(GrainType const&, GrainState const& state) const override
+    {
+        auto const* const field = state.hidden.find<PostState>();
+        return field != nullptr && field->stored().recover_at != 0;
+    }
+    ScanNeed scan_need(GrainType const& type) const override
+    {
+        return type.posts ? ScanNeed::recovery : ScanNeed::none;
+    }
+    std::optional<Timestamp> repeated_since(Envelope& request) const override
+    {
+        if (request.operations != &payload_operations<PostDelivery>) {
+            return std::nullopt;
+        }
+        auto const& posts = static_cast<PostDelivery*>(request.payload())->posts;
+        return posts.is_empty() ? std::nullopt : std::optional(posts.begin()->made_at);
+    }
+    RequestRole role_of(Envelope const& request) const override
+    {
+        if (request.operations == &payload_operations<PostDelivery>) {
+            return RequestRole::delivery;
+        }
+        if (request.operations == &payload_operations<OutboxQuery>) {
+            return RequestRole::query;
+        }
+        return request.operations == &payload_operations<DeadLetterCommand> ? RequestRole::command
+                                                                            : RequestRole::none;
+    }
+};
+
+} // namespace
+
+PartKind const& posts_kind()
+{
+    static constexpr PostsKind kind{};
+    return kind;
+}
+
+bool hold_messages_for_outbox(GrainActivation const& grain)
+{
+    PostProtocol* const posts = PostsPart::protocol_of(grain);
+    return posts != nullptr && posts->backpressure.hold_messages();
+}
+
+bool outbox_refuses(GrainActivation const& grain, Envelope& message, ReplySlot const& request)
+{
+    PostProtocol const* const posts = PostsPart::protocol_of(grain);
+    return posts != nullptr && posts->backpressure.refuses(message, request);
+}
+
+PostNumber add_stored_post(GrainActivation& grain, StoredPost post)
+{
+    return grain.parts.ensure<PostsPart>(grain).add(std::move(post));
+}
+
+void add_to_outbox(GrainId const& receiver, Envelope* message)
+{
+    OwnedEnvelope const owned(message);
+    GrainActivation& grain = own_activation();
+    std::optional<SpanContext> const span = trace_post(*message, receiver.type);
+    add_stored_post(grain, {receiver, store_post(*message, span ? &*span : nullptr)});
+}
+
+} // namespace janus::detail
+
+janus::Option<janus::String> janus::post_id()
+{
+    auto const* const posts = detail::own_activation().parts.find<detail::PostsPart>();
+    return posts != nullptr ? posts->id_of_turn() : none;
+}

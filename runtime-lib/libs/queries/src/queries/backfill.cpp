@@ -1,0 +1,338 @@
+#include "queries/backfill.hpp"
+
+#include <algorithm>
+#include <atomic>
+
+#include <fmt/format.h>
+
+#include <janus/spawn.hpp>
+
+#include "activation/due/due_scan.hpp"
+#include "message/coalesced_pause.hpp"
+#include "message/runtime.hpp"
+#include "queries/row_columns.hpp"
+#include "store/key_hash.hpp"
+#include "store/store_call.hpp"
+#include "store/view/view_script.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// A query that finds its index incomplete waits for longer than this; see `readiness_timeout`.
+constexpr Duration backfill_interval = seconds(1);
+// The schema is checked rarely, because a missing permission lasts, and because an index is only
+// lost when another version of the program starts.
+constexpr Duration schema_check_interval = seconds(60);
+
+// By default, a check is due at once, and also removes the objects of other versions.
+struct SchemaCheck {
+    Duration due;
+    UpdateSchema request;
+};
+
+// Holds what the backfill of one grain type remembers between its passes.
+struct BackfillState {
+    explicit BackfillState(GrainType const& exposing) : type(exposing) {}
+
+    // Call this after a failure of the store, because a failover may have lost an index.
+    void recheck_schema()
+    {
+        if (schema_check.request.only_adds) {
+            schema_check = {};
+        }
+    }
+
+    GrainType const& type;
+    // Says whether `FindBacklogs` includes the type. It rarely changes, because a store prepares
+    // a statement for each set of types.
+    bool is_watched = false;
+    std::atomic<bool> has_pass{false}; // while it is true, only the pass uses the members below
+    Cell* actor = nullptr;             // runs the passes, and is started for the first one
+    SchemaCheck schema_check{};
+    bool has_search_failed = false; // in the last pass
+    // The position of the retry among the failed rows. It is empty once all have been retried.
+    std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
+};
+
+bool is_responsible_for(GrainHost& host, GrainType const& type)
+{
+    return !host.is_stopping() &&
+           (host.routes == nullptr || host.routes->is_first_scanner_of(type));
+}
+
+Duration boot_time_of(GrainHost& host)
+{
+    return nanoseconds(host.runtime().clock().boot_nanoseconds());
+}
+
+// Brings one grain type up to date whenever `has_pass` is set. It stays between the passes, because
+// each start of a background scan adds a cell to the node.
+class Backfill final : public Body {
+public:
+    Backfill(GrainHost& host, std::shared_ptr<BackfillState> state)
+        : host_(host), state_(std::move(state))
+    {}
+    ~Backfill() override
+    {
+        state_->actor = nullptr;
+        state_->has_pass = false;
+    }
+
+    std::string_view name() const noexcept override { return "backfill"; }
+    Behaviour run() override
+    {
+        state_->actor = &current_cell();
+        for (;;) {
+            if (is_responsible()) {
+                Store& store = host_.store();
+                Task<> updating = update_schema(store);
+                co_await updating;
+                FindIncomplete search;
+                Task<bool> filling = fill_all(store, search);
+                co_await filling;
+                Task<> retrying = retry_failed(store);
+                co_await retrying;
+            }
+            state_->has_pass = false;
+            auto waiting =
+                until([this] { return state_->has_pass.load(); }, no_deadline, WaitsFor::work);
+            co_await waiting;
+        }
+    }
+
+private:
+    bool is_responsible() const { return is_responsible_for(host_, type_); }
+    Duration now() const { return boot_time_of(host_); }
+
+    Task<> update_schema(Store& store)
+    {
+        if (now() < schema_check_.due) {
+            co_return;
+        }
+        auto updating = call_view(store, {view_, schema_check_.request});
+        ViewResult const result = co_await updating;
+        if (result.status == StoreStatus::done) {
+            schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
+        } else if (result.refusal == ViewResult::Refusal::name_taken) {
+            // The view is created last, so the indexes are up to date.
+            schema_check_ = {now() + schema_check_interval, {.only_adds = true}};
+            host_.report_once(LogLevel::warning, describe_name_clash(view_));
+        } else if (result.refusal == ViewResult::Refusal::forbidden) {
+            schema_check_.due = now() + schema_check_interval;
+            host_.report_once(
+                LogLevel::warning,
+                fmt::format(
+                    "the indexes or the SQL view of {} cannot be created; `janusc schema sql` "
+                    "prints their statements. {}",
+                    type_.name, result.failure.text));
+        }
+    }
+
+    // Each run of the program tries the failed rows once, because it may contain the fix.
+    Task<> retry_failed(Store& store)
+    {
+        if (!failed_search_) {
+            co_return;
+        }
+        Task<bool> filling = fill_all(store, *failed_search_);
+        bool const has_finished = co_await filling;
+        if (has_finished) {
+            failed_search_.reset();
+        }
+    }
+
+    // Fills the rows that `search` finds, advances `search`, and yields whether it has reached the
+    // end. After each page it pauses for as long as the page has taken, so that it leaves the store
+    // at least half of the time.
+    Task<bool> fill_all(Store& store, FindIncomplete& search)
+    {
+        search.limit = scan_page_rows(store.shard_count());
+        while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
+            Duration const start = now();
+            auto searching = call_view(store, {view_, search});
+            ViewResult const found = co_await searching;
+            if (!search.lists_failed) {
+                state_->has_search_failed = found.status != StoreStatus::done;
+            }
+            if (found.status != StoreStatus::done) {
+                state_->recheck_schema();
+            }
+            if (found.rows.empty()) {
+                co_return found.status == StoreStatus::done;
+            }
+            Task<bool> filling = fill_page(store, found.rows);
+            bool const is_filled = co_await filling;
+            if (!is_filled || found.rows.size() < search.limit) {
+                co_return is_filled;
+            }
+            search.after = found.rows.back().key;
+            auto pausing = sleep(now() - start);
+            co_await pausing;
+        }
+        co_return false;
+    }
+
+    // Yields false if the store has failed, or the quarantine has held a row up. A row that is
+    // skipped here keeps its columns, so the next pass finds it again.
+    Task<bool> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
+    {
+        std::vector<std::string> keys;
+        for (ViewResult::Row const& row : rows) {
+            keys.push_back(row.key);
+        }
+        auto reading = read_rows(host_, type_, keys);
+        std::vector<LoadResult> results = co_await reading;
+        FillColumns fill;
+        std::vector<RowToCompute> states;
+        bool has_all = true;
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            StoreRow& row = results[i].row;
+            if (results[i].status == StoreStatus::done) {
+                fill.rows.push_back({keys[i], row.etag, row.write_id, {}});
+                states.push_back({keys[i], std::move(row)});
+            } else if (results[i].failure.is_row_specific) {
+                host_.outage().report_permanent(std::string(type_.name) + type_.key_text(keys[i]),
+                                                results[i].failure);
+            } else {
+                has_all = false;
+            }
+        }
+        auto computing = compute_columns(host_, type_, std::move(states));
+        std::vector<std::optional<StoreColumns>> computed = co_await computing;
+        std::vector<FillColumns::Row> read = std::exchange(fill.rows, {});
+        for (std::size_t i = 0; i < read.size(); ++i) {
+            has_all = has_all && computed[i].has_value();
+            if (computed[i]) {
+                fill.rows.emplace_back(std::move(read[i])).columns = *std::move(computed[i]);
+            }
+        }
+        auto filling = call_view(store, {view_, std::move(fill)});
+        ViewResult const filled = co_await filling;
+        co_return has_all&& filled.status == StoreStatus::done;
+    }
+
+    GrainHost& host_;
+    std::shared_ptr<BackfillState> const state_;
+    GrainType const& type_ = state_->type;
+    GrainView const& view_ = type_.exposed->view;
+    SchemaCheck& schema_check_ = state_->schema_check;
+    std::optional<FindIncomplete>& failed_search_ = state_->failed_search;
+};
+
+// Starts a pass for each grain type that needs one. A single request covers all the other types,
+// so that an idle node has little to do.
+class BackfillWatch final : public Body {
+public:
+    using States = std::vector<std::shared_ptr<BackfillState>>;
+
+    BackfillWatch(GrainHost& host, States states) : host_(host), states_(std::move(states)) {}
+
+    std::string_view name() const noexcept override { return "backfill watch"; }
+    Behaviour run() override
+    {
+        while (!host_.is_stopping()) {
+            if (Store* const store = try_to_open_store()) {
+                if (host_.routes == nullptr && !store->is_shared()) {
+                    co_return; // Every row in such a store was written by this process.
+                }
+                Task<> searching = start_passes_for_backlogs(*store, start_due_passes());
+                co_await searching;
+            }
+            auto sleeping = sleep(coalesced_pause(host_.runtime(), backfill_interval));
+            co_await sleeping;
+        }
+    }
+
+private:
+    // The first grain that is activated reports the error.
+    Store* try_to_open_store()
+    try {
+        return &host_.store();
+    } catch (StoreError const&) {
+        return nullptr;
+    }
+
+    void start_pass(std::shared_ptr<BackfillState> const& state)
+    {
+        if (host_.is_stopping()) {
+            return;
+        }
+        Cell* const actor = state->actor;
+        state->has_pass = true;
+        if (actor != nullptr) {
+            wake(*actor);
+        } else {
+            start_background_scan(host_, std::make_unique<Backfill>(host_, state));
+        }
+    }
+
+    // Returns the types that need a pass only if they have incomplete rows.
+    States start_due_passes()
+    {
+        States idle;
+        for (std::shared_ptr<BackfillState> const& state : states_) {
+            if (state->has_pass) {
+                continue;
+            }
+            if (!is_responsible_for(host_, state->type)) {
+                state->schema_check = {};
+                state->is_watched = false;
+            } else if (state->has_search_failed) {
+                state->is_watched = false; // it would make the search for all types fail
+                start_pass(state);
+            } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search) {
+                start_pass(state);
+            } else {
+                state->is_watched = true;
+                idle.push_back(state);
+            }
+        }
+        return idle;
+    }
+
+    // After a failure every type gets a pass, because only one of them may be the cause.
+    Task<> start_passes_for_backlogs(Store& store, States idle)
+    {
+        if (idle.empty() || host_.runtime().congested_store.load() != nullptr) {
+            co_return;
+        }
+        FindBacklogs search;
+        for (std::shared_ptr<BackfillState> const& state : states_) {
+            if (state->is_watched) {
+                search.views.push_back(state->type.exposed->view);
+            }
+        }
+        auto searching = call_view(store, {search.views.front(), search});
+        ViewResult const found = co_await searching;
+        for (std::shared_ptr<BackfillState> const& state : idle) {
+            if (found.status != StoreStatus::done) {
+                state->recheck_schema();
+                start_pass(state);
+            } else if (std::ranges::count(found.rows, state->type.exposed->view.type,
+                                          &ViewResult::Row::key) != 0) {
+                start_pass(state);
+            }
+        }
+    }
+
+    GrainHost& host_;
+    States const states_;
+};
+
+} // namespace
+
+void start_backfills(GrainHost& host)
+{
+    BackfillWatch::States states;
+    for (GrainType const* const type : host.types()) {
+        if (type->exposed != nullptr) {
+            states.push_back(std::make_shared<BackfillState>(*type));
+        }
+    }
+    if (!states.empty()) {
+        start_background_scan(host, std::make_unique<BackfillWatch>(host, std::move(states)));
+    }
+}
+
+} // namespace janus::detail

@@ -1,0 +1,131 @@
+#include "queries/column_fields.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include <janus/detail/grain/column_writer.hpp>
+
+#include "wire/wire_values.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+bool is_u64(WireType const& type)
+{
+    return type.size == 8 && type.kind == WireKind::unsigned_number;
+}
+
+ColumnValue integer_column(void const* field, WireType const& type)
+{
+    u128 const bits = load_bits(field, type.size, type.kind == WireKind::signed_number);
+    return type.size > 8  ? ColumnValue()
+           : is_u64(type) ? ColumnValue(static_cast<std::uint64_t>(bits))
+                          : ColumnValue(static_cast<std::int64_t>(bits));
+}
+
+void assign_float(void* field, WireType const& type, double number)
+{
+    if (type.size == sizeof(float)) {
+        *static_cast<float*>(field) = static_cast<float>(number);
+    } else {
+        *static_cast<double*>(field) = number;
+    }
+}
+
+bool read_enum_column(std::string const& key, void* field, WireType const& type)
+{
+    auto const cases = type.enumeration->cases;
+    auto const found = std::ranges::find(cases, key, &EnumNames::Case::key);
+    if (found != cases.end()) {
+        store_bits(field, type.size, found->bits);
+    }
+    return found != cases.end();
+}
+
+} // namespace
+
+ColumnValue to_column(void const* field, WireType const& type)
+{
+    switch (type.form) {
+    case WireForm::boolean:
+        return *static_cast<bool const*>(field);
+    case WireForm::integer:
+        return integer_column(field, type);
+    case WireForm::floating:
+        return type.size == sizeof(float) ? double{*static_cast<float const*>(field)}
+                                          : *static_cast<double const*>(field);
+    case WireForm::string:
+        return static_cast<String const*>(field)->to_std();
+    case WireForm::timestamp:
+        return static_cast<Timestamp const*>(field)->micros();
+    case WireForm::enumeration:
+        for (EnumNames::Case const& known : type.enumeration->cases) {
+            if (known.bits == load_bits(field, type.size)) {
+                return std::string(known.key);
+            }
+        }
+        return {};
+    case WireForm::option:
+        if (void const* const content = first_part(field, type)) {
+            return to_column(content, *type.element);
+        }
+        return {};
+    default:
+        return {};
+    }
+}
+
+bool from_column(ColumnValue const& value, void* field, WireType const& type)
+{
+    if (std::holds_alternative<std::monostate>(value)) {
+        if (type.form == WireForm::floating) {
+            assign_float(field, type, std::numeric_limits<double>::quiet_NaN());
+        } else if (type.form == WireForm::option) {
+            make_default(field, type, no_part);
+        }
+        return type.form == WireForm::floating || type.form == WireForm::option;
+    }
+    bool fits = true;
+    switch (type.form) {
+    case WireForm::boolean:
+        *static_cast<bool*>(field) = std::get<bool>(value);
+        return true;
+    case WireForm::integer:
+        store_bits(field, type.size,
+                   is_u64(type) ? std::get<std::uint64_t>(value)
+                                : static_cast<std::uint64_t>(std::get<std::int64_t>(value)));
+        return integer_column(field, type) == value;
+    case WireForm::floating:
+        assign_float(field, type, std::get<double>(value));
+        return true;
+    case WireForm::string:
+        *static_cast<String*>(field) = String(std::get<std::string>(value));
+        return true;
+    case WireForm::timestamp:
+        *static_cast<Timestamp*>(field) =
+            Timestamp::from_microseconds(std::get<std::int64_t>(value));
+        return true;
+    case WireForm::enumeration:
+        return read_enum_column(std::get<std::string>(value), field, type);
+    case WireForm::option:
+        make_and_fill(field, type, 0,
+                      [&](void* content) { fits = from_column(value, content, *type.element); });
+        return fits;
+    default:
+        return false;
+    }
+}
+
+ColumnWriter::ColumnWriter(ColumnValues& values, void const* key, WireType const& key_type)
+    : values_(values)
+{
+    visit_fields(key, key_type, [&](WireField const& part) { append(part.value, part.type); });
+}
+
+void ColumnWriter::append(void const* field, WireType const& type)
+{
+    values_.push_back(to_column(field, type));
+}
+
+} // namespace janus::detail

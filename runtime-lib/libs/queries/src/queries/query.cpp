@@ -1,0 +1,306 @@
+// Runs a query: checks its arguments, repeats it while the store or the index is not ready, and
+// decodes the rows.
+
+#include "queries/query_rows.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "activation/rows/query_error.hpp"
+#include "activation/rows/row_visibility.hpp"
+#include "commit/grain_bugs.hpp"
+#include "message/node_directory.hpp"
+#include "message/observation/request_trace.hpp"
+#include "message/runtime.hpp"
+#include "queries/row_columns.hpp"
+#include "seams/backoff.hpp"
+#include "store/view/columns.hpp"
+#include "values/assertion.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+// This covers the next pass of the backfill, so that a few incomplete rows fail no query.
+constexpr Duration readiness_timeout = seconds(3);
+constexpr Duration min_query_backoff = milliseconds(10);
+constexpr Duration max_query_backoff = milliseconds(500);
+
+// A text that is cut for its index ends up to three bytes early, at the start of a character. The
+// index alone can therefore compare it only with texts of up to this length.
+constexpr std::size_t max_decisive_text = max_indexed_text - 4;
+
+using UntypedQuery = Query<ColumnValue, ViewRow>;
+
+// Returns why the query is invalid, or an empty string.
+std::string problem_of(UntypedQuery const& query)
+{
+    if (query.limit < 0) {
+        return "the limit of a query cannot be negative";
+    }
+    if (query.limit > max_query_limit) {
+        return fmt::format("the limit of a query is at most {}; use `after:` to get more rows",
+                           max_query_limit);
+    }
+    if (query.equals && (query.from || query.to)) {
+        return "a query has either a value or the bounds `from:` and `to:`";
+    }
+    if (query.from == ColumnValue() || query.to == ColumnValue()) {
+        return "the bounds of a query cannot be `none`";
+    }
+    for (std::optional<ColumnValue> const* const given : {&query.equals, &query.from, &query.to}) {
+        if (*given && as_storable(**given).index() != (*given)->index()) {
+            return "a query cannot search for a number that is not finite";
+        }
+    }
+    return {};
+}
+
+/// The condition of a query that has a text which is too long for the index to decide.
+struct WholeTextRange {
+    std::optional<ColumnValue> min;
+    std::optional<ColumnValue> max;
+
+    bool contains(ColumnValue const& value) const
+    {
+        return (!min || *min <= value) && (!max || value <= *max);
+    }
+};
+
+bool is_long_text(std::optional<ColumnValue> const& value)
+{
+    auto const* const text = value ? std::get_if<std::string>(&*value) : nullptr;
+    return text != nullptr && text->size() > max_decisive_text;
+}
+
+std::optional<ColumnValue> storable(std::optional<ColumnValue> const& value)
+{
+    return value ? std::optional(as_storable(*value)) : std::nullopt;
+}
+
+std::optional<WholeTextRange> whole_text_range_of(UntypedQuery const& query)
+{
+    WholeTextRange range{storable(query.equals ? query.equals : query.from),
+                         storable(query.equals ? query.equals : query.to)};
+    return is_long_text(range.min) || is_long_text(range.max) ? std::optional(std::move(range))
+                                                              : std::nullopt;
+}
+
+// With a long text, the page may select too many rows, but never too few.
+SelectPage page_of(std::size_t column, UntypedQuery const& query)
+{
+    SelectPage page{column,
+                    query.equals ? std::optional(as_indexed(*query.equals)) : std::nullopt,
+                    storable(query.from),
+                    storable(query.to),
+                    query.descending,
+                    static_cast<std::size_t>(query.limit)};
+    if (is_long_text(page.from)) {
+        cut_text(std::get<std::string>(*page.from), max_decisive_text);
+    }
+    if (query.after.is_some()) {
+        page.after = {as_indexed((*query.after).values[column]), (*query.after).key};
+    }
+    return page;
+}
+
+// A row lacks a column that this version has added until the backfill reaches it. That column is
+// computed from the state here, so that adding a field does not disturb the existing queries.
+// Returns false if such a row cannot be read, has been erased or changed since the query, has gone
+// back with the failover of a worker, or is held up by the quarantine.
+Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const& view,
+                         std::vector<ViewResult::Row>& rows)
+{
+    std::string const mark = completeness_mark(view);
+    std::vector<std::string> keys;
+    std::vector<ViewResult::Row*> incomplete;
+    for (ViewResult::Row& row : rows) {
+        if (lacks_column(row.columns, mark) &&
+            !std::ranges::all_of(decode_columns(view, row.columns),
+                                 [](auto const& value) { return value.has_value(); })) {
+            keys.push_back(row.key);
+            incomplete.push_back(&row);
+        }
+    }
+    if (keys.empty()) {
+        co_return true;
+    }
+    auto reading = read_rows(host, type, keys);
+    std::vector<LoadResult> results = co_await reading;
+    std::vector<RowToCompute> states;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        StoreRow& row = results[i].row;
+        if (results[i].status != StoreStatus::done || !row.has_fields() ||
+            row.stored_at < incomplete[i]->times.stored_at) {
+            co_return false;
+        }
+        states.push_back({keys[i], std::move(row)});
+    }
+    auto computing = compute_columns(host, type, std::move(states));
+    std::vector<std::optional<StoreColumns>> const computed = co_await computing;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        if (!computed[i] || !complete_columns(view, incomplete[i]->columns, *computed[i])) {
+            co_return false;
+        }
+    }
+    co_return true;
+}
+
+// Expired rows stay in the index until the scan has erased them, so further pages fill their
+// places, and those of the rows outside `range`. A grain that is written between two pages can be
+// in both, and is returned once.
+Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, GrainView const& view,
+                                SelectPage page, std::optional<WholeTextRange> const& range)
+{
+    std::size_t const wanted = page.limit;
+    auto const value_in = [&view, column = page.column](ViewResult::Row const& row) {
+        return decode_columns(view, row.columns)[column].value_or(ColumnValue());
+    };
+    ViewResult visible{StoreStatus::done};
+    for (std::set<std::string> earlier_keys;;) {
+        auto selecting = call_view(host.store(), {view, page});
+        ViewResult found = co_await selecting;
+        if (found.status != StoreStatus::done || (type.expiry == Duration() && !range)) {
+            co_return found;
+        }
+        std::vector<TimedRow> rows;
+        for (ViewResult::Row const& row : found.rows) {
+            rows.push_back({{std::string(view.type), row.key}, row.times});
+        }
+        auto checking = check_visibility(LimitedReads(host), type, std::move(rows));
+        RowVisibility const checked = co_await checking;
+        if (checked.failure) {
+            co_return ViewResult{.failure = *checked.failure};
+        }
+        for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted; ++i) {
+            bool const is_in_range = !range || range->contains(value_in(found.rows[i]));
+            if (checked.is_visible[i] && is_in_range &&
+                earlier_keys.insert(found.rows[i].key).second) {
+                visible.rows.push_back(found.rows[i]);
+            }
+        }
+        if (visible.rows.size() == wanted || found.rows.size() < page.limit) {
+            co_return visible;
+        }
+        ViewResult::Row const& last = found.rows.back();
+        page.after = {as_indexed(value_in(last)), last.key};
+        page.limit = std::min(page.limit * 2, static_cast<std::size_t>(max_query_limit));
+    }
+}
+
+// A node without a lease may have missed a failover, and may be connected to the former primary.
+Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page,
+                             std::optional<WholeTextRange> const& range)
+{
+    GrainView const& view = type.exposed->view;
+    auto selecting = select_visible(host, type, view, page, range);
+    ViewResult result = co_await selecting;
+    if (result.refusal == ViewResult::Refusal::not_ready &&
+        host.runtime().should_inject(bugs::ignores_incomplete_index)) {
+        result.status = StoreStatus::done;
+    }
+    if (host.routes != nullptr && !host.routes->holds_lease()) {
+        co_return ViewResult{.failure = {"this node is not an active member of the cluster."}};
+    }
+    auto completing = complete_rows(host, type, view, result.rows);
+    bool const is_complete = co_await completing;
+    co_return is_complete ? std::move(result) : ViewResult();
+}
+
+std::vector<ViewRow> decode_rows(GrainView const& view, std::vector<ViewResult::Row> rows)
+{
+    std::vector<ViewRow> decoded;
+    for (ViewResult::Row& row : rows) {
+        decoded.push_back({std::move(row.key), {}});
+        for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
+            bool const is_key = view.columns[decoded.back().values.size()].role == ColumnRole::key;
+            decoded.back().is_complete &= value.has_value() || is_key;
+            decoded.back().values.push_back(std::move(value).value_or(ColumnValue()));
+        }
+    }
+    return decoded;
+}
+
+Error error_of_query(GrainHost& host, GrainType const& type, std::size_t column,
+                     ViewResult const& result)
+{
+    std::string_view const field = type.exposed->view.columns[column].name;
+    switch (result.refusal) {
+    case ViewResult::Refusal::not_ready:
+        return query_error("NotReady",
+                           String(fmt::format("the index of {} by `{}` is still being built, or "
+                                              "lacks a grain that `janusc state verify` names",
+                                              type.name, field)));
+    case ViewResult::Refusal::overloaded:
+        return AskError{AskError::Overloaded{}};
+    case ViewResult::Refusal::timed_out:
+        return AskError{AskError::Timeout{}};
+    case ViewResult::Refusal::none:
+    case ViewResult::Refusal::name_taken:
+    case ViewResult::Refusal::forbidden:
+        break;
+    }
+    if (!result.failure.text.empty()) {
+        host.outage().report_permanent(fmt::format("{}.by_{}", type.name, field), result.failure);
+    }
+    return AskError{AskError::StorageFailed{false}};
+}
+
+// Returns for how long a query is repeated if it has this result.
+Duration retry_period_after(ViewResult const& result)
+{
+    if (result.refusal == ViewResult::Refusal::not_ready) {
+        return readiness_timeout;
+    }
+    return result.refusal == ViewResult::Refusal::none ? view_request_timeout : Duration();
+}
+
+} // namespace
+
+Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std::size_t column,
+                                                     UntypedQuery query)
+{
+    JANUS_ASSERT(type.exposed != nullptr && column < type.exposed->view.columns.size());
+    JANUS_ASSERT(type.exposed->view.columns[column].role == ColumnRole::indexed);
+    if (std::string const problem = problem_of(query); !problem.empty()) {
+        co_return query_error("InvalidQuery", String(problem));
+    }
+    if (is_client(current_runtime())) {
+        co_return query_error("NotOnClient",
+                              "a client cannot run a query, because it has no access to "
+                              "the store; ask a grain to run it");
+    }
+    if (query.limit == 0) {
+        co_return std::vector<ViewRow>();
+    }
+    GrainHost& host = host_of(current_runtime());
+    auto const now = [&] { return nanoseconds(host.runtime().clock().boot_nanoseconds()); };
+    SelectPage const page = page_of(column, query);
+    std::optional<WholeTextRange> const range = whole_text_range_of(query);
+    Span span = begin_wait_span(SpanKind::client);
+    if (span) {
+        span.set_name(fmt::format("query {}.by_{}", shown_name(type.name),
+                                  type.exposed->view.columns[column].name));
+    }
+    Duration const start = now();
+    for (RetryBackoff backoff(min_query_backoff, max_query_backoff);;) {
+        auto selecting = select_once(host, type, page, range);
+        ViewResult result = co_await selecting;
+        if (result.status == StoreStatus::done) {
+            span.set("db.response.returned_rows", std::ssize(result.rows));
+            end_wait_span(span);
+            co_return decode_rows(type.exposed->view, std::move(result.rows));
+        }
+        if (now() - start >= retry_period_after(result)) {
+            Error error = error_of_query(host, type, column, result);
+            end_wait_span(span, error.name().view());
+            co_return error;
+        }
+        auto sleeping = sleep(backoff.next(host.runtime().random()));
+        co_await sleeping;
+    }
+}
+
+} // namespace janus::detail

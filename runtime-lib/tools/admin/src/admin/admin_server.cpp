@@ -1,0 +1,227 @@
+#include "admin/admin_server.hpp"
+
+#include <optional>
+
+#include <fmt/format.h>
+
+#include <janus/detail/node/run_on.hpp>
+#include <janus/encoding.hpp>
+#include <janus/http.hpp>
+
+#include "admin/dashboard.hpp"
+#include "admin/metrics_scrape.hpp"
+#include "client/cluster_client.hpp"
+#include "message/observation/debugger.hpp"
+#include "node/node.hpp"
+#include "node/private_node.hpp"
+#include "roles/cluster_member.hpp"
+#include "transport/tcp_net.hpp"
+
+namespace janus::detail {
+
+namespace {
+
+constexpr char const* admin_methods = "GET, HEAD, OPTIONS";
+
+// The clients are a few probes, scrapers and browsers. They must not use up the program's memory or
+// files.
+constexpr std::int64_t max_admin_connections = 64;
+constexpr HttpLimits admin_limits{.max_body = 8 * 1024};
+
+HttpResponse plain_response(std::int64_t status, std::string const& line)
+{
+    return http_response(status, line + '\n', "text/plain; charset=utf-8");
+}
+
+HttpResponse health_response(std::string const& problem)
+{
+    return problem.empty() ? plain_response(200, "ok") : plain_response(503, problem);
+}
+
+// Checks that the workers of a node still run turns, by scheduling an empty turn.
+class LivenessCheck {
+public:
+    explicit LivenessCheck(Runtime& runtime) : runtime_(runtime) {}
+
+    // Starts a trial turn unless one is waiting. Returns the problem, or an empty string.
+    std::string run()
+    {
+        constexpr Duration max_wait = seconds(60); // a node that is merely busy takes less
+        Duration const now = milliseconds(runtime_.elapsed_milliseconds());
+        if (!runtime_.is_stopping() && !is_waiting_->exchange(true)) {
+            waiting_since_ = now;
+            start_function(runtime_, trial_turn(is_waiting_), true);
+        }
+        bool const is_stuck = *is_waiting_ && now - waiting_since_ >= max_wait;
+        return is_stuck ? "no worker has taken a turn for a minute" : "";
+    }
+
+private:
+    using Flag = std::shared_ptr<std::atomic<bool>>;
+
+    static Behaviour trial_turn(Flag is_waiting)
+    {
+        *is_waiting = false;
+        co_return;
+    }
+
+    Runtime& runtime_;
+    Flag const is_waiting_ = std::make_shared<std::atomic<bool>>(false);
+    Duration waiting_since_;
+};
+
+// Returns why the node should get no requests, or an empty string if the node is ready.
+std::string readiness_problem_of(ObservedNode const& node)
+{
+    if (node.member != nullptr) {
+        return node.member->readiness_problem();
+    }
+    if (node.client != nullptr && !node.client->gateways().has_usable_link()) {
+        return "cannot reach a node";
+    }
+    if (node.runtime.is_ending() || node.runtime.is_stopping()) {
+        return "stopping";
+    }
+    return node.runtime.is_starting ? "starting" : "";
+}
+
+} // namespace
+
+class AdminServer::Endpoint {
+public:
+    explicit Endpoint(Inspector& inspector)
+        : inspector_(inspector), observed_(inspector.node().runtime), liveness_(observed_),
+          node_(private_node_options(), Seams{.log = &observed_.log()})
+    {
+        hide_from_debugger(node_.runtime());
+    }
+
+    std::string random_token()
+    {
+        constexpr std::int64_t token_bytes = 16;
+        return run_on(node_.runtime(), [&] { return hex_encode(crypto_random(token_bytes)); })
+            .to_std();
+    }
+
+    // Returns the port.
+    Result<std::int64_t, NetError> listen(std::string const& host, std::int64_t port,
+                                          std::string const& program, std::string const& token)
+    {
+        dashboard_.emplace(inspector_, program, token);
+        Result<HttpServer, NetError> const server = run_on(node_.runtime(), [&] {
+            return http_listen(port, host,
+                               {.limits = admin_limits, .max_connections = max_admin_connections});
+        });
+        if (server.is_error()) {
+            return server.error();
+        }
+        start_function(node_.runtime(), serve(*server), true);
+        return server->port();
+    }
+
+private:
+    // Runs until the private node stops. The handlers run on one strand, so they need no lock.
+    Behaviour serve(HttpServer server)
+    {
+        auto serving =
+            server.serve([this](HttpRequest request) { return handle(std::move(request)); });
+        static_cast<void>(co_await serving);
+    }
+
+    Task<Result<HttpResponse, Error>> handle(HttpRequest request)
+    {
+        if (!request.path.starts_with("/api/")) {
+            co_return respond(request);
+        }
+        auto calling = dashboard_->call_api(std::move(request));
+        HttpResponse response = co_await calling;
+        co_return response;
+    }
+
+    HttpResponse respond(HttpRequest const& request)
+    {
+        std::optional<HttpResponse> response = resource_for(request);
+        if (!response) {
+            return plain_response(
+                404, "this port serves the dashboard at /, /livez, /readyz and /metrics");
+        }
+        if (request.method == "GET" || request.method == "HEAD") {
+            return *response;
+        }
+        // OPTIONS keeps the status of GET, because it is the default method of HAProxy's checks.
+        HttpResponse const other = request.method == "OPTIONS"
+                                       ? HttpResponse{response->status, {}, {}}
+                                       : plain_response(405, "this path is read-only");
+        return other.with_header("allow", admin_methods);
+    }
+
+    std::optional<HttpResponse> resource_for(HttpRequest const& request)
+    {
+        String const& path = request.path;
+        if (path == "/metrics") {
+            MetricsPage const page =
+                scrape_metrics(observed_, request.header("accept").unwrap_or("").view());
+            return http_response(200, page.body, page.content_type).with_header("vary", "accept");
+        }
+        if (path == "/readyz") {
+            return health_response(readiness_problem_of(inspector_.node()));
+        }
+        if (path == "/livez") {
+            return health_response(liveness_.run());
+        }
+        if (path == "*") { // the server as a whole, which only OPTIONS can ask about
+            return HttpResponse();
+        }
+        return Dashboard::file_at(path.view());
+    }
+
+    Inspector& inspector_;
+    Runtime& observed_;
+    LivenessCheck liveness_;
+    std::optional<Dashboard> dashboard_; // from `listen` on
+    Node node_; // last, so that its worker has stopped before the other members are destroyed
+};
+
+AdminServer::AdminServer(Options const& options, Inspector& inspector)
+    : endpoint_(std::make_unique<Endpoint>(inspector))
+{
+    std::string const& address = options.admin;
+    Runtime& observed = inspector.node().runtime;
+    std::vector<std::string_view> grain_types;
+    for (GrainType const* const type : program_grain_types()) {
+        grain_types.push_back(type->name);
+    }
+    observed.metrics.enable(grain_types);
+
+    auto const [given_host, given_port] = split_address(address);
+    if (given_port.empty()) {
+        throw ClusterError(fmt::format("'{}' is not a valid address for --admin\n"
+                                       "Write, for example, 127.0.0.1:7471.",
+                                       address));
+    }
+    std::string const host = given_host.empty() ? "0.0.0.0" : given_host;
+    bool const makes_token = options.admin_token.empty() && is_loopback(address);
+    std::string const token = makes_token ? endpoint_->random_token() : options.admin_token;
+    Result<std::int64_t, NetError> const port =
+        endpoint_->listen(host, std::stoi(given_port), options.program, token);
+    if (port.is_error()) {
+        throw ClusterError(
+            which(port.error()) == NetError::Case::AddressInUse
+                ? fmt::format("cannot listen on '{}': the address is in use\n"
+                              "Choose another one for --admin; port 0 is any free one.",
+                              address)
+                : fmt::format("--admin: {}", port.error().message().view()));
+    }
+    std::string const url = "http://" + joined_address(host, std::to_string(*port));
+    observed.log().write(LogLevel::info, fmt::format("admin: health and metrics are at {}", url));
+    observed.log().write(LogLevel::info,
+                         fmt::format("dashboard: open {}/{}", url,
+                                     makes_token ? "#token=" + token
+                                     : token.empty()
+                                         ? " (only counts, because --admin-token is not set)"
+                                         : ""));
+}
+
+AdminServer::~AdminServer() = default;
+
+} // namespace janus::detail

@@ -1,0 +1,165 @@
+#include "sim/rehearsal/successor.hpp"
+
+#include <set>
+
+#include <janus/detail/scheduler/current.hpp>
+
+#include "activation/grain_host.hpp"
+#include "actor/cold_state.hpp"
+#include "queries/backfill.hpp"
+#include "store/forwarding_store.hpp"
+#include "store/view/view_request.hpp"
+
+namespace janus::detail::rehearsal {
+
+namespace {
+
+// A commit takes time, so that grains that post to each other forever cannot stop the clock.
+constexpr Duration commit_time = milliseconds(10);
+// This bounds the memory for active grains.
+constexpr std::size_t activation_batch = 1'024;
+constexpr Duration time_per_batch = milliseconds(100);
+// This is longer than the default timeout of an `ask`, for which a hook may wait.
+constexpr Duration time_for_hooks = seconds(6);
+
+} // namespace
+
+// Makes the node treat the rows like those of a real store, which other processes have written.
+class Successor::SharedRows final : public ForwardingStore, public StoreViews {
+public:
+    explicit SharedRows(Successor& node) : ForwardingStore(node.rows_.open(1)), node_(node)
+    {
+        for (auto const& [key, row] : node.rows()) {
+            if (row.next_reminder.is_set()) {
+                due_rows_.emplace(row.next_reminder.millis(), key);
+            }
+        }
+    }
+
+    bool is_shared() const override { return true; }
+    StoreFeatures features() override { return {.views = this}; }
+    void commit(StoreWrite write, Committed done) override
+    {
+        StoreRow const& row = node_.rows()[write.key];
+        due_rows_.erase({row.next_reminder.millis(), write.key});
+        store_->commit(write, [&](CommitResult result) {
+            node_.world().after(commit_time, [done, result] { done(result); });
+        });
+        if (row.next_reminder.is_set()) {
+            due_rows_.emplace(row.next_reminder.millis(), write.key);
+        }
+        node_.on_written(write.key);
+    }
+    // The store in memory would read all rows for each page, in every simulated second.
+    void due(std::int64_t from, std::int64_t until, std::size_t limit, Listed done) override
+    {
+        ListResult found{StoreStatus::done};
+        limit = node_.shows_due_rows() ? limit : 0;
+        for (auto next = due_rows_.lower_bound({from, StoreKey()});
+             next != due_rows_.end() && next->first <= until && found.keys.size() < limit; ++next) {
+            found.keys.push_back(next->second);
+            found.last_due = next->first;
+        }
+        done(std::move(found));
+    }
+    // A backfill reads all rows in memory every second, so it starts only if a grain queries.
+    void use_view(ViewRequest const& request, ViewUsed done) override
+    {
+        if (std::holds_alternative<SelectPage>(request.operation) &&
+            !std::exchange(has_backfills_, true)) {
+            node_.world().after({}, [this] { start_backfills(node_.host()); });
+        }
+        store_->features().views->use_view(request, std::move(done));
+    }
+
+private:
+    Successor& node_;
+    std::set<std::pair<std::int64_t, StoreKey>> due_rows_;
+    bool has_backfills_ = false;
+};
+
+Successor::Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options)
+{
+    rows() = snapshot.rows;
+    // Runs with different seeds start at different times, which reveals values from the clock.
+    jump_to(milliseconds(snapshot.time_ms) + seconds(static_cast<std::int64_t>(1 + seed % 8)));
+    World::Settings settings;
+    settings.limits = {};
+    settings.options = options;
+    settings.listener = this;
+    settings.stores = this;
+    world_.emplace(seed, std::move(settings), *this, *this, events_, clock_);
+    host().state_observer = this;
+    host().store();
+}
+
+GrainHost& Successor::host()
+{
+    return host_of(world().node(0).runtime());
+}
+
+void Successor::jump_to(Duration time)
+{
+    clock_.advance_to(clock_.boot_nanoseconds() + (time - now()).nanoseconds());
+}
+
+void Successor::activate_each(std::vector<StoredGrain> const& grains)
+{
+    std::vector<Address> batch;
+    for (StoredGrain const& grain : grains) {
+        if (grain.type != nullptr) {
+            activate_grain(batch.emplace_back(host().find(*grain.type, grain.name.key)));
+        }
+        if (batch.size() == activation_batch) {
+            world().run_for(time_per_batch);
+            std::ranges::for_each(std::exchange(batch, {}), &deactivate_grain);
+        }
+    }
+    world().run_for(time_for_hooks);
+    deactivate_all();
+}
+
+void Successor::deactivate_all()
+{
+    std::vector<Address> active;
+    for (std::uint32_t const generation : host().hibernating()) {
+        host().find(generation, false);
+    }
+    host().for_each_cell([&](Cell& cell) { active.push_back(address_of(cell)); });
+    std::ranges::for_each(active, &deactivate_grain);
+    world().run_for(time_for_hooks);
+}
+
+void Successor::write(LogLevel level, std::string_view line) noexcept
+{
+    if (GrainActivation const* const grain = grain_of(current().cell);
+        grain != nullptr && level >= LogLevel::warning) {
+        on_warning(StoredGrain(name_of(*grain)), line.substr(0, line.find('\n')));
+    }
+}
+
+std::unique_ptr<Store> Successor::open(std::string const&, std::string const&)
+{
+    return std::make_unique<SharedRows>(*this);
+}
+
+GrainActivation* grain_of(Cell* cell)
+{
+    bool const is_grain =
+        cell != nullptr && cell->cold_state != nullptr && cell->cold_state->grain != nullptr;
+    return is_grain ? &activation_of(*cell) : nullptr;
+}
+
+StoreKey name_of(GrainContext const& grain)
+{
+    return {std::string(grain.type().name), grain.key()};
+}
+
+std::string_view cause_in(std::string_view line, StoredGrain const& grain)
+{
+    std::string const prefix = "crash: " + grain.title();
+    std::size_t const colon = line.find(": ", prefix.size());
+    return line.starts_with(prefix) && colon != line.npos ? line.substr(colon + 2) : line;
+}
+
+} // namespace janus::detail::rehearsal

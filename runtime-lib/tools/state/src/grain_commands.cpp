@@ -1,0 +1,253 @@
+// The commands of `janusc state` that list, show, change and remove single grains.
+
+#include "commands.hpp"
+
+#include <iostream>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <janus/values/text.hpp>
+
+#include "activation/types/schemas.hpp"
+#include "codec/change_log.hpp"
+#include "commit/stored_state.hpp"
+#include "delivery/stored_posts.hpp"
+#include "delivery/stored_replies.hpp"
+#include "field_edit.hpp"
+#include "schema/state_json.hpp"
+#include "workflow_diff.hpp"
+#include "workflows/workflow_json.hpp"
+
+namespace janus::tool {
+
+namespace {
+
+using Words = std::span<std::string const>;
+
+StoreRow with_state(StoreRow row)
+{
+    return row.has_fields()
+               ? row
+               : throw Problem("nothing is stored under this type and key; `ls` lists the grains");
+}
+
+std::string words_of(json::value const& key)
+{
+    std::string line;
+    for (json::value const& part : key.is_array() ? key.as_array() : json::array(1, key)) {
+        line += '\t' + (part.is_string() ? string_of(part) : text_of(part));
+    }
+    return line.erase(0, 1);
+}
+
+json::value json_of_unreadable_key(Schema const& schema, std::string const& key, Secrets secrets)
+{
+    // A part of the key may also be a struct with a secret field.
+    bool const may_be_secret =
+        schema.has_secret_key_part() || may_hold_grain_ref(key) ||
+        (!schema.facts.is_null() &&
+         text_of(schema.facts.at("types")).find("\"secret\"") != std::string::npos);
+    return secrets == Secrets::masked && may_be_secret ? json::value(secret_mask)
+                                                       : json::value(hexadecimal(key));
+}
+
+// The store has no schema of a generic grain, so nothing says which of its values are secret.
+bool masks_everything(Command const& command, std::string_view type)
+{
+    return command.secrets == Secrets::masked && type.ends_with(']');
+}
+
+// A grain that has only a session stores no schema, so nothing says whether its key is secret.
+json::value json_of_session_key(Command const& command, std::string const& key)
+{
+    std::size_t const position = detail::grain_key_position(key);
+    std::string const type = position != 0 ? key.substr(0, position - 1) : "";
+    Schema const schema = command.store.schema_of(type);
+    json::value const parts = schema.facts.is_null() && command.secrets == Secrets::masked
+                                  ? json::value(secret_mask)
+                                  : json_of_key(schema, key.substr(position), command.secrets);
+    json::array all = parts.is_array() ? parts.get_array() : json::array(1, parts);
+    all.insert(all.begin(), json::value(type));
+    return all;
+}
+
+} // namespace
+
+json::value json_of_key(Schema const& schema, std::string const& key, Secrets secrets)
+try {
+    json::object const no_types;
+    json::value const any = json::array{"tuple"};
+    detail::ByteCursor field(key);
+    field.varint();
+    std::string_view const bytes = field.counted();
+    if (field.failed()) {
+        return json_of_unreadable_key(schema, key, secrets);
+    }
+    json::value parts =
+        json_of_record(schema.facts.is_null() ? Type(any, no_types) : schema.key(), bytes, secrets);
+    for (std::size_t at = 0; secrets == Secrets::masked && at < parts.as_array().size(); ++at) {
+        if (schema.is_secret_in_key(at)) {
+            parts.at(at) = json::value(secret_mask);
+        }
+    }
+    return parts;
+} catch (Problem const&) {
+    return json_of_unreadable_key(schema, key, secrets);
+}
+
+StoreKey find_key(OpenStore& store, Words words)
+{
+    Schema const schema = store.schema_of(words[0]);
+    StoreKey key = key_of(schema, words);
+    if (schema.facts.is_null() && !store.read(OpenStore::Keys(&key, 1))[0].row.has_state) {
+        std::string const wanted = fmt::to_string(fmt::join(words.subspan(1), "\t"));
+        store.for_each_page(words[0], [&](OpenStore::Keys keys) {
+            for (StoreKey const& stored : keys) {
+                if (words_of(json_of_key(schema, stored.key, Secrets::revealed)) == wanted) {
+                    key = stored;
+                }
+            }
+        });
+    }
+    return key;
+}
+
+json::value json_of_row_key(Command const& command, Schema const& schema, StoreKey const& key)
+{
+    if (masks_everything(command, key.type)) {
+        return json::array(1, json::value(secret_mask));
+    }
+    return key.type == detail::session_row_type ? json_of_session_key(command, key.key)
+                                                : json_of_key(schema, key.key, command.secrets);
+}
+
+int list(Command const& command)
+{
+    std::string const type = command.words.empty() ? "" : command.words[0];
+    Schema const schema = command.store.schema_of(type);
+    std::map<std::string, std::size_t> counts;
+    command.store.for_each_page(
+        type,
+        [&](OpenStore::Keys keys) {
+            for (StoreKey const& key : keys) {
+                ++counts[key.type];
+                if (!type.empty()) {
+                    json::value const parts = json_of_row_key(command, schema, key);
+                    std::cout << (command.as_json ? text_of(parts) : words_of(parts)) << '\n';
+                }
+            }
+        },
+        OpenStore::Rows::with_fields);
+    if (!type.empty()) {
+        bool const is_known = !counts.empty() || !schema.facts.is_null();
+        return is_known ? 0
+                        : throw Problem(fmt::format(
+                              "the store has no type '{}'; `ls` lists the types", type));
+    }
+    std::erase_if(counts, [](auto const& one) { return detail::is_runtime_row_type(one.first); });
+    for (auto const& [name, count] : counts) {
+        std::cout << (command.as_json ? text_of({{"type", name}, {"grains", count}})
+                                      : fmt::format("{}\t{}", name, count))
+                  << '\n';
+    }
+    return 0;
+}
+
+int get(Command const& command)
+{
+    StoreKey const key = find_key(command.store, command.words);
+    StoreRow const row = with_state(command.store.read(key));
+    Schema schema = command.store.schema_of(command.words[0], row);
+    if (!schema.facts.is_null()) {
+        schema.facts.at("state").as_array().push_back(
+            parse(R"(["@reminders", ["list", ["tuple", "String", "i64", "i64"]]])"));
+        schema.facts.at("state").as_array().push_back(parse(
+            R"(["@schedules", ["list", ["tuple", "String", "i64", "String", "String", "i64"]]])"));
+    }
+    json::value state = json_of_record(schema.state(), row.bytes, command.secrets);
+    state.as_object().erase(fmt::format("#{}", detail::StoredPosts::tag)); // see `outbox ls`
+    state.as_object().erase(fmt::format("#{}", detail::StoredReplies::tag));
+    state.as_object().erase(fmt::format("#{}", detail::field_tag("@delays")));
+    json::value const workflow =
+        detail::extract_workflow_json(row.bytes, schema.state(), state.as_object());
+    if (!workflow.is_null()) {
+        state.as_object()["@workflow"] = workflow;
+    }
+    if (masks_everything(command, command.words[0])) {
+        for (auto& field : state.as_object()) {
+            field.value() = json::value(secret_mask);
+        }
+    }
+    if (command.as_json) {
+        std::cout << text_of({{"revision", row.revision},
+                              {"etag", row.etag},
+                              {"stored_at", row.stored_at.millis()},
+                              {"size", row.bytes.size()},
+                              {"state", state}})
+                  << '\n';
+        return 0;
+    }
+    for (auto const& field : state.as_object()) {
+        std::cout << field.key() << ": " << text_of(field.value()) << '\n';
+    }
+    return 0;
+}
+
+int set(Command const& command)
+{
+    Words const words = command.words;
+    if (command.store.schema_of(words[0]).facts.is_null()) {
+        throw Problem(fmt::format(
+            "the store has no schema of '{}'; a program stores its schemas when it starts",
+            words[0]));
+    }
+    StoreKey const key = find_key(command.store, words.first(words.size() - 2));
+    StoreRow const found = command.store.read(key);
+    Schema const schema = command.store.schema_of(words[0], found);
+    std::string const& name = words[words.size() - 2];
+    if (schema.is_workflow() && (name == "status" || name == "step" || name == "error")) {
+        throw Problem(fmt::format("`{}` only shows where the workflow is; send it `Cancel`, or "
+                                  "terminate it on the dashboard",
+                                  name));
+    }
+    FieldEdit const edit =
+        plan_field_edit(schema, command.store.schemas(), found.layout, name, words.back());
+    command.store.own({&key, 1});
+    StoreRow row = with_state(command.store.read(key));
+    if (row.revision != found.revision || row.layout != found.layout) {
+        return set(command); // The program has written the row since, and now this process owns it.
+    }
+    if (row.revision != schema.revision()) {
+        throw Problem("the state was written by another version of the program; let the newest "
+                      "version store it first");
+    }
+    if (detail::fold_changes(row.bytes += edit.change) == detail::Folded::damaged) {
+        throw Problem(fmt::format("the grain has not stored '{}' yet; set that struct as a whole",
+                                  name.substr(0, name.rfind('.'))));
+    }
+    row.layout = edit.layout;
+    row.stored_at = RowTime(command.store.clock().wall_time());
+    command.store.write({&key, 1}, {&row, 1});
+    return 0;
+}
+
+int remove(Command const& command)
+{
+    StoreKey const key = find_key(command.store, command.words);
+    if (LoadResult const found = command.store.read(OpenStore::Keys(&key, 1))[0];
+        found.status == StoreStatus::done && !has_stored_replies(found.row)) {
+        with_state(found.row); // a grain without stored state is not disturbed
+    }
+    StoreRow row = command.store.own({&key, 1}, OpenStore::Purpose::replace)[0];
+    // The posts of a damaged row cannot be trusted. A wrong mark would swallow later posts.
+    bool const is_damaged = !detail::StoredState().load(row);
+    if (!is_damaged && !has_stored_replies(row)) {
+        row = with_state(std::move(row));
+    }
+    row.has_state = !is_damaged && keep_only_posts(row, command.store.clock().wall_time());
+    command.store.write({&key, 1}, {&row, 1});
+    return 0;
+}
+
+} // namespace janus::tool
