@@ -3,7 +3,7 @@
 #include "api/describe.hpp"
 #include "api/openapi.hpp"
 #include "api/typescript.hpp"
-#include "driver/building/output_file.hpp"
+#include "build/output_file.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
 

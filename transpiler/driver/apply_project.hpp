@@ -2,7 +2,7 @@
 #pragma once
 
 #include "driver/command_line.hpp"
-#include "driver/packages/package_graph.hpp"
+#include "packages/package_graph.hpp"
 
 namespace janus::driver {
 

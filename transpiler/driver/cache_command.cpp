@@ -1,4 +1,4 @@
-#include "driver/building/precompiled_header.hpp"
+#include "build/precompiled_header.hpp"
 #include "driver/commands.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "driver/command_line.hpp"
 
-#include "driver/building/warning_flags.hpp"
+#include "build/warning_flags.hpp"
 #include "driver/store_arguments.hpp"
 #include "driver/time_zones.hpp"
 #include "driver/tool_options.hpp"

@@ -1,7 +1,7 @@
 //! Parses the command line, without printing anything or reading any file.
 #pragma once
 
-#include "driver/building/toolchain.hpp"
+#include "build/toolchain.hpp"
 #include "driver/options.hpp"
 
 #include <cstdint>

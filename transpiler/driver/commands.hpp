@@ -1,7 +1,7 @@
 //! The commands of janusc. Each prints its diagnostics on standard error and returns the exit code.
 #pragma once
 
-#include "driver/building/build_cache.hpp"
+#include "build/build_cache.hpp"
 #include "driver/command_line.hpp"
 #include "driver/compile.hpp"
 

@@ -2,7 +2,7 @@
 //! global state and prints nothing, so it is deterministic and several may run at once.
 #pragma once
 
-#include "driver/building/generated_file.hpp"
+#include "build/generated_file.hpp"
 #include "driver/loader.hpp"
 #include "driver/options.hpp"
 

@@ -1,4 +1,4 @@
-#include "driver/building/process.hpp"
+#include "build/process.hpp"
 #include "driver/commands.hpp"
 #include "driver/gdb.hpp"
 #include "platform/platform.hpp"

@@ -1,6 +1,6 @@
 #include "driver/disk.hpp"
 
-#include "driver/building/output_file.hpp"
+#include "build/output_file.hpp"
 
 #include <filesystem>
 

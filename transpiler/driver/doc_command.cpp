@@ -1,5 +1,5 @@
-#include "documentation/pages.hpp"
-#include "driver/building/output_file.hpp"
+#include "build/output_file.hpp"
+#include "doc/pages.hpp"
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
 #include "driver/named_folders.hpp"

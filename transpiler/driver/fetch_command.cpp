@@ -1,8 +1,8 @@
 #include "diagnostics/render.hpp"
 #include "driver/commands.hpp"
-#include "driver/packages/git_fetch.hpp"
-#include "driver/packages/package_graph.hpp"
 #include "driver/project_tests.hpp"
+#include "packages/git_fetch.hpp"
+#include "packages/package_graph.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

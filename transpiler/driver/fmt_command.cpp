@@ -1,11 +1,11 @@
 #include "driver/commands.hpp"
 
+#include "build/output_file.hpp"
 #include "diagnostics/render.hpp"
-#include "driver/building/output_file.hpp"
 #include "driver/disk.hpp"
 #include "driver/project.hpp"
 #include "driver/project_tests.hpp"
-#include "syntax/formatter/formatter.hpp"
+#include "format/formatter.hpp"
 #include "syntax/parser.hpp"
 
 #include <algorithm>

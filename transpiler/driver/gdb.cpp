@@ -1,6 +1,6 @@
 #include "driver/gdb.hpp"
 
-#include "driver/building/process.hpp"
+#include "build/process.hpp"
 
 #include <cstdlib>
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "driver/graft/graft.hpp"
-#include "driver/packages/package.hpp"
+#include "packages/package.hpp"
 #include "semantics/analyze.hpp"
 #include "source/file_system.hpp"
 #include "source/source_file.hpp"

@@ -1,4 +1,4 @@
-#include "driver/building/output_file.hpp"
+#include "build/output_file.hpp"
 #include "driver/commands.hpp"
 #include "driver/project_templates.hpp"
 

@@ -1,8 +1,8 @@
 //! The options of one compilation.
 #pragma once
 
+#include "build/runtime_components.hpp"
 #include "diagnostics/diagnostics.hpp"
-#include "driver/building/runtime_components.hpp"
 #include "driver/loader.hpp"
 #include "semantics/analyze.hpp"
 

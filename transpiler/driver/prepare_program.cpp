@@ -1,8 +1,8 @@
 #include "driver/prepare_program.hpp"
 
+#include "build/content_hash.hpp"
+#include "build/program_builder.hpp"
 #include "driver/api_command.hpp"
-#include "driver/building/content_hash.hpp"
-#include "driver/building/program_builder.hpp"
 #include "driver/commands.hpp"
 #include "driver/component_uses.hpp"
 #include "driver/disk.hpp"

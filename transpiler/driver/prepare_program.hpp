@@ -3,8 +3,8 @@
 //! program starts without being translated again.
 #pragma once
 
-#include "driver/building/inputs.hpp"
-#include "driver/building/process.hpp"
+#include "build/inputs.hpp"
+#include "build/process.hpp"
 #include "driver/command_line.hpp"
 
 namespace janus::driver {

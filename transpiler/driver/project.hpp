@@ -2,7 +2,7 @@
 //! options of the running program, of which janusc needs `store`. Driver only.
 #pragma once
 
-#include "driver/building/runtime_components.hpp"
+#include "build/runtime_components.hpp"
 #include "driver/native/manifest_keys.hpp"
 
 #include <filesystem>

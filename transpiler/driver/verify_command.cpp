@@ -4,7 +4,7 @@
 #include "driver/commands.hpp"
 #include "driver/disk.hpp"
 #include "driver/import_order.hpp"
-#include "driver/packages/package_graph.hpp"
+#include "packages/package_graph.hpp"
 #include "syntax/parser.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // Checks that the formatter keeps the syntax tree of any input that parses, and is idempotent.
+#include "format/formatter.hpp"
 #include "syntax/dump/dump.hpp"
-#include "syntax/formatter/formatter.hpp"
 #include "syntax/parser.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The layout changes only white space, and the whole formatter keeps the syntax tree.
+#include "format/formatter.hpp"
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
-#include "syntax/formatter/formatter.hpp"
 #include "syntax/lexer/lexer.hpp"
 
 #include <catch2.hpp>

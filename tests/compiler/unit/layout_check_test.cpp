@@ -1,7 +1,7 @@
 // Tests which indentations contradict the parsed structure, and which are merely unusual.
+#include "format/formatter.hpp"
 #include "parsed_text.hpp"
 #include "syntax/dump/dump.hpp"
-#include "syntax/formatter/formatter.hpp"
 
 #include <catch2.hpp>
 #include <fmt/format.h>

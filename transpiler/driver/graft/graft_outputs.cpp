@@ -1,6 +1,6 @@
 #include "driver/graft/graft_outputs.hpp"
 
-#include "driver/building/output_file.hpp"
+#include "build/output_file.hpp"
 
 #include <fmt/format.h>
 #include <set>

@@ -1,7 +1,7 @@
 //! What the commands of janusc build for the grafts of a program.
 #pragma once
 
-#include "driver/building/build_cache.hpp"
+#include "build/build_cache.hpp"
 #include "driver/compile.hpp"
 
 namespace janus::driver {

@@ -1,9 +1,9 @@
 #include "driver/graft/zig_compiler.hpp"
 
-#include "driver/building/build_cache.hpp"
-#include "driver/building/content_hash.hpp"
-#include "driver/building/output_file.hpp"
-#include "driver/building/process.hpp"
+#include "build/build_cache.hpp"
+#include "build/content_hash.hpp"
+#include "build/output_file.hpp"
+#include "build/process.hpp"
 #include "driver/disk.hpp"
 #include "driver/graft/zig_templates.hpp"
 

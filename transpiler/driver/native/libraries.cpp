@@ -1,7 +1,7 @@
 #include "driver/native/libraries.hpp"
 
-#include "driver/building/flag_words.hpp"
-#include "driver/building/process.hpp"
+#include "build/flag_words.hpp"
+#include "build/process.hpp"
 #include "driver/disk.hpp"
 #include "driver/project.hpp"
 

@@ -2,7 +2,7 @@
 //! report a missing library before compiling, and link again when a library changes.
 #pragma once
 
-#include "driver/building/program_builder.hpp"
+#include "build/program_builder.hpp"
 #include "driver/native/pkg_config.hpp"
 
 namespace janus::driver {

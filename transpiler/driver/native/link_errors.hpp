@@ -1,7 +1,7 @@
 //! Explains undefined symbols in terms of the Janus program.
 #pragma once
 
-#include "driver/building/program_builder.hpp"
+#include "build/program_builder.hpp"
 #include "driver/compile.hpp"
 
 namespace janus::driver {

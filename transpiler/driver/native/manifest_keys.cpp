@@ -1,6 +1,6 @@
 #include "driver/native/manifest_keys.hpp"
 
-#include "driver/building/flag_words.hpp"
+#include "build/flag_words.hpp"
 
 #include <algorithm>
 #include <array>

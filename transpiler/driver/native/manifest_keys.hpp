@@ -1,7 +1,7 @@
 //! The keys of janus.toml that name native code, and the values that each accepts.
 #pragma once
 
-#include "driver/packages/package.hpp"
+#include "packages/package.hpp"
 
 #include <span>
 #include <string_view>

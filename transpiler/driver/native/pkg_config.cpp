@@ -1,7 +1,7 @@
 #include "driver/native/pkg_config.hpp"
 
-#include "driver/building/flag_words.hpp"
-#include "driver/building/process.hpp"
+#include "build/flag_words.hpp"
+#include "build/process.hpp"
 #include "driver/project.hpp"
 
 #include <cstdlib>

@@ -1,9 +1,9 @@
 //! Asks pkg-config for the flags of the libraries that the janus.toml files of a program name.
 #pragma once
 
-#include "driver/building/inputs.hpp"
-#include "driver/building/jobs.hpp"
-#include "driver/packages/package.hpp"
+#include "build/inputs.hpp"
+#include "build/jobs.hpp"
+#include "packages/package.hpp"
 
 #include <map>
 

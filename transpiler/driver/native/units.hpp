@@ -1,7 +1,7 @@
 //! Decides which files the C++ compiler compiles, and with which folders and macros.
 #pragma once
 
-#include "driver/building/program_builder.hpp"
+#include "build/program_builder.hpp"
 #include "driver/compile.hpp"
 #include "driver/native/pkg_config.hpp"
 

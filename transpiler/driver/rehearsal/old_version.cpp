@@ -1,7 +1,7 @@
 #include "driver/rehearsal/old_version.hpp"
 
-#include "driver/building/jobs.hpp"
-#include "driver/building/process.hpp"
+#include "build/jobs.hpp"
+#include "build/process.hpp"
 
 #include <fmt/format.h>
 #include <sstream>

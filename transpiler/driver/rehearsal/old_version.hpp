@@ -2,7 +2,7 @@
 #pragma once
 
 #include "driver/loader.hpp"
-#include "driver/packages/package_graph.hpp"
+#include "packages/package_graph.hpp"
 
 #include <filesystem>
 #include <stdexcept>

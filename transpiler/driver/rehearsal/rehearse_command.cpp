@@ -1,8 +1,8 @@
 #include "driver/rehearsal/rehearse_command.hpp"
 
+#include "build/jobs.hpp"
+#include "build/temporary_folder.hpp"
 #include "driver/apply_project.hpp"
-#include "driver/building/jobs.hpp"
-#include "driver/building/temporary_folder.hpp"
 #include "driver/commands.hpp"
 #include "driver/prepare_program.hpp"
 #include "driver/rehearsal/old_version.hpp"

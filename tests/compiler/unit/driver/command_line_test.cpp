@@ -1,4 +1,4 @@
-#include "driver/building/warning_flags.hpp"
+#include "build/warning_flags.hpp"
 #include "driver/command_line.hpp"
 
 #include <catch2.hpp>

@@ -1,7 +1,7 @@
-#include "driver/building/build_cache.hpp"
-#include "driver/building/content_hash.hpp"
-#include "driver/building/depfile.hpp"
-#include "driver/building/output_file.hpp"
+#include "build/build_cache.hpp"
+#include "build/content_hash.hpp"
+#include "build/depfile.hpp"
+#include "build/output_file.hpp"
 #include "driver/import_path.hpp"
 
 #include <catch2.hpp>

@@ -1,6 +1,6 @@
-#include "driver/building/depfile.hpp"
-#include "driver/building/inputs.hpp"
-#include "driver/building/temporary_folder.hpp"
+#include "build/depfile.hpp"
+#include "build/inputs.hpp"
+#include "build/temporary_folder.hpp"
 
 #include <catch2.hpp>
 #include <filesystem>

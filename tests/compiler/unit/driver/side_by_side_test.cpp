@@ -1,4 +1,4 @@
-#include "driver/building/side_by_side.hpp"
+#include "build/side_by_side.hpp"
 
 #include <catch2.hpp>
 

@@ -1,0 +1,90 @@
+#include "build/header_search.hpp"
+
+#include "driver/disk.hpp"
+
+#include <set>
+
+namespace janus::driver {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+class IncludeScan {
+public:
+    explicit IncludeScan(HeaderSearch const& search) : search_(search) {}
+
+    /// Looks for an included file, first in `nearest` folders.
+    void look_for(std::string const& name, Words const& nearest)
+    {
+        bool const is_absolute = name.starts_with('/');
+        for (std::string const& folder :
+             is_absolute ? Words{"/"} : joined(nearest, search_.own_folders)) {
+            if (scan(fs::path{folder} / name)) {
+                return;
+            }
+        }
+        for (std::string const& folder : joined(search_.library_folders, {"/usr/local/include"})) {
+            found.add_status(fs::path{folder} / name);
+        }
+    }
+
+    Inputs found;
+
+private:
+    /// Returns whether the file exists.
+    bool scan(fs::path const& file)
+    {
+        if (present_.contains(file)) {
+            return true;
+        }
+        std::optional<std::string> const text = Disk{}.read(file.string());
+        found.add(file, text);
+        if (!text) {
+            return false;
+        }
+        present_.insert(file);
+        // Without the real folder, two files that include each other through `..` would have ever
+        // longer paths.
+        std::error_code error;
+        std::string const folder = fs::canonical(file.parent_path(), error);
+        constexpr std::string_view word = "include"; // also the end of __has_include
+        for (std::size_t at = text->find(word); at != word.npos; at = text->find(word, at + 1)) {
+            std::size_t const open = text->find_first_not_of(" \t(", at + word.size());
+            char const bracket = open == word.npos ? '\0' : (*text)[open];
+            if (bracket == '"' || bracket == '<') {
+                std::size_t const close = text->find_first_of("\">\n", open + 1);
+                if (close != word.npos && close != open + 1 && (*text)[close] != '\n') {
+                    look_for(text->substr(open + 1, close - open - 1),
+                             bracket == '"' ? Words{folder} : Words{});
+                }
+            }
+        }
+        return true;
+    }
+
+    HeaderSearch const& search_;
+    std::set<std::string> present_;
+};
+
+} // namespace
+
+Words HeaderSearch::arguments() const
+{
+    Words words;
+    for (std::string const& folder : joined(own_folders, library_folders)) {
+        words.push_back("-I" + folder);
+    }
+    return joined(words, flags);
+}
+
+Inputs scan_includes(HeaderSearch const& search)
+{
+    IncludeScan scan{search};
+    for (std::string const& name : search.first_files) {
+        scan.look_for(name, {});
+    }
+    return std::move(scan.found);
+}
+
+} // namespace janus::driver

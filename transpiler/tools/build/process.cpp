@@ -1,0 +1,145 @@
+#include "build/process.hpp"
+
+#include "platform/platform.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+extern char** environ;
+
+namespace janus::driver {
+
+namespace {
+
+std::vector<char*> argument_pointers(std::vector<std::string> const& words)
+{
+    std::vector<char*> pointers;
+    for (std::string const& word : words) {
+        pointers.push_back(const_cast<char*>(word.c_str())); // exec promises not to write to them
+    }
+    pointers.push_back(nullptr);
+    return pointers;
+}
+
+/// Returns the environment for a tool. A compiler takes fewer page faults if glibc's malloc asks
+/// for huge pages. Other C libraries ignore the variable, and the user's own value is kept.
+std::vector<std::string> tool_environment()
+{
+    std::vector<std::string> variables;
+    for (char** variable = environ; *variable != nullptr; ++variable) {
+        variables.emplace_back(*variable);
+    }
+    if (std::getenv("GLIBC_TUNABLES") == nullptr) {
+        variables.emplace_back(
+            "GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216");
+    }
+    return variables;
+}
+
+} // namespace
+
+ChildProcess::ChildProcess(std::vector<std::string> const& command,
+                           std::filesystem::path const& folder)
+{
+    std::array<int, 2> ends{};
+    if (::pipe(ends.data()) != 0) {
+        throw std::system_error(errno, std::generic_category(), "cannot start a compiler");
+    }
+    for (int const end : ends) {
+        ::fcntl(end, F_SETFD, FD_CLOEXEC);
+    }
+    pipe_ = ends[0];
+    posix_spawn_file_actions_t actions;
+    posix_spawn_file_actions_init(&actions);
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
+    posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
+    std::vector<char*> arguments = argument_pointers(command);
+    std::vector<std::string> const variables = tool_environment();
+    pid_t pid = -1;
+    if (::posix_spawnp(&pid, command.front().c_str(), &actions, nullptr, arguments.data(),
+                       argument_pointers(variables).data()) == 0) {
+        pid_ = pid;
+    }
+    posix_spawn_file_actions_destroy(&actions);
+    ::close(ends[1]);
+}
+
+ChildProcess::~ChildProcess()
+{
+    ::close(pipe_);
+    wait();
+}
+
+bool ChildProcess::read_output()
+{
+    std::array<char, 4096> piece{};
+    ssize_t const count = ::read(pipe_, piece.data(), piece.size());
+    if (count > 0) {
+        output_.append(piece.data(), static_cast<std::size_t>(count));
+    }
+    return count > 0 || (count < 0 && errno == EINTR);
+}
+
+int ChildProcess::wait()
+{
+    if (pid_ < 0) {
+        return exit_code_;
+    }
+    int status = 0;
+    while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+    }
+    pid_ = -1;
+    exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    return exit_code_;
+}
+
+int ChildProcess::finish()
+{
+    while (read_output()) {
+    }
+    return wait();
+}
+
+std::optional<Executable> Executable::open(std::filesystem::path const& path)
+{
+    std::FILE* const file = std::fopen(path.c_str(), "r");
+    if (!file) {
+        return std::nullopt;
+    }
+    ::fcntl(::fileno(file), F_SETFD, FD_CLOEXEC);
+    Executable opened;
+    opened.path_ = path;
+    opened.file_.reset(file, [](std::FILE* held) { std::fclose(held); });
+    return opened;
+}
+
+std::filesystem::path Executable::path() const
+{
+    if (::access(path_.c_str(), F_OK) == 0) {
+        return path_;
+    }
+    int const descriptor = ::fileno(file_.get());
+    ::fcntl(descriptor, F_SETFD, 0); // the descriptor must survive the exec of gdb
+    return platform::path_of_descriptor(descriptor);
+}
+
+std::string exec_program(std::filesystem::path const& program,
+                         std::vector<std::string> const& arguments)
+{
+    std::vector<std::string> words{program.string()};
+    words.insert(words.end(), arguments.begin(), arguments.end());
+    ::execvp(program.c_str(), argument_pointers(words).data());
+    char const* const reason = std::strerror(errno);
+    return fmt::format("cannot run '{}': {}", program.string(), reason);
+}
+
+} // namespace janus::driver

@@ -1,0 +1,186 @@
+#include "packages/git_fetch.hpp"
+
+#include "build/build_cache.hpp"
+#include "build/jobs.hpp"
+#include "build/output_file.hpp"
+#include "build/process.hpp"
+#include "driver/import_path.hpp"
+#include "packages/git_url.hpp"
+
+#include <csignal>
+#include <fmt/format.h>
+#include <sstream>
+
+namespace janus::driver {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// A new repository that exists only for one fetch. The user's configuration applies, because it
+/// has the credentials and proxies, except where it could run a program or change a file.
+class ScratchRepository {
+public:
+    explicit ScratchRepository(fs::path folder) : folder_(std::move(folder))
+    {
+        // The first variables are set if janusc runs in a hook of another repository, and the
+        // traces would show credentials.
+        for (char const* name :
+             {"GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_OBJECT_DIRECTORY",
+              "GIT_ALTERNATE_OBJECT_DIRECTORIES", "GIT_QUARANTINE_PATH", "GIT_NAMESPACE",
+              "GIT_SHALLOW_FILE", "GIT_TRACE", "GIT_TRACE2", "GIT_TRACE_CURL", "GIT_TRACE_PACKET",
+              "GIT_CURL_VERBOSE"}) {
+            command_ = joined(command_, {"-u", name});
+        }
+        command_ = joined(command_, {"GIT_DIR=" + folder_.string(), "GIT_TERMINAL_PROMPT=0",
+                                     "GIT_ALLOW_PROTOCOL=https:http:ssh:git:file", "git"});
+        for (char const* setting :
+             {"core.hooksPath=/dev/null", "core.fsmonitor=", "core.symlinks=false",
+              "core.sparseCheckout=false", "core.protectHFS=true", "gc.auto=0",
+              "maintenance.auto=false", "http.lowSpeedLimit=1", "http.lowSpeedTime=60"}) {
+            command_ = joined(command_, {"-c", setting});
+        }
+    }
+
+    void fetch(std::string const& url, std::string const& commit)
+    {
+        constexpr std::size_t sha1_digits = 40;
+        require({"init", "--quiet", "--bare", "--template=",
+                 commit.size() == sha1_digits ? "--object-format=sha1" : "--object-format=sha256"});
+        Words const words{"fetch", "--quiet", "--no-tags", "--no-recurse-submodules"};
+        // Some servers offer only the commits that their branches and tags lead to.
+        if (!run(joined(words, {"--depth=1", "--", url, commit}))) {
+            require(joined(words,
+                           {"--", url, "+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*"}));
+        }
+        if (!run({"cat-file", "-t", commit}) || !output_.ends_with("commit\n")) {
+            throw FetchError("the repository has no such commit; check that it has been pushed");
+        }
+    }
+
+    /// Writes the files exactly as they were committed. A symbolic link becomes a file that holds
+    /// its target, so that nothing can be written through it. Returns the paths of those files.
+    Words write_files(std::string const& commit, fs::path const& target)
+    {
+        // This file takes precedence over the commit's .gitattributes, which could select a filter.
+        if (auto const problem = replace_file(folder_ / "info/attributes",
+                                              "* -filter -text -ident !working-tree-encoding\n")) {
+            throw FetchError(*problem);
+        }
+        require({"read-tree", "--no-recurse-submodules", commit});
+        require({"--work-tree", target, "checkout-index", "--all"});
+        require({"ls-files", "--stage", "-z"});
+        constexpr std::string_view link_mode = "120000 ";
+        Words links;
+        std::istringstream entries{output_};
+        for (std::string entry; std::getline(entries, entry, '\0');) {
+            if (entry.starts_with(link_mode)) {
+                links.push_back(entry.substr(entry.find('\t') + 1));
+            }
+        }
+        return links;
+    }
+
+private:
+    bool run(Words const& words)
+    {
+        ChildProcess git{joined(command_, words), folder_};
+        int const code = git.finish();
+        if (code == 128 + SIGINT) {
+            throw Interrupted{};
+        }
+        if (code == 127) {
+            throw FetchError("git is not installed");
+        }
+        output_ = git.output();
+        return code == 0;
+    }
+
+    void require(Words const& words)
+    {
+        if (!run(words)) {
+            throw FetchError("git failed" + without_git_credentials(output_));
+        }
+    }
+
+    fs::path folder_;
+    Words command_{"env"};
+    std::string output_; // of the latest command
+};
+
+/// Turns the placeholders into links, and checks where each leads once all of them exist. The name
+/// of `tree` is random, so a link cannot leave the tree and return to it.
+void restore_links(fs::path const& tree, Words const& links)
+{
+    for (std::string const& link : links) {
+        fs::path const file = tree / link;
+        if (fs::canonical(file) != file) {
+            throw FetchError("the commit has two files with the same name");
+        }
+        std::string const target = read_whole(file).value_or("");
+        fs::remove(file);
+        fs::create_symlink(target, file);
+    }
+    Words dangling;
+    for (std::string const& link : links) {
+        fs::path const file = tree / link;
+        std::error_code error;
+        fs::path const end =
+            fs::weakly_canonical(file.parent_path() / fs::read_symlink(file), error);
+        if (!error && !is_below(tree.string(), end.string())) {
+            throw FetchError(fmt::format(
+                "its symbolic link {:?} leads out of the repository; use a commit without it",
+                link));
+        }
+        if (error || !fs::exists(file, error)) {
+            dangling.push_back(file);
+        }
+    }
+    for (std::string const& file : dangling) {
+        fs::remove(file);
+    }
+}
+
+/// Protects the files from an accidental edit. Folders stay writable, so that they can be deleted.
+void make_files_read_only(fs::path const& tree)
+{
+    for (fs::directory_entry const& entry : fs::recursive_directory_iterator{tree}) {
+        if (fs::is_regular_file(entry.symlink_status())) {
+            fs::permissions(entry, fs::perms{0222}, fs::perm_options::remove);
+        }
+    }
+}
+
+} // namespace
+
+fs::path fetched_packages_folder()
+{
+    char const* const named = std::getenv("JANUS_PACKAGE_DIR");
+    return tidy_path(
+        fs::absolute(named && *named ? named : BuildCache::default_folder() / "packages"));
+}
+
+void fetch_commit(std::string const& url, std::string const& commit)
+{
+    fs::path const staging = fetched_packages_folder() / ".fetching";
+    fs::path const target = fetched_packages_folder() / commit;
+    fs::create_directories(staging);
+    CacheLock const lock{staging / (commit + ".lock")};
+    if (fs::exists(target)) {
+        return;
+    }
+    fs::path const work = staging / commit;
+    fs::remove_all(work); // the remains of an interrupted fetch
+    fs::create_directory(work);
+    TemporaryFolder const objects{work};
+    TemporaryFolder const tree{fs::canonical(work)};
+    ScratchRepository repository{objects.path()};
+    repository.fetch(url, commit);
+    restore_links(tree.path(), repository.write_files(commit, tree.path()));
+    make_files_read_only(tree.path());
+    fs::permissions(tree.path(), fs::status(work).permissions());
+    fs::rename(tree.path(), target);
+    fs::remove_all(work);
+}
+
+} // namespace janus::driver
