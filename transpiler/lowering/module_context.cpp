@@ -5,7 +5,7 @@
 
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/literals.hpp"
-#include "semantics/program/anonymous_struct.hpp"
+#include "semantics/program/program.hpp"
 #include "semantics/program/workflow.hpp"
 
 namespace janus::lowering {

@@ -4,8 +4,8 @@
 #include "ownership/shared_copies.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::ownership {

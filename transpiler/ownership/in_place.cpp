@@ -2,8 +2,8 @@
 
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
 
 namespace janus::ownership {
 

@@ -8,7 +8,7 @@
 #include "lowering/values/written_order.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/program/places.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
-#include "semantics/program/leaves.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 

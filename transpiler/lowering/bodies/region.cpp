@@ -8,7 +8,6 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/analyse/effects/waits.hpp"
-#include "semantics/program/leaves.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::lowering {

@@ -3,7 +3,7 @@
 #include "lowering/bodies/pattern.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
-#include "semantics/program/leaves.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -4,7 +4,7 @@
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/arm_names.hpp"
-#include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <algorithm>
 

@@ -10,8 +10,8 @@
 #include "lowering/spelling/names.hpp"
 #include "lowering/values/effects.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"
 
 #include <algorithm>

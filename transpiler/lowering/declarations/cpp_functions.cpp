@@ -3,8 +3,8 @@
 #include "lowering/bodies/value.hpp"
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/literals.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -6,7 +6,7 @@
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
 #include "semantics/declare/exposed_types.hpp"
-#include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 

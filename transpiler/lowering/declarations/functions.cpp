@@ -6,7 +6,7 @@
 #include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/zero_value.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 

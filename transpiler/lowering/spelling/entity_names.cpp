@@ -3,7 +3,7 @@
 #include "lowering/bodies/body.hpp"
 #include "lowering/spelling/names.hpp"
 #include "lowering/spelling/runtime_calls.hpp"
-#include "semantics/program/anonymous_struct.hpp"
+#include "semantics/program/program.hpp"
 
 #include <algorithm>
 #include <stdexcept>

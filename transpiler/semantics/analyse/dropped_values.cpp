@@ -3,8 +3,8 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/environment/lost_errors.hpp"
-#include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "semantics/analyse/recursive_types.hpp"
 
-#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/components.hpp"
+#include "semantics/program/program.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "semantics/analyse/stack_use.hpp"
 
 #include "semantics/program/places.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <numeric>

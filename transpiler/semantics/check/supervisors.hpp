@@ -2,7 +2,7 @@
 #pragma once
 
 #include "semantics/declare/declarations.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 namespace janus::semantics {
 

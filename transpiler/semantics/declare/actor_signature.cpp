@@ -4,7 +4,7 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/workflow_signature.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "semantics/declare/derived_order.hpp"
 
 #include "semantics/environment/built_in_traits.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,7 @@
 #include "semantics/declare/exposed_types.hpp"
 
-#include "semantics/program/containment.hpp"
-#include "semantics/program/json_support.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>

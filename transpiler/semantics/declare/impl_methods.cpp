@@ -1,6 +1,6 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/built_in_traits.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,7 +1,6 @@
 #include "semantics/declare/secrets.hpp"
 
 #include "semantics/declare/columns.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>

@@ -9,7 +9,7 @@
 #include "semantics/declare/secrets.hpp"
 #include "semantics/declare/stored_names.hpp"
 #include "semantics/environment/built_in_traits.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/environment/recording.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 

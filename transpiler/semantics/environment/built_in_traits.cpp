@@ -1,6 +1,6 @@
 #include "semantics/environment/built_in_traits.hpp"
 
-#include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 

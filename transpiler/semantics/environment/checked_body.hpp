@@ -4,7 +4,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/index/file_index.hpp"
-#include "semantics/program/selection.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <optional>
 #include <set>

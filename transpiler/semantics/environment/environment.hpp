@@ -7,7 +7,7 @@
 #include "semantics/environment/options.hpp"
 #include "semantics/environment/symbols.hpp"
 #include "semantics/program/program.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <deque>
 #include <map>

@@ -2,7 +2,7 @@
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
 #include "semantics/environment/environment.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <array>

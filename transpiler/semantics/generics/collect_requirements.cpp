@@ -1,9 +1,9 @@
 #include "semantics/generics/collect_requirements.hpp"
 
 #include "semantics/environment/lost_errors.hpp"
-#include "semantics/program/substitute.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/schema.hpp"
+#include "semantics/program/type.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <unordered_set>

@@ -2,7 +2,7 @@
 
 #include "semantics/generics/collect_requirements.hpp"
 #include "semantics/generics/requirement_rules.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <deque>
 #include <fmt/format.h>

@@ -6,12 +6,9 @@
 #include "semantics/environment/lost_errors.hpp"
 #include "semantics/environment/zero_value.hpp"
 #include "semantics/generics/collect_requirements.hpp"
-#include "semantics/program/anonymous_struct.hpp"
-#include "semantics/program/format_spec.hpp"
-#include "semantics/program/json_support.hpp"
-#include "semantics/program/literal_range.hpp"
+#include "semantics/program/literal_rules.hpp"
+#include "semantics/program/program.hpp"
 #include "semantics/program/sendable.hpp"
-#include "semantics/program/sql_support.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>

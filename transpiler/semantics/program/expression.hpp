@@ -1,17 +1,79 @@
-//! The expressions and statements of the checked program. Include "semantics/program/program.hpp"
-//! instead of this file. Nodes live in an arena: test `kind`, and then downcast with `as<T>(node)`.
+//! The expressions, statements and patterns of the checked program. Include
+//! "semantics/program/program.hpp" instead of this file. Nodes live in an arena: test `kind`, and
+//! then downcast with `as<T>(node)`.
 #pragma once
 
-#include "semantics/program/intrinsic.hpp"
 #include "semantics/program/type.hpp"
 #include "source/span.hpp"
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
 namespace janus::semantics {
+
+/// The comment on each operation lists the arguments of its `IntrinsicCall`, with optional ones in
+/// brackets. Names in backticks are members of `IntrinsicCall`.
+enum class Intrinsic : std::uint8_t {
+    spawn_actor, // constructor arguments for `actor`
+    /// Constructor arguments for `actor`, [name of the node]; suspends. Without a name, `text` is
+    /// "any" or "other".
+    spawn_remote,
+    start_supervisor, // arguments for `supervisor`; suspends
+    grain_reference,  // the key of the grain `actor`
+    activate_grain,   // the key of the grain `actor`
+    /// Value, from, to, descending, limit, after, each of which may be null; suspends. Lists the
+    /// rows of the grain `actor` by its indexed field `text`.
+    query,
+    send,     // target, message; suspends if `in_loop`; `text` is "publish" for a group
+    try_send, // target, message
+    /// A `GrainRef`, message. In a `step.ask`, `text` is "step", and the translation of the
+    /// workflow appends the name of the step.
+    post,
+    send_after, // milliseconds, target, message
+    ask,        // target, case, timeout in milliseconds or null, [key]; suspends
+    self_ref,
+    stop_self,    // [reason]
+    cluster_idle, // suspends
+    cluster_run,  // suspends
+    /// Supervisor, id; returns an `ActorRef`, which is optional if the id is computed.
+    supervisor_child,
+    start_child,        // supervisor, id, constructor arguments for `actor`; suspends
+    start_remote_child, // like `start_child`, for a pool whose members run on chosen nodes
+    print,
+    println,
+    eprint,
+    eprintln,   // any values
+    log,        // message, then alternating names and values; `text` is the level
+    assert_,    // condition, [message]; `text` is "secret" if the operands must not be shown
+    mask,       // a secret value; returns the text that is shown instead
+    open_error, // the arguments of `Error.name(…)`; `text` is the name
+    print_int,  // an integer or bool
+    abs,
+    min,
+    max,
+    cache_get,
+    cache_put,
+    cache_drop,  // key; `cache_put` also takes a value and milliseconds
+    to_text,     // any value
+    error_name,  // an error; returns the name of its case
+    format_text, // value; `text` is the format
+    flags_has,   // two sets of flags; tests whether the first includes the second
+    whereis,
+    deactivate, // a reference to a grain
+    hash,
+    await_task,      // a task; suspends
+    remind,          // name, milliseconds or a timestamp, period in milliseconds or null
+    remind_cron,     // name, cron expression, time zone or null
+    forget,          // name
+    old_field,       // none; reads the field `text` in a schema migration
+    old_has,         // the name of a field, in a schema migration
+    receive_message, // [timeout in milliseconds]; suspends
+    acknowledgement, // the last message received; returns its implicit reply
+    unhandled,       // a message that no arm matched
+};
 
 using source::Span;
 template <class T> using NodeList = std::span<T>;
@@ -467,5 +529,74 @@ inline bool is_let_else(Expr const* node)
 {
     return node && node->kind == ExprKind::if_ && as<If>(*node).is_let_else;
 }
+
+// -- patterns
+
+enum class PatternKind : std::uint8_t {
+    wildcard,
+    binding,
+    literal,
+    not_literal,
+    range,
+    tuple,
+    case_,
+    some,
+    none,
+    ok,
+    error,
+    structure,
+    list,
+    bits,
+    either,
+};
+struct Pattern {
+    PatternKind kind{};
+    Span span;
+    TypeRef type = nullptr; // the type of the value that is matched
+};
+/// Binds the value to `local`. If there is an `inner` pattern, the value must match it too.
+struct BindingPattern : Pattern {
+    Local* local = nullptr;
+    Pattern* inner = nullptr;
+};
+/// A literal, a negated literal, or a range from `value` to `high`.
+struct LiteralPattern : Pattern {
+    Expr* value = nullptr;
+    Expr* high = nullptr;
+    bool exclusive = false;
+};
+/// A tuple or a list of alternatives, or a `Some`, `Ok` or `Err` with one element.
+struct ManyPattern : Pattern {
+    NodeList<Pattern*> elements;
+};
+/// Matches a case. `elements` is parallel to its fields, with null for a field that is ignored.
+struct CasePattern : Pattern {
+    Case const* case_ = nullptr;
+    /// Index of the case's protocol in a `one_of`.
+    std::optional<std::size_t> protocol = std::nullopt;
+    TypeRef error = nullptr; // the type that declares the case, if `type` is the open `Error`
+    NodeList<Pattern*> elements;
+};
+struct StructPattern : Pattern {
+    NodeList<Pattern*> elements;
+};
+struct ListPattern : Pattern {
+    NodeList<Pattern*> front;
+    NodeList<Pattern*> back;
+    bool has_rest = false;
+    Local* rest = nullptr;
+};
+/// An integer field of a bit pattern, `width` bits wide.
+struct BitsPart {
+    Local* local = nullptr; // null for `_` and for a constant
+    std::int64_t width = 0;
+    Expr* constant = nullptr; // what the bits must equal, if the name is a constant
+};
+/// Matches bytes against bit fields, most significant first. `rest` binds the remaining bytes.
+struct BitsPattern : Pattern {
+    NodeList<BitsPart> parts;
+    bool has_rest = false;
+    Local* rest = nullptr;
+};
 
 } // namespace janus::semantics

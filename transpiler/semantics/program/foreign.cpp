@@ -1,6 +1,5 @@
 #include "semantics/program/foreign.hpp"
 
-#include "semantics/program/anonymous_struct.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/view.hpp"

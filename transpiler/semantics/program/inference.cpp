@@ -2,7 +2,7 @@
 
 #include "semantics/program/program.hpp"
 
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 namespace janus::semantics {
 

@@ -3,7 +3,7 @@
 
 #include "diagnostics/diagnostic.hpp"
 #include "semantics/program/program.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <vector>
 

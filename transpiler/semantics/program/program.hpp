@@ -5,28 +5,97 @@
 #pragma once
 
 #include "semantics/program/access.hpp"
-#include "semantics/program/actor_policies.hpp"
-#include "semantics/program/exposure.hpp"
 #include "semantics/program/expression.hpp"
 #include "semantics/program/foreign.hpp"
-#include "semantics/program/library_role.hpp"
-#include "semantics/program/pattern.hpp"
-#include "semantics/program/recursion.hpp"
 #include "semantics/program/type.hpp"
 #include "source/source_file.hpp"
 #include "source/span.hpp"
 #include "syntax/ast.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 namespace janus::semantics {
+
+/// Marks the library functions for which the compiler has a special rule.
+enum class LibraryRole : std::uint8_t {
+    none,
+    serves_http,       ///< Its handler runs in parallel if it shares nothing.
+    wraps_handler,     ///< Keeps its function arguments. Its result shares only what they share.
+    serves_api,        ///< Takes the names of grains, and keeps its function argument.
+    checks_password,   ///< Its `bool` must be used, even though the call has effects.
+    runs_on_node,      ///< Its function argument runs on another node.
+    installs_stand_in, ///< Its second argument replaces its first, a foreign function.
+    makes_zero_values, ///< Its first type argument needs a zero value.
+    decodes_json,      ///< Its first type argument must be readable from JSON.
+    encodes_json,      ///< Its first type argument must be writable as JSON.
+    iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
+    step,              ///< Only a workflow can call it; see semantics/workflow.
+
+    calls_in_background, ///< Calls its second argument later, but not as a handler of its actor.
+    converts_sql_value,  ///< Its first type argument must be a parameter of SQL.
+    converts_sql_rows,   ///< Its first type argument must be a row of SQL.
+};
+
+enum class MailboxPolicy : std::uint8_t { suspend, reject, drop_new, drop_oldest, unbounded };
+struct MailboxOptions {
+    std::optional<std::int64_t> capacity;
+    std::optional<std::int64_t> bytes;
+    std::optional<MailboxPolicy> policy;
+};
+
+enum class Persist : std::uint8_t { turn, interval, never };
+
+/// Says when two activations of a grain may compute different values for its stored fields.
+enum class StateVariation : std::uint8_t {
+    none,
+    upgraded, // only if an earlier version of the program has written the row
+    initial,  // also if there is no row
+};
+
+/// What can recurse, and so must check the stack; see analyse/effects/recursion.hpp.
+struct Recursion {
+    /// The bodies of functions and the defaults of fields, with the place that a panic names.
+    std::unordered_map<Expr const*, Span> bodies;
+    std::unordered_set<Expr const*> calls;   ///< The calls that can lead back to their caller.
+    std::unordered_set<Field const*> fields; ///< The fields that can hold their owner's type.
+};
+
+// -- exposure
+// What `@expose` makes reachable for clients outside the program. Plain values.
+
+struct Arm;
+struct Case;
+
+/// A case of a grain's protocol that `@expose` names.
+struct ExposedCase {
+    Case const* message = nullptr;
+    TypeRef protocol = nullptr; ///< The type that declares the case, with its type arguments.
+    source::Span span;          ///< The name in the annotation.
+    bool is_view = false;       ///< Listed under `views`, and not under `calls`.
+};
+
+/// Returns whether the type is the prelude's `Caller`.
+bool is_caller(TypeRef type);
+
+/// Returns whether the type is a struct whose literals and patterns a program may write.
+bool has_literals(TypeRef type);
+
+/// Returns the arms that a message of this case may reach, in the order in which they are tried.
+std::vector<Arm const*> arms_reached_by(Actor const& actor, Case const& message);
+
+/// Returns whether a message that is exposed as a view may reach the arm.
+bool serves_view(Actor const& actor, Arm const& arm);
+
+// -- entities
 
 struct Module;
 
@@ -514,5 +583,20 @@ struct Program {
     /// Otherwise see analyse/effects/unseen_code.hpp.
     bool is_whole = false;
 };
+
+// -- anonymous structs
+// An anonymous struct such as `{ id: i64, name: String }` belongs to no module. A program has one
+// generic struct for each list of field names, and the types of the fields are its arguments. Two
+// modules therefore agree on the type without knowing of each other, as they do for a tuple.
+
+inline bool is_anonymous(Struct const& structure)
+{
+    return structure.implied && !structure.module;
+}
+
+inline bool is_anonymous_struct(TypeRef type)
+{
+    return type->kind == TypeKind::structure && is_anonymous(*type->structure);
+}
 
 } // namespace janus::semantics

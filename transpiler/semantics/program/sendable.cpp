@@ -1,11 +1,10 @@
 #include "semantics/program/sendable.hpp"
 
-#include "semantics/program/containment.hpp"
 #include "semantics/program/value_parts.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <fmt/format.h>
+#include <utility>
 #include <vector>
 
 namespace janus::semantics {
@@ -271,6 +270,155 @@ std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type)
         }
         return RejectPart{
             rejection(part.type, "is a C++ type, whose encoding changes with its class version")};
+    });
+}
+
+// -- JSON
+
+namespace {
+
+PartVerdict reject_for_json(TypeRef type, std::string_view reason)
+{
+    return RejectPart{fmt::format("`{}` {}", to_string(type), reason)};
+}
+
+bool is_named_field(Field const* field)
+{
+    return field && !(field->name[0] >= '0' && field->name[0] <= '9');
+}
+
+/// A named field that is declared as a function or a C++ object is left out of the JSON, as it is
+/// left out of the text of its value.
+bool is_left_out_of_json(Field const* field)
+{
+    return is_named_field(field) && is_local_object(field->type);
+}
+
+bool may_be_written_as_null(TypeRef type)
+{
+    if (type->kind == TypeKind::unique) {
+        return may_be_written_as_null(type->arguments[0]);
+    }
+    return type->kind == TypeKind::option || type->kind == TypeKind::void_;
+}
+
+PartVerdict json_encoding_rule(ValuePart part)
+{
+    TypeRef const type = part.type;
+    if (is_left_out_of_json(part.field)) {
+        return AcceptPart{};
+    }
+    if (type->kind == TypeKind::function) {
+        return reject_for_json(type, "is a function");
+    }
+    if (type->kind == TypeKind::result) {
+        return reject_for_json(type, "may be an error, which a reader would take for a value; "
+                                     "handle the error first, with `?`, `catch` or `match`");
+    }
+    if (type->kind == TypeKind::dyn || type->kind == TypeKind::extern_type) {
+        return reject_for_json(type, "is opaque, so its fields are unknown");
+    }
+    if (is_handle(type)) {
+        return reject_for_json(type, "has a meaning only in the running program");
+    }
+    return InspectPart{};
+}
+
+PartVerdict json_decoding_rule(ValuePart part)
+{
+    TypeRef const type = part.type;
+    if (is_left_out_of_json(part.field) && !part.field->initial) {
+        return reject_for_json(type, "is not part of the JSON, and the field has no default");
+    }
+    if (type->kind == TypeKind::result) {
+        return reject_for_json(type, "is a result, which has no form in JSON");
+    }
+    // A named field of the type `??T` is missing from the JSON if its outer option is `null`.
+    if (type->kind == TypeKind::option && may_be_written_as_null(type->arguments[0]) &&
+        !(is_named_field(part.field) && type->arguments[0]->kind == TypeKind::option)) {
+        return reject_for_json(type, "has two values that are both written as `null`");
+    }
+    if (type->kind == TypeKind::slice) {
+        return reject_for_json(type, "is a slice, so it cannot own the decoded elements");
+    }
+    bool const is_text =
+        type->kind == TypeKind::open_error || type->kind == TypeKind::range ||
+        type->kind == TypeKind::one_of || is_library_type(type, {"Pid"}) ||
+        (type->variants && type->variants->builtin && type->variants->name == "ExitReason");
+    if (is_text) {
+        return reject_for_json(type,
+                               "is written as a string from which the value cannot be restored");
+    }
+    return json_encoding_rule(part);
+}
+
+} // namespace
+
+std::optional<std::string> why_not_json_encodable(TypeTable& types, TypeRef type)
+{
+    return find_rejected_part(types, type, json_encoding_rule);
+}
+
+std::optional<std::string> why_not_json_decodable(TypeTable& types, TypeRef type)
+{
+    return find_rejected_part(types, type, json_decoding_rule);
+}
+
+// -- SQL
+
+namespace {
+
+bool fits_sql_column(TypeRef type, bool is_optional = false, bool is_element = false)
+{
+    if (type->kind == TypeKind::option) {
+        return !is_optional && fits_sql_column(type->arguments[0], true, is_element);
+    }
+    if (type->kind == TypeKind::unique) {
+        return fits_sql_column(type->arguments[0], is_optional, is_element);
+    }
+    if (is_library_type(type, {"List"})) {
+        return !is_element && fits_sql_column(type->arguments[0], false, true);
+    }
+    if (type->kind == TypeKind::variants) {
+        return type->variants->payload_free && type->variants->kind != VariantsKind::flags;
+    }
+    return (is_integer(type) && integer_bits(type) <= 64) || is_float(type) ||
+           type->kind == TypeKind::boolean || type->kind == TypeKind::parameter ||
+           type->kind == TypeKind::error ||
+           is_library_type(type, {"Bytes", "JsonValue", "SqlValue", "String", "Timestamp"});
+}
+
+std::string sql_column_problem(TypeRef type)
+{
+    return fmt::format("a column cannot hold `{}`; use a number, `bool`, `String`, `Bytes`, "
+                       "`Timestamp`, `JsonValue` or an enum, or an option or a list of those",
+                       to_string(type));
+}
+
+} // namespace
+
+std::optional<std::string> why_not_sql_value(TypeRef type)
+{
+    TypeRef const present = type->kind == TypeKind::option ? type->arguments[0] : type;
+    TypeRef const column = is_library_type(present, {"List"}) ? present->arguments[0] : type;
+    if (column->kind == TypeKind::result) {
+        return "it may be an error; handle the error first, with `?`, `catch` or `match`";
+    }
+    return fits_sql_column(type) ? std::nullopt : std::optional(sql_column_problem(type));
+}
+
+std::optional<std::string> why_not_sql_row(TypeTable& types, TypeRef type)
+{
+    bool has_columns =
+        type->kind == TypeKind::tuple || (type->structure && !type->structure->builtin);
+    return find_rejected_part(types, type, [&](ValuePart part) -> PartVerdict {
+        if (std::exchange(has_columns, false)) { // The first part is the row itself.
+            return InspectPart{};
+        }
+        if (fits_sql_column(part.type)) {
+            return AcceptPart{};
+        }
+        return RejectPart{sql_column_problem(part.type)};
     });
 }
 

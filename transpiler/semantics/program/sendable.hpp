@@ -1,13 +1,18 @@
-//! Decides which types may be sent in a message or stored by a grain. A message is moved or deeply
-//! copied, so none of its parts may refer back to the sender. These functions are pure.
+//! Decides which types can leave their owner: in a message, in the state of a grain, as JSON, or as
+//! a parameter or a row of SQL.
 #pragma once
 
 #include "semantics/program/program.hpp"
+#include "semantics/program/type.hpp"
 
 #include <optional>
 #include <string>
 
 namespace janus::semantics {
+
+// -- messages and state
+// Decides which types may be sent in a message or stored by a grain. A message is moved or deeply
+// copied, so none of its parts may refer back to the sender. These functions are pure.
 
 /// Returns whether `type` is a function, or a C++ type without `@serializable`. A field of such a
 /// type has no encoding, and is left out of the text and the JSON of its struct.
@@ -36,5 +41,24 @@ std::optional<std::string> why_error_stays_local(Variants const& error);
 /// Returns why a storable type cannot be the key of a grain, or null if it can. A key must always
 /// have the same encoding.
 std::optional<std::string> why_not_grain_key(TypeTable& types, TypeRef type);
+
+// -- JSON
+// Which types can be written as JSON, and which of those can be read back. The rules match
+// <janus/json.hpp> and <janus/json_decode.hpp>. A type parameter is assumed to be supported.
+
+/// Returns null if values of `type` can be written as JSON, and otherwise the reason.
+std::optional<std::string> why_not_json_encodable(TypeTable& types, TypeRef type);
+
+/// Returns null if decoding the JSON of a value of `type` yields that value, and otherwise the
+/// reason.
+std::optional<std::string> why_not_json_decodable(TypeTable& types, TypeRef type);
+
+// -- SQL
+// Decides which types can be parameters and rows of SQL. The rules match janus/detail/sql.
+
+/// Returns why a statement cannot take the type as a parameter, or nothing if it can.
+std::optional<std::string> why_not_sql_value(TypeRef type);
+/// Returns why the type cannot hold a row of a result, or nothing if it can.
+std::optional<std::string> why_not_sql_row(TypeTable& types, TypeRef type);
 
 } // namespace janus::semantics

@@ -4,7 +4,7 @@
 
 #include <unordered_map>
 
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 #include "semantics/workflow/nodes.hpp"
 
 namespace janus::semantics::workflow {

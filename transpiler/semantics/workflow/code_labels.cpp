@@ -5,7 +5,6 @@
 #include <bit>
 
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/value_parts.hpp"

@@ -3,10 +3,10 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
-#include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/walk.hpp"
 #include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/plain_code.hpp"
 

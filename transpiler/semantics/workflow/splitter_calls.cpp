@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include "semantics/analyse/logged_secrets.hpp"
-#include "semantics/program/leaves.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/walk.hpp"
 #include "semantics/workflow/aliases.hpp"
 #include "semantics/workflow/effect.hpp"
 #include "semantics/workflow/plain_code.hpp"

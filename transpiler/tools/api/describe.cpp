@@ -1,9 +1,9 @@
 #include "api/describe.hpp"
 
 #include "doc/excerpts.hpp"
-#include "semantics/program/anonymous_struct.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/program.hpp"
 #include "semantics/program/text/schema.hpp"
+#include "semantics/program/type.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 

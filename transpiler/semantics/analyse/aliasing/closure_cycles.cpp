@@ -1,8 +1,8 @@
 #include "semantics/analyse/aliasing/closure_cycles.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

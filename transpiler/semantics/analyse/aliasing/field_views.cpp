@@ -1,7 +1,7 @@
 #include "semantics/analyse/aliasing/field_views.hpp"
 
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <unordered_set>

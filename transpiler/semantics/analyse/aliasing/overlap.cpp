@@ -2,7 +2,6 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 

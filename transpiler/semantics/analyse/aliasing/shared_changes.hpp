@@ -3,7 +3,6 @@
 //! program.
 #pragma once
 
-#include "semantics/program/selection.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <compare>

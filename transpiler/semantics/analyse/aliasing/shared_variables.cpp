@@ -7,7 +7,6 @@
 #include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/zero_value.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

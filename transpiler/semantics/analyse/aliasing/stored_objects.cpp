@@ -2,8 +2,8 @@
 
 #include "semantics/analyse/aliasing/sent_values.hpp"
 #include "semantics/program/access.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

@@ -3,9 +3,9 @@
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/aliasing/view_flow.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>

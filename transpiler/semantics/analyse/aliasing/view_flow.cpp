@@ -2,7 +2,6 @@
 
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/unseen_code.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

@@ -2,7 +2,6 @@
 
 #include "semantics/analyse/aliasing/shared_variables.hpp"
 #include "semantics/environment/built_in_traits.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/workflow.hpp"

@@ -8,8 +8,8 @@
 #include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/environment/built_in_traits.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

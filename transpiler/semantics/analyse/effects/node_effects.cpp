@@ -3,7 +3,6 @@
 
 #include "semantics/analyse/effects/waits.hpp"
 #include "semantics/environment/zero_value.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 

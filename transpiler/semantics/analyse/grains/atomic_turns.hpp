@@ -10,7 +10,7 @@
 
 #include "diagnostics/diagnostics.hpp"
 #include "semantics/program/program.hpp"
-#include "semantics/program/selection.hpp"
+#include "semantics/program/walk.hpp"
 
 namespace janus::semantics {
 

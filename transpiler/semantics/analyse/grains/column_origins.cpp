@@ -1,7 +1,7 @@
 #include "semantics/analyse/grains/column_origins.hpp"
 
 #include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/program/text/expression_dump.hpp"
+#include "semantics/program/text/dump.hpp"
 #include "semantics/program/text/stored_names.hpp"
 #include "semantics/program/view.hpp"
 

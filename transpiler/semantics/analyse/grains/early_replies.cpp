@@ -1,7 +1,7 @@
 #include "semantics/analyse/grains/early_replies.hpp"
 
 #include "semantics/analyse/aliasing/sent_values.hpp"
-#include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::semantics {

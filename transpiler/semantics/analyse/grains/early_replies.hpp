@@ -2,7 +2,7 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/program/selection.hpp"
+#include "semantics/program/walk.hpp"
 
 namespace janus::semantics {
 

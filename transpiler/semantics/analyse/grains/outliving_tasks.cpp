@@ -5,7 +5,6 @@
 #include "semantics/analyse/effects/captures.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/grains/awaited_tasks.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"

@@ -4,7 +4,6 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/effects/waits.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,8 +1,8 @@
 #include "semantics/analyse/grains/repeatable_values.hpp"
 
 #include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::semantics {
 

@@ -2,8 +2,8 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/unseen_code.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/text/schema.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

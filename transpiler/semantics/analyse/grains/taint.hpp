@@ -2,7 +2,7 @@
 #pragma once
 
 #include "semantics/program/program.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <map>
 #include <optional>

@@ -3,7 +3,6 @@
 #include "semantics/analyse/grains/taint_calls.hpp"
 
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/program/containment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 

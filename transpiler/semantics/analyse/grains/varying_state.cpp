@@ -4,7 +4,7 @@
 #include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/analyse/grains/repeatable_values.hpp"
 #include "semantics/environment/zero_value.hpp"
-#include "semantics/program/containment.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/plural.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

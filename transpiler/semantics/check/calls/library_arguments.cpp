@@ -5,7 +5,7 @@
 
 #include "diagnostics/quoted.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 #include <utility>

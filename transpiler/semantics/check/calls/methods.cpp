@@ -2,7 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/dynamic_methods.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

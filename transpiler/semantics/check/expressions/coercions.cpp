@@ -5,7 +5,7 @@
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/expressions/sql_conversions.hpp"
-#include "semantics/program/literal_range.hpp"
+#include "semantics/program/literal_rules.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
 

@@ -1,7 +1,7 @@
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/program/format_spec.hpp"
+#include "semantics/program/literal_rules.hpp"
 
 #include <fmt/format.h>
 #include <utility>

@@ -2,7 +2,7 @@
 
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/program/literal_range.hpp"
+#include "semantics/program/literal_rules.hpp"
 
 #include <fmt/format.h>
 #include <utility>

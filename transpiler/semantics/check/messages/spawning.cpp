@@ -5,7 +5,7 @@
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

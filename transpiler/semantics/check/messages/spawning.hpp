@@ -2,7 +2,7 @@
 #pragma once
 
 #include "semantics/check/body/part.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <string_view>
 #include <vector>

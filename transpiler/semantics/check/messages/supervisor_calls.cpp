@@ -2,7 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/supervisors.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <fmt/format.h>
 #include <utility>

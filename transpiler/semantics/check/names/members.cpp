@@ -5,7 +5,7 @@
 #include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
-#include "semantics/program/substitute.hpp"
+#include "semantics/program/type.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
