@@ -12,7 +12,7 @@
 #include "lowering/declarations/supervisors.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/operations.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
 

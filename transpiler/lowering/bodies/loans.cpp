@@ -6,7 +6,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/places.hpp"
 
 namespace janus::lowering {

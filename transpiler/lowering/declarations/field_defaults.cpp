@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/body.hpp"
 #include "lowering/declarations/functions.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "lowering/values/literals.hpp"
 #include "lowering/values/local_usage.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "lowering/declarations/impls.hpp"
 
 #include "lowering/declarations/functions.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/traits.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

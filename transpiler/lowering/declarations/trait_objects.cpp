@@ -2,7 +2,7 @@
 
 #include "lowering/declarations/functions.hpp"
 #include "lowering/spelling/names.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/traits.hpp"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/value.hpp"
 #include "lowering/declarations/functions.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "semantics/advice/operand_help.hpp"
 
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/environment/lost_errors.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
 

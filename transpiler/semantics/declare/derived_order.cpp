@@ -1,6 +1,6 @@
 #include "semantics/declare/derived_order.hpp"
 
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "semantics/advice/option_words.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/exposed_types.hpp"
-#include "semantics/environment/recording.hpp"
+#include "semantics/environment/environment.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/declare/returns_value.hpp"
 #include "semantics/declare/stored_names.hpp"
-#include "semantics/environment/recording.hpp"
+#include "semantics/environment/environment.hpp"
 
 #include <algorithm>
 #include <array>

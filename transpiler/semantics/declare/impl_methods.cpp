@@ -1,5 +1,5 @@
 #include "semantics/declare/declarations.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
 #include <fmt/format.h>

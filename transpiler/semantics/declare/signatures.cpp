@@ -8,7 +8,7 @@
 #include "semantics/declare/private_members.hpp"
 #include "semantics/declare/secrets.hpp"
 #include "semantics/declare/stored_names.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 // Resolves qualified names, and reads expressions that denote types, such as the first part of
 // `Map[String, i64].new()`.
 #include "semantics/declare/type_reader.hpp"
+#include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
-#include "semantics/environment/recording.hpp"
 
 namespace janus::semantics {
 

@@ -4,9 +4,9 @@
 #include "semantics/advice/fixes.hpp"
 #include "semantics/declare/array_size.hpp"
 #include "semantics/declare/declarations.hpp"
+#include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
-#include "semantics/environment/recording.hpp"
 #include "semantics/program/type.hpp"
 
 #include <fmt/format.h>

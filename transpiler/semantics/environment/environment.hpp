@@ -3,11 +3,12 @@
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/environment/checked_body.hpp"
 #include "semantics/environment/options.hpp"
 #include "semantics/environment/symbols.hpp"
+#include "semantics/index/file_index.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/type.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <deque>
 #include <map>
@@ -18,8 +19,92 @@
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- bodies
+// What the checker finds in each function and handler. An error in one body must not hide the
+// problems of another, so the findings are kept apart.
+
+struct CheckedBody;
+struct Environment;
+struct ModuleScope;
+
+/// A value that the program computes and does not use; see analyse/dropped_values.hpp.
+struct DroppedValue {
+    enum class Place : std::uint8_t {
+        statement,
+        fallback,  // `f() catch 0`, where `f` has no value to replace
+        binding,   // `let local = value`, which drops the value only if `local` stays unused
+        with_step, // a step of a `with` that has no `else`
+        closing,   // the call of `close` that ends a `using`
+    };
+    Expr* value = nullptr;
+    Place place = Place::statement;
+    Local const* local = nullptr;
+};
+
+struct BodyFindings {
+    std::vector<diagnostics::Diagnostic> problems; ///< The diagnostics of the checker.
+    std::vector<DroppedValue> dropped;
+    std::vector<Expr*> unused_values; ///< Dropped values that are useless unless they have effects.
+    std::vector<CheckedBody*> uses;   ///< The bodies of the functions that it calls or names.
+    FileIndex index;
+    bool posts = false;
+    bool has_steps = false; ///< It names a step itself, and not only through a callee.
+    bool is_broken = false; ///< It has an error, or uses something that has one.
+};
+
+/// The body of a function or of a handler.
+struct CheckedBody {
+    std::size_t number = 0; ///< Its index in `Environment::bodies`.
+    Function* function = nullptr;
+    std::optional<Handler> handler;
+    ModuleScope* scope = nullptr;      ///< The scope in which it is written, or null.
+    ast::Body const* syntax = nullptr; ///< Null for a script and for a copy that the compiler made.
+    Span extent;                       ///< The text with the signature.
+    BodyFindings found;
+
+    [[nodiscard]] Actor* actor() const
+    {
+        return handler ? handler->actor : function ? function->actor : nullptr;
+    }
+    /// Returns whether the span is in the body or in its signature.
+    [[nodiscard]] bool covers(Span span) const
+    {
+        return (!extent.empty() && extent.contains(span)) ||
+               (function && syntax && function->declaration.contains(span));
+    }
+};
+
+/// Adds a body. `code` is any span inside it.
+CheckedBody& add_body(Environment& environment, ModuleScope& scope, Span code);
+/// Returns the body of a function, which may not be checked yet. Returns null for a closure and for
+/// a function that is written in C++.
+CheckedBody* body_of(Environment& environment, Function& function);
+/// Records that the current body depends on what the compiler infers about `function`.
+void note_use(Environment& environment, Function& function);
+
+/// While it exists, everything that the checker finds is recorded in `body`. Checks may be nested.
+class CheckingBody {
+public:
+    CheckingBody(Environment& environment, CheckedBody& body);
+    CheckingBody(CheckingBody const&) = delete;
+    CheckingBody& operator=(CheckingBody const&) = delete;
+    ~CheckingBody();
+
+private:
+    void exchange_state();
+
+    Environment& environment_;
+    CheckedBody& body_;
+    CheckedBody& outer_;
+    diagnostics::Diagnostics diagnostics_ = diagnostics::Diagnostics::recorder();
+    std::set<std::pair<TypeRef, TypeRef>> missed_bounds_;
+};
+
+// -- the environment
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;
@@ -253,5 +338,45 @@ bool types_overlap(TypeRef first, TypeRef second);
 /// Returns the inherent and trait methods of the type that are called `name`, or all of them if
 /// `name` is empty.
 std::vector<Function*> methods_of(Environment& environment, TypeRef type, std::string_view name);
+
+// -- the editor's index
+// Records what an editor needs in the index of the current body. Every function does nothing
+// unless `AnalyzeOptions::index` is set, and none has an effect on the diagnostics. A later
+// reference replaces an earlier one for the same name, so the checker may record a guess.
+
+/// Returns the index to record in, or null if nothing is recorded.
+inline FileIndex* recording(Environment& environment)
+{
+    return environment.options.index ? &environment.body->found.index : nullptr;
+}
+
+/// Returns the declaration that a symbol stands for. For overloads, that is the first one.
+[[nodiscard]] Target target_of(Symbol const& symbol);
+
+/// Records that the name at `span` refers to `target`. See `Reference` for `owner`.
+void record_name(Environment& environment, Span span, Target target, TypeRef owner = nullptr);
+/// Records a reference to whatever `symbol` is. For overloads, it is the first one.
+void record_symbol(Environment& environment, Span span, Symbol const& symbol);
+/// Records the declaration of a type parameter.
+void record_type_parameter(Environment& environment, Span span, TypeRef type);
+
+/// Records that `name` follows a dot after `qualifier`, if that is a module, actor or supervisor.
+void record_qualifier(Environment& environment, Span name, Symbol const& qualifier);
+void record_qualifier(Environment& environment, Span name, ModuleScope const& module);
+/// Records that `name` follows a dot after a value or a type. The first valid record counts.
+void record_receiver(Environment& environment, Span name, MemberSite::Kind kind, TypeRef type);
+
+/// Returns the record of the call at `span`, which is added if there is none. Returns null if
+/// nothing is recorded. The pointer is valid until the next call.
+CallSite* record_call(Environment& environment, Span span, ast::List<ast::Argument> arguments);
+/// Records the cases that an arm of a `receive` names.
+void record_arm(Environment& environment, Actor const& actor, Pattern const& pattern);
+
+/// Returns the part of `span` that a name of this length has at its end, as in `a.b.name`.
+inline Span name_at_end(Span span, std::string_view name)
+{
+    return {span.file, span.end - std::min(span.size(), static_cast<std::uint32_t>(name.size())),
+            span.end};
+}
 
 } // namespace janus::semantics

@@ -1,6 +1,6 @@
 #include "semantics/generics/collect_requirements.hpp"
 
-#include "semantics/environment/lost_errors.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/text/operation_names.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/type.hpp"

@@ -1,10 +1,7 @@
 #include "semantics/generics/requirement_rules.hpp"
 
-#include "semantics/environment/built_in_traits.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
-#include "semantics/environment/key_equality.hpp"
-#include "semantics/environment/lost_errors.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/traits.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/generics/collect_requirements.hpp"
 #include "semantics/program/literal_rules.hpp"
 #include "semantics/program/program.hpp"

@@ -3,9 +3,9 @@
 #include "semantics/declare/annotation_places.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/settings.hpp"
+#include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
-#include "semantics/environment/recording.hpp"
 #include "semantics/passes/contested_names.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/workflow/code_labels.hpp"

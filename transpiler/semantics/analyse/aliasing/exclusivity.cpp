@@ -2,7 +2,7 @@
 
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

@@ -1,7 +1,7 @@
 #include "semantics/analyse/aliasing/overlap.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 

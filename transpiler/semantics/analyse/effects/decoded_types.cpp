@@ -1,7 +1,7 @@
 #include "semantics/analyse/effects/decoded_types.hpp"
 
 #include "semantics/analyse/aliasing/shared_variables.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/workflow.hpp"

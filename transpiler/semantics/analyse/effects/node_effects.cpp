@@ -2,7 +2,7 @@
 #include "semantics/analyse/effects/node_effects.hpp"
 
 #include "semantics/analyse/effects/waits.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 

@@ -1,7 +1,7 @@
 #include "semantics/analyse/effects/recursion.hpp"
 
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/components.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"

@@ -1,6 +1,6 @@
 #include "semantics/analyse/grains/taint.hpp"
 
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <algorithm>

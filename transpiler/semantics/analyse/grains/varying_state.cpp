@@ -3,7 +3,7 @@
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/effects/unseen_code.hpp"
 #include "semantics/analyse/grains/repeatable_values.hpp"
-#include "semantics/environment/zero_value.hpp"
+#include "semantics/environment/type_properties.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/environment/built_in_traits.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
 #include <fmt/format.h>

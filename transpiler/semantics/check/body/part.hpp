@@ -4,7 +4,7 @@
 
 #include "diagnostics/quoted.hpp"
 #include "semantics/check/body/state.hpp"
-#include "semantics/environment/recording.hpp"
+#include "semantics/environment/environment.hpp"
 
 #include <string>
 #include <string_view>

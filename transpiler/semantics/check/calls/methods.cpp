@@ -1,7 +1,7 @@
 #include "semantics/check/calls/methods.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/environment/dynamic_methods.hpp"
+#include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/environment/recording.hpp"
+#include "semantics/environment/environment.hpp"
 #include "semantics/exhaustiveness/pattern_literals.hpp"
 
 #include <algorithm>

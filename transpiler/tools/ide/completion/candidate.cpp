@@ -1,6 +1,6 @@
 #include "ide/completion/candidate.hpp"
 
-#include "semantics/environment/recording.hpp"
+#include "semantics/environment/environment.hpp"
 
 namespace janus::ide {
 

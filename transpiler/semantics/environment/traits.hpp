@@ -1,11 +1,17 @@
-//! Implementations of `Eq`, `Ord`, `Hash`, `Display` and `Show` for the program's own types. C++
-//! and the runtime use these operations wherever a value goes, so they must be implemented next to
-//! the type. Not thread-safe.
+//! Decides which traits a type satisfies, and which methods it has.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
+#include "semantics/program/program.hpp"
+
+#include <vector>
 
 namespace janus::semantics {
+
+// -- built-in traits
+// Implementations of `Eq`, `Ord`, `Hash`, `Display` and `Show` for the program's own types. C++
+// and the runtime use these operations wherever a value goes, so they must be implemented next to
+// the type. Not thread-safe.
 
 /// Returns whether the prelude declares the trait.
 bool is_built_in(Trait const& trait);
@@ -26,5 +32,17 @@ bool check_built_in_impl(Environment& environment, Impl const& impl, Module cons
 
 /// Returns the `impl Ord` that orders values of the type by their fields, or null.
 Impl const* derived_order(Environment const& environment, TypeRef type);
+
+// -- trait objects
+// Decides which methods of a trait can be called on a `&dyn` object. These functions are pure.
+
+/// Returns whether the method takes `self`, has no type parameters and does not mention `Self`.
+bool is_dynamic(Function const& method);
+
+/// Returns the dynamic methods of the trait and its supertraits, each once, supertraits first.
+std::vector<Function*> dynamic_methods(Trait const& trait);
+
+/// Returns whether the type is a `&dyn` of a trait with an `async` method.
+bool has_waiting_methods(TypeRef type);
 
 } // namespace janus::semantics
