@@ -5,7 +5,7 @@
 #include "lowering/declarations/functions.hpp"
 #include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/analyse/grains/read_only_code.hpp"
-#include "semantics/declare/exposed_types.hpp"
+#include "semantics/declare/exposure.hpp"
 #include "semantics/program/value_parts.hpp"
 
 #include <fmt/format.h>

@@ -1,5 +1,8 @@
 #include "semantics/advice/fixes.hpp"
 
+#include "semantics/environment/traits.hpp"
+
+#include <algorithm>
 #include <fmt/format.h>
 
 namespace janus::semantics {
@@ -123,6 +126,110 @@ void offer_self_parameter(Diagnostic& problem, Environment const& environment,
         Span const name = syntax->name.span;
         problem.fix({insert_after({name.file, name.begin, name.end + 1}, "self")}, title);
     }
+}
+
+// -- operands
+
+std::string unwrap_help(TypeRef type)
+{
+    if (type->kind == TypeKind::option) {
+        return "it may be null: unwrap it with `?? default` or `if let Some(x) = …`";
+    }
+    if (type->kind == TypeKind::result) {
+        return "it may be an error: handle it with `catch`, or pass it on with `?`";
+    }
+    return {};
+}
+
+std::string operand_help(Environment const& environment, BinaryOp op, TypeRef left, TypeRef right)
+{
+    for (TypeRef type : {left, right}) {
+        if (type->kind == TypeKind::option) {
+            return "an operand may be null: unwrap it with `?? default` or `if let Some(x) = …`";
+        }
+        if (type->kind == TypeKind::result) {
+            return "an operand may be an error: handle it with `catch`, or pass it on with `?`";
+        }
+        if (type->kind == TypeKind::parameter) {
+            bool const equality = op == BinaryOp::equal || op == BinaryOp::not_equal;
+            std::string const trait = equality                        ? "Eq"
+                                      : op <= BinaryOp::greater_equal ? "Ord"
+                                                                      : "Numeric";
+            return fmt::format("add the bound `[{0}: {1}]`, and give both operands the type `{0}`",
+                               to_string(type), trait);
+        }
+    }
+    TypeRef const string = environment.types.structure(environment.builtins.string);
+    if (op == BinaryOp::multiply && left == string) {
+        return "write `text.repeat(n)`";
+    }
+    if (op == BinaryOp::concatenate && is_numeric(left)) {
+        return "to increment a number, write `+= 1`";
+    }
+    if (op <= BinaryOp::greater_equal &&
+        ((left == string && is_integer(right)) || (right == string && is_integer(left)))) {
+        return "a byte of a string is a number; compare it with `'a'`";
+    }
+    bool const letter = left->kind == TypeKind::character || right->kind == TypeKind::character;
+    if (letter && (is_integer(left) || is_integer(right))) {
+        return "convert the character to a number: `'a' as u32`";
+    }
+    bool const ordered = op <= BinaryOp::greater_equal && left == right;
+    return ordered ? missing_impl(environment, left, environment.builtins.ord) : std::string{};
+}
+
+// -- untyped parameters
+
+namespace {
+
+using diagnostics::Code;
+using diagnostics::Diagnostic;
+
+bool is_untyped(Inference const& inference, TypeRef type)
+{
+    return type->kind == TypeKind::parameter ? type->flag
+                                             : inference.is_variable(type, VariableKind::any);
+}
+
+} // namespace
+
+std::optional<Diagnostic> report_untyped(Inference& inference, LocalScopes const& scopes,
+                                         std::vector<TypeRef> const& used, TypeRef error)
+{
+    std::vector<Local const*> untyped;
+    for (TypeRef const type : used) {
+        for (Local const* local : scopes.all()) {
+            TypeRef const known = inference.resolve(local->type);
+            bool const found = local->kind == LocalKind::parameter &&
+                               known == inference.resolve(type) && is_untyped(inference, known) &&
+                               std::find(untyped.begin(), untyped.end(), local) == untyped.end();
+            if (found) {
+                untyped.push_back(local);
+            }
+        }
+    }
+    if (untyped.empty()) {
+        return std::nullopt;
+    }
+    std::string names;
+    for (Local const* local : untyped) {
+        names += fmt::format("{}`{}`", names.empty() ? "" : " and ", local->name);
+    }
+    Local const& first = *untyped.front();
+    bool const closure = inference.resolve(first.type)->kind == TypeKind::variable;
+    Diagnostic problem{Code::S2002, first.span,
+                       fmt::format("{} {} no type", names, untyped.size() == 1 ? "has" : "have")};
+    if (first.name == "self") {
+        problem.suggest("move the function into an `impl`, or write `self: T`");
+    } else {
+        problem.suggest(fmt::format("write `{0}{1}: i64{0}`", closure ? "|" : "", first.name));
+    }
+    for (Local const* local : untyped) {
+        if (TypeRef const type = inference.resolve(local->type); type->kind == TypeKind::variable) {
+            inference.bind(type, error);
+        }
+    }
+    return problem;
 }
 
 } // namespace janus::semantics

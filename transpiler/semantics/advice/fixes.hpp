@@ -1,10 +1,18 @@
-//! The quick fixes that several diagnostics share. Each function sets the fix of `problem`, unless
-//! the code has no place for it.
+//! The quick fixes and help texts that several diagnostics share.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
+#include "semantics/environment/symbols.hpp"
+#include "semantics/program/inference.hpp"
+
+#include <optional>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- quick fixes
+// The quick fixes that several diagnostics share. Each function sets the fix of `problem`, unless
+// the code has no place for it.
 
 /// Converts the expression with `as`.
 void offer_cast(Diagnostic& problem, Span value, TypeRef type);
@@ -31,5 +39,24 @@ void offer_actor_reference(Diagnostic& problem, Actor const& actor);
 /// Adds `self` to the parameters of a function, which may be null.
 void offer_self_parameter(Diagnostic& problem, Environment const& environment,
                           Function const* function);
+
+// -- operands
+// Help texts for operands whose types do not suit their operator.
+
+/// Returns advice on how to unwrap an option or a result, or an empty string for other types.
+std::string unwrap_help(TypeRef type);
+
+/// Returns advice on how to make the operator accept the two types, or an empty string.
+std::string operand_help(Environment const& environment, BinaryOp op, TypeRef left, TypeRef right);
+
+// -- untyped parameters
+// Explains errors that arise because a parameter was written without a type.
+
+/// Returns the error "`a` and `b` have no type" if any type in `used` is that of an untyped
+/// parameter. Binds their inference variables to `error`, so that they are not reported again.
+std::optional<diagnostics::Diagnostic> report_untyped(Inference& inference,
+                                                      LocalScopes const& scopes,
+                                                      std::vector<TypeRef> const& used,
+                                                      TypeRef error);
 
 } // namespace janus::semantics

@@ -1,10 +1,10 @@
-#include "semantics/check/supervisors.hpp"
-#include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/functions.hpp"
 #include "semantics/check/messages/spawning.hpp"
 #include "semantics/check/plural.hpp"
+#include "semantics/check/supervisors.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "semantics/declare/actor_annotations.hpp"
 
-#include "semantics/advice/option_words.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/declare/stored_names.hpp"
+#include "semantics/declare/name_annotations.hpp"
 #include "semantics/declare/type_reader.hpp"
 
 #include <fmt/format.h>

@@ -1,16 +1,266 @@
+// Resolves the signatures of actors, grains and workflows: their messages, parameters and fields.
+
 #include "semantics/declare/declarations.hpp"
 
-#include "semantics/advice/missing_protocol.hpp"
+#include "semantics/advice/candidates.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/columns.hpp"
-#include "semantics/declare/workflow_signature.hpp"
+#include "semantics/environment/environment.hpp"
+#include "semantics/program/posts.hpp"
 #include "semantics/program/type.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 
-#include <algorithm>
-
 namespace janus::semantics {
+
+// -- missing message types
+// Detects an actor whose `receive` matches cases although the actor declares no message type.
+
+namespace {
+
+/// Returns the case that an arm matches, or an empty name for a literal or a catch-all binding.
+ast::Name named_case(ModuleScope const& scope, ast::ReceiveArm const& arm)
+{
+    auto const* path = ast::get_if<ast::PathPattern>(arm.pattern);
+    if (!path) {
+        return {};
+    }
+    ast::Name const name = path->path.back();
+    bool const sure = path->leading_dot || path->positional || path->named;
+    return sure || (begins_like_type(name.text) && !scope.find(name.text)) ? name : ast::Name{};
+}
+
+ast::Name first_case(ModuleScope const& scope, ast::Actor const& actor)
+{
+    for (ast::ActorMember const& member : actor.members) {
+        if (member.receive) {
+            for (ast::ReceiveArm const& arm : member.receive->arms) {
+                if (ast::Name const name = named_case(scope, arm)) {
+                    return name;
+                }
+            }
+        }
+    }
+    return {};
+}
+
+/// Returns the name of a message type that has this case, or an empty string.
+std::string_view protocol_with(ModuleScope const& scope, std::string_view name)
+{
+    Names const found = names_where(scope, [name](Symbol const& symbol) {
+        if (symbol.kind != SymbolKind::variants || symbol.variants->kind != VariantsKind::message) {
+            return false;
+        }
+        auto const& cases = symbol.variants->cases;
+        return std::any_of(cases.begin(), cases.end(),
+                           [name](Case const& one) { return one.name == name; });
+    });
+    return found.empty() ? std::string_view{} : found.front();
+}
+
+} // namespace
+
+/// Reports S2002 for such an actor, and suggests a message type. Returns whether it has reported.
+static bool report_missing_protocol(Environment& environment, ModuleScope const& scope,
+                             ast::Actor const& actor)
+{
+    ast::Name const name = first_case(scope, actor);
+    if (!name) {
+        return false;
+    }
+    std::string_view const protocol = protocol_with(scope, name.text);
+    Diagnostic problem{Code::S2002, actor.name.span,
+                       fmt::format("`{}` does not declare a message type", actor.name.text)};
+    problem.at(name.span, "the type of this case is unknown");
+    if (protocol.empty()) {
+        problem.suggest(
+            fmt::format("declare `message {0}Msg {{ {1}, … }}`, and write `implements {0}Msg` here",
+                        actor.name.text, name.text));
+    } else {
+        problem.suggest(fmt::format("write `implements {}` here", protocol));
+        if (actor.generics.empty() && actor.clauses.empty()) {
+            // The clause follows the name, or the `)` of the parameters.
+            Span head = actor.parameters.empty() ? actor.name.span : actor.parameters.back().span;
+            head.end += !actor.has_parameters ? 0U : actor.parameters.empty() ? 2U : 1U;
+            problem.fix({insert_after(head, fmt::format(" implements {}", protocol))});
+        }
+    }
+    environment.report(std::move(problem));
+    return true;
+}
+
+// -- state fields
+
+Local* add_state(Environment& environment, Actor& actor, Field const& field)
+{
+    Local* local = environment.make_local(field.name, field.span, field.type);
+    local->kind = LocalKind::state;
+    local->mutable_ = field.mutable_;
+    local->is_secret = field.is_secret;
+    local->names_grain = field.initial && names_grain(*field.initial);
+    actor.state.push_back(field);
+    actor.state_locals.push_back(local);
+    return local;
+}
+
+void add_state_parts(Environment& environment, Actor& actor, Pattern& pattern, Expr* value)
+{
+    auto const part = [&]<class T>(ExprKind kind, TypeRef type, T*) {
+        T* made = environment.make<T>();
+        made->kind = kind;
+        made->span = pattern.span;
+        made->type = type;
+        made->base = value;
+        return made;
+    };
+    if (pattern.kind == PatternKind::binding && !as<BindingPattern>(pattern).inner) {
+        Local const& name = *as<BindingPattern>(pattern).local;
+        Field field{name.name, name.span, name.type, value, false};
+        field.transient = true;
+        add_state(environment, actor, field);
+    } else if (pattern.kind == PatternKind::tuple) {
+        auto const elements = as<ManyPattern>(pattern).elements;
+        for (std::size_t at = 0; at < elements.size(); ++at) {
+            auto* element = part(ExprKind::tuple_element, pattern.type->arguments[at],
+                                 static_cast<TupleElement*>(nullptr));
+            element->index = static_cast<std::uint32_t>(at);
+            add_state_parts(environment, actor, *elements[at], element);
+        }
+    } else if (pattern.kind == PatternKind::structure) {
+        auto const elements = as<StructPattern>(pattern).elements;
+        for (std::size_t at = 0; at < elements.size(); ++at) {
+            if (!elements[at]) {
+                continue;
+            }
+            auto* element =
+                part(ExprKind::field, elements[at]->type, static_cast<FieldAccess*>(nullptr));
+            element->field = &pattern.type->structure->fields[at];
+            add_state_parts(environment, actor, *elements[at], element);
+        }
+    } else if (pattern.kind != PatternKind::wildcard) {
+        environment.report(
+            Diagnostic{Code::S5001, pattern.span, "this pattern may not match"}.suggest(
+                "match it in `on_start`, and store the bound values in `var` fields"));
+    }
+}
+
+// -- workflows
+
+namespace {
+
+std::optional<Diagnostic> find_unfit_workflow(Actor const& actor, ast::Actor const& syntax)
+{
+    auto const problem = [&](std::string text, std::string help) {
+        return Diagnostic{Code::S7001, actor.span, std::move(text)}.suggest(std::move(help));
+    };
+    if (!actor.grain) {
+        return problem("only a grain can be a workflow",
+                       fmt::format("declare `grain {}`", actor.name));
+    }
+    if (!find_run_hook(syntax)) {
+        return problem(fmt::format("the workflow `{}` has no `on_run`", actor.name),
+                       "add `on_run(input) do … end`");
+    }
+    if (!actor.generics.empty()) {
+        return problem("a workflow cannot have type parameters",
+                       "declare a workflow for each type, and let them call one generic function");
+    }
+    if (actor.options.persist != Persist::turn) {
+        return problem("a workflow must be stored after every turn", "remove `@persist`");
+    }
+    if (std::ranges::any_of(syntax.members, [](ast::ActorMember const& member) {
+            return member.receive && member.receive->body;
+        })) {
+        return problem("the `receive` of a workflow needs arms",
+                       "write `receive do | Case => … end`");
+    }
+    return std::nullopt;
+}
+
+/// Returns whether the grain leaves the names of the compiler's fields free.
+bool check_workflow_names(Environment& environment, ast::Actor const& syntax)
+{
+    static constexpr std::string_view reserved[] = {"status", "step",   "error",
+                                                    "input",  "output", "frame"};
+    bool is_free = true;
+    auto const check = [&](ast::Name name) {
+        if (std::ranges::count(reserved, name.text) != 0) {
+            is_free = false;
+            environment.report(
+                Diagnostic{Code::S7001, name.span,
+                           fmt::format("every workflow already has a field `{}`", name.text)}
+                    .suggest("choose another name"));
+        }
+    };
+    std::ranges::for_each(syntax.parameters, check, &ast::Parameter::name);
+    for (ast::ActorMember const& member : syntax.members) {
+        ast::Stmt const* const field = member.state ? member.state->statement : nullptr;
+        if (auto const* const var = ast::get_if<ast::Var>(field)) {
+            check(var->name);
+        } else if (auto const* const let = ast::get_if<ast::Let>(field)) {
+            check(ast::single_name(let->pattern));
+        }
+        if (auto const* const was =
+                field ? find_annotation(member.state->annotations, "was") : nullptr) {
+            check({annotation_text(was), was->span});
+        }
+    }
+    return is_free;
+}
+
+/// The program may read `status`, so it is declared now. The translation adds the other fields.
+void declare_workflow_columns(Environment& environment, Actor& grain)
+{
+    Span const place{grain.span.file, grain.span.begin, grain.span.begin};
+    TypeRef const status = environment.types.variants(environment.builtins.workflow_status);
+    auto* const initial = environment.make<EnumCase>();
+    *initial = {{ExprKind::enum_case, place, status}, &status->variants->cases.front()};
+    add_state(environment, grain, {"status", place, status, initial})->mutable_ = false;
+    grain.columns = {{"status", place, status, true},
+                     {"step", place, environment.string()},
+                     {"error", place, environment.string()}};
+}
+
+} // namespace
+
+ast::Hook const* find_run_hook(ast::Actor const& syntax)
+{
+    for (ast::ActorMember const& member : syntax.members) {
+        if (member.hook && member.hook->kind == ast::HookKind::on_run) {
+            return member.hook;
+        }
+    }
+    return nullptr;
+}
+
+void resolve_workflow(Environment& environment, Actor& actor, ast::Actor const& syntax)
+{
+    auto const protocol =
+        std::ranges::find(actor.protocols, environment.builtins.workflow, &Type::variants);
+    if (protocol == actor.protocols.end()) {
+        ast::Hook const* const hook = find_run_hook(syntax);
+        if (hook && actor.message != environment.error_type()) {
+            environment.report(
+                Diagnostic{Code::S7001, hook->name.span, "only a workflow can have `on_run`"}
+                    .suggest(fmt::format("write `grain {}(…) implements Workflow[In, Out]`, with "
+                                         "the types of its input and its result",
+                                         actor.name)));
+        }
+        return;
+    }
+    actor.workflow = Workflow{*protocol};
+    if (auto problem = find_unfit_workflow(actor, syntax)) {
+        return environment.report(*std::move(problem));
+    }
+    actor.posts = true;
+    if (check_workflow_names(environment, syntax)) {
+        declare_workflow_columns(environment, actor);
+    }
+}
+
+// -- actors and grains
 
 namespace {
 

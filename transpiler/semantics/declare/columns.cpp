@@ -1,8 +1,8 @@
 #include "semantics/declare/columns.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/declare/workflow_signature.hpp"
 #include "semantics/program/view.hpp"
 
 #include <fmt/format.h>

@@ -1,17 +1,293 @@
+// The first pass over a module, which creates a named entity for each declaration.
+
 #include "semantics/declare/declarations.hpp"
 
-#include "semantics/advice/misspelt_declaration.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/declare/c_marks.hpp"
-#include "semantics/declare/module_parts.hpp"
-#include "semantics/declare/script_names.hpp"
-#include "semantics/declare/test_name.hpp"
+#include "semantics/declare/annotations.hpp"
+#include "semantics/environment/environment.hpp"
+#include "syntax/repair/repair.hpp"
 
 #include <fmt/format.h>
-
+#include <map>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- misspelt keywords
+// Detects declarations whose keyword is misspelt or comes from another language. The parser reads
+// `strct Point { … }` and `def f() do … end` as calls of `strct` and `def`.
+
+/// Returns the error for a file-level statement that is such a declaration, and nothing otherwise.
+/// Poisons the declared name, so that its uses cause no further errors.
+static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement, ModuleScope& scope)
+{
+    auto const* expression = ast::get_if<ast::ExprStmt>(&statement);
+    auto const* call = expression ? ast::get_if<ast::Call>(expression->value) : nullptr;
+    auto const* first = call && call->command ? ast::get_if<ast::NameExpr>(call->callee) : nullptr;
+    if (!first) {
+        return std::nullopt;
+    }
+    std::string const word(first->name.text);
+    std::string const foreign(syntax::meant_keyword(word));
+    std::string const near{nearest_name(word, {"func", "struct", "enum", "union", "trait", "impl",
+                                               "type", "error", "actor", "grain", "const",
+                                               "message", "supervisor", "import", "module"})};
+    if (foreign.empty() && near.empty()) {
+        return std::nullopt;
+    }
+    ast::Expr const* declared = call->arguments.empty() ? nullptr : call->arguments[0].value;
+    if (auto const* function = ast::get_if<ast::Call>(declared)) {
+        declared = function->callee;
+    }
+    if (auto const* name = ast::get_if<ast::NameExpr>(declared)) {
+        scope.poisoned_names.insert(name->name.text);
+    }
+    if (!foreign.empty()) {
+        return Diagnostic{Code::P0018, first->span, fmt::format("`{}` is not Janus", word)}.suggest(
+            fmt::format("write `{}`", foreign), foreign);
+    }
+    Diagnostic problem{Code::P0010, statement.span, "this statement is outside any function"};
+    problem.edits = {{first->span, near}};
+    return problem.suggest(fmt::format("did you mean `{}`?", near), near);
+}
+
+// -- tuples at module level
+// Desugars a module-level `let (a, b) = pair` into simple declarations.
+
+namespace {
+
+class PartCollector {
+public:
+    explicit PartCollector(Environment& environment) : environment_(environment) {}
+
+    ast::Let* bind(ast::Name name, ast::Expr* value, ast::Let const& let)
+    {
+        auto* pattern = environment_.make<ast::PathPattern>();
+        pattern->kind = ast::PatternKind::path;
+        pattern->span = name.span;
+        pattern->path = environment_.program.arena->list(std::vector<ast::Name>{name});
+        auto* made = environment_.program.arena->make<ast::Let>(let);
+        made->pattern = pattern;
+        made->type = nullptr;
+        made->value = value;
+        lets.push_back(made);
+        return made;
+    }
+
+    /// Adds a `let` for each name. Returns false unless the pattern has only tuples, structs and
+    /// names.
+    bool add(ast::Pattern const* pattern, ast::Expr* value, ast::Let const& let)
+    {
+        if (pattern->kind == ast::PatternKind::wildcard) {
+            return true;
+        }
+        if (ast::Name const name = ast::single_name(pattern)) {
+            bind(name, value, let);
+            return true;
+        }
+        if (auto const* fields = ast::get_if<ast::FieldsPattern>(pattern)) {
+            for (ast::FieldPattern const& field : fields->fields) {
+                if (!field.name) {
+                    return false;
+                }
+                auto* part = expression<ast::Member>(ast::ExprKind::member, field.name.span);
+                part->base = value;
+                part->name = field.name;
+                if (!field.pattern) {
+                    bind(field.name, part, let);
+                } else if (!add(field.pattern, part, let)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        if (pattern->kind != ast::PatternKind::tuple) {
+            return false;
+        }
+        std::uint32_t at = 0;
+        for (ast::Pattern const* element :
+             static_cast<ast::ManyPattern const*>(pattern)->elements) {
+            auto* part = expression<ast::TupleIndex>(ast::ExprKind::tuple_index, element->span);
+            part->base = value;
+            part->index = at++;
+            if (!add(element, part, let)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    template <class T> T* expression(ast::ExprKind kind, Span span)
+    {
+        T* made = environment_.make<T>();
+        made->kind = kind;
+        made->span = span;
+        return made;
+    }
+
+    std::vector<ast::Let const*> lets;
+
+private:
+    Environment& environment_;
+};
+
+} // namespace
+
+/// Returns a hidden `let` for the whole value, followed by one for each name. Returns an empty list
+/// if the pattern does more than destructure tuples and structs. Reports nothing.
+static std::vector<ast::Let const*> module_parts(Environment& environment, ast::Let const& let)
+{
+    PartCollector parts{environment};
+    ast::Name const whole{
+        environment.keep("parts_" + std::to_string(environment.program.globals.size())),
+        let.pattern->span};
+    parts.bind(whole, let.value, let)->type = let.type;
+    auto* name = parts.expression<ast::NameExpr>(ast::ExprKind::name, whole.span);
+    name->name = whole;
+    return parts.add(let.pattern, name, let) ? parts.lets : std::vector<ast::Let const*>{};
+}
+
+// -- tests
+
+/// Derives the name of a test's function from the letters and digits of its title.
+static std::string test_name(std::string_view title)
+{
+    constexpr std::size_t max_length = 48;
+    std::string name = "test";
+    bool gap = true;
+    for (char const letter : title.substr(0, max_length)) {
+        bool const fits = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
+                          (letter >= '0' && letter <= '9');
+        if (fits && gap) {
+            name += '_';
+        }
+        if (fits) {
+            name += letter;
+        }
+        gap = !fits;
+    }
+    return name;
+}
+
+// -- scripts
+
+namespace {
+
+void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names);
+
+void add_names(ast::List<ast::FieldPattern> fields, std::vector<ast::Name>& names)
+{
+    for (ast::FieldPattern const& field : fields) {
+        if (field.pattern) {
+            add_names(field.pattern, names);
+        } else {
+            names.push_back(field.name);
+        }
+    }
+}
+
+/// Appends the names that a pattern binds, judging by its syntax alone.
+void add_names(ast::Pattern const* pattern, std::vector<ast::Name>& names)
+{
+    if (auto const* path = ast::get_if<ast::PathPattern>(pattern)) {
+        if (ast::Name const name = ast::single_name(path)) {
+            names.push_back(name);
+        }
+        for (ast::Pattern const* element : path->elements) {
+            add_names(element, names);
+        }
+        add_names(path->fields, names);
+    } else if (auto const* at = ast::get_if<ast::AtPattern>(pattern)) {
+        names.push_back(at->name);
+        add_names(at->inner, names);
+    } else if (auto const* fields = ast::get_if<ast::FieldsPattern>(pattern)) {
+        add_names(fields->fields, names);
+    } else if (auto const* rest = ast::get_if<ast::RestPattern>(pattern)) {
+        names.push_back(rest->name);
+    } else if (pattern->kind == ast::PatternKind::tuple ||
+               pattern->kind == ast::PatternKind::list) {
+        for (ast::Pattern const* element :
+             static_cast<ast::ManyPattern const*>(pattern)->elements) {
+            add_names(element, names);
+        }
+    }
+}
+
+std::vector<ast::Name> bound_names(ast::Stmt const& statement)
+{
+    std::vector<ast::Name> names;
+    if (auto const* var = ast::get_if<ast::Var>(&statement)) {
+        names.push_back(var->name);
+    } else if (auto const* let = ast::get_if<ast::Let>(&statement); let && !let->otherwise) {
+        add_names(let->pattern, names);
+    }
+    std::erase_if(names, [](ast::Name name) { return !name || name.text == "_"; });
+    return names;
+}
+
+} // namespace
+
+bool is_script(ast::Module const& syntax)
+{
+    bool statements = false;
+    for (ast::Item const& item : syntax.items) {
+        if (item.kind != ast::ItemKind::statement) {
+            continue;
+        }
+        if (auto const* nested = ast::get_if<ast::DeclStmt>(item.statement)) {
+            auto const* function = ast::get_if<ast::Function>(nested->declaration);
+            if (function && function->name.text == "main") {
+                return false;
+            }
+        } else if (item.statement->kind != ast::StmtKind::let &&
+                   item.statement->kind != ast::StmtKind::var &&
+                   item.statement->kind != ast::StmtKind::error) {
+            statements = true;
+        }
+    }
+    return statements;
+}
+
+void offer_script_names(Environment& environment, ModuleScope& scope,
+                        std::vector<ast::Stmt const*> const& script)
+{
+    std::map<std::string_view, int> times;
+    for (ast::Stmt const* statement : script) {
+        for (ast::Name const name : bound_names(*statement)) {
+            ++times[name.text];
+        }
+    }
+    for (ast::Stmt const* statement : script) {
+        for (ast::Name const name : bound_names(*statement)) {
+            if (times[name.text] != 1) {
+                scope.rebound[name.text] = name.span;
+            }
+            if (times[name.text] != 1 || scope.find_own(name.text) ||
+                scope.prelude->functions.contains(name.text)) {
+                continue;
+            }
+            Global& made = environment.program.globals.emplace_back();
+            made.name = name.text;
+            made.span = name.span;
+            made.declaration = statement->span;
+            made.module = scope.module;
+            auto const* let = ast::get_if<ast::Let>(statement);
+            made.mutable_ = !let || let->mutable_;
+            Symbol symbol;
+            symbol.kind = SymbolKind::global;
+            symbol.span = name.span;
+            symbol.global = &made;
+            scope.names.emplace(name.text, symbol);
+            environment.global_syntax.emplace(&made, GlobalSyntax{statement, &scope});
+            environment.script_values[statement].globals.push_back(&made);
+        }
+    }
+}
+
+// -- declarations
 
 Function* make_function(Environment& environment, ast::Function const& syntax, ModuleScope& scope,
                         FunctionKind kind)

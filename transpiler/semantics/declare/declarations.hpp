@@ -5,6 +5,7 @@
 
 #include "semantics/declare/type_reader.hpp"
 #include "semantics/environment/environment.hpp"
+#include "syntax/ast.hpp"
 
 #include <vector>
 
@@ -92,5 +93,20 @@ void report_missing_method(Environment& environment, Impl const& impl, Function 
 /// Reports each difference between a method of an `impl` and its declaration in the trait.
 void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
                         Impl const& impl);
+
+/// Returns whether the block contains `return value`, not counting closures and nested functions.
+bool returns_value(ast::Block const& block);
+
+// -- scripts
+// Makes the variables of a script visible to the functions in its file. check/script_globals.hpp
+// later decides which of them really become globals.
+
+/// Returns whether the file has statements other than declarations, and no `main`.
+bool is_script(ast::Module const& syntax);
+
+/// Declares a global for each name that the script binds. A name stays local if it is bound twice,
+/// or if the module or a function of the prelude already uses it.
+void offer_script_names(Environment& environment, ModuleScope& scope,
+                        std::vector<ast::Stmt const*> const& script);
 
 } // namespace janus::semantics

@@ -1,23 +1,327 @@
 // Resolves the signatures of types, traits and impls.
+
 #include "semantics/advice/candidates.hpp"
-#include "semantics/declare/case_numbers.hpp"
+
 #include "semantics/declare/declarations.hpp"
-#include "semantics/declare/derived_order.hpp"
-#include "semantics/declare/json_names.hpp"
-#include "semantics/declare/message_names.hpp"
-#include "semantics/declare/private_members.hpp"
-#include "semantics/declare/secrets.hpp"
-#include "semantics/declare/stored_names.hpp"
+#include "semantics/declare/name_annotations.hpp"
+#include "semantics/declare/settings.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/type.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <string>
 #include <unordered_set>
 
 namespace janus::semantics {
+
+// -- case numbers
+
+/// Gives each case of an enum or a `flags` type its number, and reports invalid or repeated ones.
+static void number_cases(Environment& environment, Variants& variants, ast::Variants const& syntax)
+{
+    bool const flags = variants.kind == VariantsKind::flags;
+    std::int64_t next = flags ? 1 : 0;
+    if (flags && variants.cases.size() > 62) {
+        environment.report(Code::S2001, variants.span, "a `flags` type has at most 62 cases");
+    }
+    for (std::size_t at = 0; at < variants.cases.size(); ++at) {
+        if (ast::Expr const* value = syntax.variants[at].value) {
+            bool negative = false;
+            if (auto const* unary = ast::get_if<ast::Unary>(value);
+                unary && unary->op == ast::UnaryOp::minus) {
+                negative = true;
+                value = unary->operand;
+            }
+            auto const* number = ast::get_if<ast::IntLiteral>(value);
+            if (!number || number->high || number->low > 0x7fffffff) {
+                environment.report(
+                    Code::S2001, value->span,
+                    "the value of an enum case must be an integer literal that fits i32");
+            } else {
+                next = negative ? -static_cast<std::int64_t>(number->low)
+                                : static_cast<std::int64_t>(number->low);
+            }
+        }
+        for (std::size_t before = 0; before < at; ++before) {
+            if (variants.cases[before].number == next) {
+                environment.report(Diagnostic{Code::S0008, variants.cases[at].span,
+                                              fmt::format("two cases have the value {}", next)}
+                                       .at(variants.cases[before].span, "first used here"));
+            }
+        }
+        variants.cases[at].number = next;
+        if (!flags) {
+            ++next;
+        } else if (at < 62) {
+            next = next > 0 ? next * 2 : 1;
+        }
+    }
+}
+
+// -- derived order
+// Checks `impl Ord for Type {}`, which orders values by their fields.
+
+static void check_ordered_fields(Environment& environment, Impl const& impl, Span span)
+{
+    Trait const* const ord = environment.builtins.ord;
+    TypeRef const type = impl.type;
+    Substitution arguments;
+    for (std::size_t at = 0; TypeParameter const& parameter : type->structure
+                                                                  ? type->structure->generics
+                                                                  : type->variants->generics) {
+        arguments[parameter.type->number] = type->arguments[at++];
+    }
+    auto const check = [&](auto const& fields) {
+        for (Field const& field : fields) {
+            TypeRef const part = substitute(environment.types, field.type, arguments);
+            if (!satisfies(environment, part, ord)) {
+                std::string const help = missing_impl(environment, part, ord);
+                environment.report(Diagnostic{
+                    Code::S2003, span,
+                    fmt::format("the order of `{}` cannot be derived, because `{}` has no order",
+                                to_string(type), to_string(part))}
+                                       .at(field.span, "the field is declared here")
+                                       .suggest(help.empty() ? "write `func compare` in this `impl`"
+                                                             : help));
+            }
+        }
+    };
+    if (type->structure) {
+        return check(type->structure->fields);
+    }
+    for (Case const& case_ : type->variants->cases) {
+        check(case_.fields);
+    }
+}
+
+/// Sets `Impl::derives_order`, and reports a type whose order cannot be derived.
+static void derive_orders(Environment& environment, Declarations const& declarations)
+{
+    Builtins const& known = environment.builtins;
+    std::vector<std::pair<Impl*, Span>> empty;
+    for (auto const& declared : declarations.impls) {
+        Impl& impl = *declared.entity;
+        Span const span = declared.syntax->type->span;
+        if (impl.trait && impl.trait == known.ord && declared.syntax->methods.empty() &&
+            check_built_in_impl(environment, impl, declared.scope->module, span)) {
+            impl.derives_order =
+                impl.type->structure || (impl.type->variants && !impl.type->variants->payload_free);
+            empty.emplace_back(&impl, span);
+        } else if (impl.trait && impl.trait == known.ord && impl.methods.empty()) {
+            environment.broken_impls.push_back(&impl);
+        }
+    }
+    for (auto const& [impl, span] : empty) {
+        if (own_operation(environment, impl->type, known.eq)) {
+            environment.report(Diagnostic{
+                Code::S2003, span,
+                fmt::format("`{}` has its own `eq`, which a derived order would contradict",
+                            to_string(impl->type))}
+                                   .suggest("write `func compare` in this `impl`"));
+        } else if (impl->derives_order) {
+            check_ordered_fields(environment, *impl, span);
+        } else if (!satisfies(environment, impl->type, known.ord)) {
+            report_missing_method(environment, *impl, *known.ord->methods[0], span);
+        }
+    }
+}
+
+// -- private members
+// Decides which fields and methods only their own file may use.
+
+static void read_private_methods(std::vector<Function*> const& methods,
+                                 ast::List<ast::Function*> syntax)
+{
+    if (std::ranges::any_of(syntax, &ast::Function::visible)) {
+        for (std::size_t at = 0; at < std::min(methods.size(), syntax.size()); ++at) {
+            methods[at]->is_private = !syntax[at]->visible;
+        }
+    }
+}
+
+static void refuse_pub(Environment& environment, ast::List<ast::Field> fields,
+                       std::string const& message, std::string const& help)
+{
+    if (auto const marked = std::ranges::find_if(fields, &ast::Field::visible);
+        marked != fields.end()) {
+        environment.report(Diagnostic{Code::P0010, marked->span, message}.suggest(help));
+    }
+}
+
+/// Makes the members without `pub` private wherever a member beside them has it, and all fields of
+/// an `@opaque` struct. Reports a `pub` that cannot have an effect.
+static void read_private_members(Environment& environment, Declarations const& declarations)
+{
+    for (auto const& declared : declarations.structs) {
+        ast::List<ast::Field> const fields = declared.syntax->fields;
+        bool const is_opaque = find_annotation(declared.syntax->annotations, "opaque") != nullptr;
+        if (is_opaque) {
+            refuse_pub(environment, fields, "an `@opaque` struct cannot have a `pub` field",
+                       "remove `@opaque`; the fields without `pub` stay private");
+        }
+        if (is_opaque || std::ranges::any_of(fields, &ast::Field::visible)) {
+            for (std::size_t at = 0; at < fields.size(); ++at) {
+                declared.entity->fields[at].is_private = !fields[at].visible;
+            }
+        }
+        read_private_methods(declared.entity->methods, declared.syntax->methods);
+    }
+    for (auto const& declared : declarations.impls) {
+        if (!declared.syntax->trait) {
+            read_private_methods(declared.entity->methods, declared.syntax->methods);
+        }
+    }
+    for (auto const& declared : declarations.variants) {
+        for (ast::Variant const& variant : declared.syntax->variants) {
+            refuse_pub(environment, variant.fields, "the fields of a variant are always public",
+                       "remove `pub`, or put a struct with private fields into the variant");
+        }
+    }
+}
+
+// -- methods of impls
+
+std::string method_of_impl(Environment& environment, Impl const& impl, Function const& wanted)
+{
+    Substitution const self{{impl.trait->self->number, impl.type}};
+    std::vector<std::string> parameters;
+    for (Local const* parameter : wanted.parameters) {
+        parameters.push_back(
+            parameter->self
+                ? std::string(parameter->name)
+                : fmt::format("{}: {}", parameter->name,
+                              to_string(substitute(environment.types, parameter->type, self))));
+    }
+    return fmt::format("func {}({}) -> {}", wanted.name, fmt::join(parameters, ", "),
+                       to_string(substitute(environment.types, wanted.result, self)));
+}
+
+namespace {
+
+/// Reports the problem with a label at the trait's declaration. A built-in trait has no source that
+/// the user could read, so its signature is spelled out instead.
+void report(Environment& environment, Diagnostic problem, Impl const& impl, Function const& wanted)
+{
+    if (is_built_in(*impl.trait)) {
+        problem.suggest(fmt::format("write `{}`", method_of_impl(environment, impl, wanted)));
+    } else {
+        problem.at(wanted.span, fmt::format("declared here, in trait `{}`", impl.trait->name));
+    }
+    environment.report(std::move(problem));
+}
+
+} // namespace
+
+void report_missing_method(Environment& environment, Impl const& impl, Function const& wanted,
+                           Span span)
+{
+    if (is_built_in(*impl.trait)) {
+        environment.broken_impls.push_back(&impl);
+    }
+    report(environment,
+           Diagnostic{Code::S0010, span,
+                      fmt::format("`{}` does not implement `{}` of trait `{}`",
+                                  to_string(impl.type), wanted.name, impl.trait->name)}
+               .fix({insert_after(span, method_of_impl(environment, impl, wanted))},
+                    fmt::format("add the method `{}`", wanted.name)),
+           impl, wanted);
+}
+
+void check_impl_parameters(Environment& environment, Impl const& impl, ast::Impl const& syntax)
+{
+    std::vector<TypeRef> used;
+    collect_parameters(impl.type, used);
+    for (std::size_t at = 0; at < impl.generics.size(); ++at) {
+        if (std::ranges::count(used, impl.generics[at].type) == 0) {
+            environment.report(
+                Diagnostic{Code::S2002, syntax.generics[at].name.span,
+                           fmt::format("`{}` does not occur in `{}`, so it cannot be inferred",
+                                       impl.generics[at].name, to_string(impl.type))}
+                    .suggest("make it a type parameter of the type or of a method"));
+        }
+    }
+}
+
+/// Maps the type parameters of the trait's method to those of `method` in `arguments`. Returns an
+/// error message if the two differ in `async` or in their number of type parameters.
+static std::optional<std::string> match_head(Function const& method, Function const& wanted,
+                                             Substitution& arguments)
+{
+    if (method.async && !wanted.async) {
+        return fmt::format("`{}` is `async` here, but not in its trait", method.name);
+    }
+    if (method.generics.size() != wanted.generics.size()) {
+        return fmt::format("`{}` has {} type parameters here, {} in its trait", method.name,
+                           method.generics.size(), wanted.generics.size());
+    }
+    for (std::size_t at = 0; at < method.generics.size(); ++at) {
+        arguments[wanted.generics[at].type->number] = method.generics[at].type;
+    }
+    return std::nullopt;
+}
+
+/// The signatures must agree, because callers see only the trait's declaration.
+void compare_with_trait(Environment& environment, Function const& method, Function const& wanted,
+                        Impl const& impl)
+{
+    if (method.is_static != wanted.is_static) {
+        bool const alike = method.is_static && !method.parameters.empty() &&
+                           edit_distance(method.parameters.front()->name, "self") == 1;
+        Diagnostic problem{Code::S2001, alike ? method.parameters.front()->span : method.span,
+                           fmt::format("`{}` has {}", method.name,
+                                       method.is_static ? "no `self`, but its trait has one"
+                                                        : "`self`, but its trait has none")};
+        if (alike) {
+            problem.suggest("did you mean `self`?", "self");
+        }
+        return report(environment, std::move(problem), impl, wanted);
+    }
+    Substitution self = trait_arguments(impl.as_trait);
+    self[impl.trait->self->number] = impl.type;
+    if (std::optional<std::string> const mismatch = match_head(method, wanted, self)) {
+        return report(environment, Diagnostic{Code::S2001, method.span, *mismatch}, impl, wanted);
+    }
+    auto differs = [&](TypeRef own, TypeRef declared) {
+        return own && declared && own->kind != TypeKind::error &&
+               declared->kind != TypeKind::error &&
+               own != substitute(environment.types, declared, self);
+    };
+    auto complain = [&](Span span, std::string const& text) {
+        report(environment, Diagnostic{Code::S2001, span, text}, impl, wanted);
+    };
+    if (method.parameters.size() != wanted.parameters.size()) {
+        return complain(method.span,
+                        fmt::format("`{}` takes {} parameters here, {} in its trait", method.name,
+                                    method.parameters.size(), wanted.parameters.size()));
+    }
+    for (std::size_t at = 0; at < method.parameters.size(); ++at) {
+        Local const& own = *method.parameters[at];
+        Local const& declared = *wanted.parameters[at];
+        if (differs(own.type, declared.type) || own.reference != declared.reference) {
+            complain(own.span,
+                     fmt::format("parameter `{}` has a different type in the trait", own.name));
+        }
+    }
+    if (differs(method.result, wanted.result)) {
+        complain(method.span,
+                 fmt::format("`{}` returns `{}` here, but `{}` in its trait", method.name,
+                             to_string(method.result),
+                             to_string(substitute(environment.types, wanted.result, self))));
+    }
+}
+
+TypeContext inside_trait(TypeContext context, TypeRef trait)
+{
+    for (std::size_t at = 0; at < trait->arguments.size(); ++at) {
+        context.generics.push_back({trait->trait->generics[at].name, trait->arguments[at]});
+    }
+    return context;
+}
+
+// -- signatures
+// Resolves the signatures of types, traits and impls.
 
 namespace {
 

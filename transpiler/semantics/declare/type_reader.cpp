@@ -2,16 +2,16 @@
 
 #include "semantics/advice/candidates.hpp"
 #include "semantics/advice/fixes.hpp"
-#include "semantics/declare/array_size.hpp"
 #include "semantics/declare/declarations.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/environment/profile.hpp"
 #include "semantics/program/type.hpp"
 
-#include <fmt/format.h>
-
+#include <algorithm>
 #include <array>
+#include <fmt/format.h>
+#include <string>
 #include <utility>
 
 namespace janus::semantics {
@@ -473,6 +473,563 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     }
     environment_.report(std::move(problem));
     return environment_.error_type();
+}
+
+// -- composite types
+// Reads composite types: anonymous structs, trait objects, unions and results.
+
+TypeRef TypeReader::read_record(ast::RecordType const& type)
+{
+    std::vector<Field> fields;
+    for (std::size_t at = 0; at < type.names.size(); ++at) {
+        fields.push_back({type.names[at].text, type.names[at].span, read(type.types[at])});
+        if (!check_record_field(fields)) {
+            return environment_.error_type();
+        }
+    }
+    return record_type(environment_, fields, type.span);
+}
+
+/// Reads `{ price: i64 }` where it was parsed as a value. Returns null if it is not a type.
+TypeRef TypeReader::record_from_table(ast::Table const& table)
+{
+    std::vector<Field> fields;
+    for (ast::TableEntry const& entry : table.entries) {
+        auto const* const name = ast::get_if<ast::NameExpr>(entry.key);
+        TypeRef const type = name ? from_expression(entry.value) : nullptr;
+        if (!type) {
+            return nullptr;
+        }
+        fields.push_back({name->name.text, name->span, type});
+        if (!check_record_field(fields)) {
+            return environment_.error_type();
+        }
+    }
+    return fields.empty() ? nullptr : record_type(environment_, fields, table.span);
+}
+
+/// Returns whether an anonymous struct can have the last of these fields, and reports why not.
+bool TypeReader::check_record_field(std::vector<Field> const& fields)
+{
+    Field const& last = fields.back();
+    if (std::ranges::count(fields, last.name, &Field::name) > 1) {
+        environment_.report(Code::S0008, last.span,
+                            fmt::format("field `{}` is declared twice", last.name));
+        return false;
+    }
+    return last.type->kind != TypeKind::error;
+}
+
+TypeRef TypeReader::trait(ast::Type const& type)
+{
+    auto const* named = ast::get_if<ast::NamedType>(&type);
+    if (!named) {
+        return nullptr;
+    }
+    ast::Path const path = named->path;
+    Symbol const symbol = find_path(path, true);
+    if (symbol.kind != SymbolKind::trait) {
+        return nullptr;
+    }
+    std::vector<TypeRef> arguments;
+    for (ast::Type const* argument : named->arguments) {
+        arguments.push_back(read(argument));
+        if (arguments.back()->kind == TypeKind::error) {
+            return arguments.back();
+        }
+    }
+    std::size_t const wanted = symbol.trait->generics.size();
+    if (arguments.size() != wanted) {
+        return wrong_count(symbol.trait->name, wanted, arguments.size(), type.span);
+    }
+    return environment_.types.dyn(symbol.trait, std::move(arguments));
+}
+
+TypeRef TypeReader::read_dyn(ast::DynType const& type)
+{
+    ast::Path const path = type.trait->path;
+    Symbol const symbol = find_path(path, true);
+    std::string const name{path.back().text};
+    if (symbol.kind != SymbolKind::trait) {
+        if (symbol) {
+            environment_.report(
+                Diagnostic{Code::S2001, path.back().span, fmt::format("`{}` is not a trait", name)}
+                    .suggest(fmt::format("`&dyn` is for traits; write `{}`", name)));
+        } else if (!context_.scope->is_poisoned(name)) {
+            environment_.report(Code::S0003, path.back().span,
+                                fmt::format("undefined trait `{}`", name));
+        }
+        return environment_.error_type();
+    }
+    if (!symbol.trait->module) {
+        environment_.report(
+            Code::S2001, path.back().span,
+            fmt::format("the built-in trait `{}` cannot be used with `&dyn`", name));
+        return environment_.error_type();
+    }
+    return trait(*type.trait);
+}
+
+namespace {
+
+bool is_plain_enum(TypeRef type)
+{
+    return type->kind == TypeKind::variants && !type->variants->builtin &&
+           type->variants->kind == VariantsKind::enumeration;
+}
+
+/// Turns a plain `enum` into an error type, because it is used as the `E` of a `T ! E`.
+void make_error_set(Variants& variants)
+{
+    variants.kind = VariantsKind::error;
+    variants.payload_free = false;
+}
+
+} // namespace
+
+/// Reads `A | B`, which is either a union of protocols or a union of error types. A union of error
+/// types becomes the open type `Error`.
+TypeRef TypeReader::read_one_of(ast::ManyType const& type)
+{
+    TypeRef const made = many(TypeKind::one_of, type.parts);
+    if (made->kind != TypeKind::one_of) {
+        return made;
+    }
+    auto const& parts = made->arguments;
+    auto const errors = std::count_if(parts.begin(), parts.end(), is_error_type);
+    if (errors == static_cast<std::ptrdiff_t>(parts.size())) {
+        return environment_.open_error();
+    }
+    bool const protocols = std::all_of(parts.begin(), parts.end(), [](TypeRef part) {
+        return part->kind == TypeKind::variants || part->kind == TypeKind::parameter;
+    });
+    if (protocols && errors == 0) {
+        return made;
+    }
+    environment_.report(
+        Diagnostic{Code::S2001, type.span, "a value cannot be of several types"}.suggest(
+            errors > 0 ? "write a result that may fail as `T ! E`"
+                       : "declare an `enum` with a case for each type"));
+    return environment_.error_type();
+}
+
+TypeRef TypeReader::read_result(ast::ResultType const& type)
+{
+    TypeRef left = type.left ? read(type.left) : nullptr;
+    TypeRef right = type.right ? read(type.right) : nullptr;
+    if (!left || !right) {
+        TypeRef const value = left ? left : right;
+        if (!value || value->kind == TypeKind::error) {
+            return environment_.error_type();
+        }
+        return environment_.result(value, environment_.open_error());
+    }
+    if (left->kind == TypeKind::error || right->kind == TypeKind::error) {
+        return environment_.error_type();
+    }
+    if (is_error_type(left) && !is_error_type(right)) {
+        std::swap(left, right);
+    }
+    if (!is_error_type(right) && is_plain_enum(right)) {
+        make_error_set(*right->variants);
+    }
+    if (is_error_type(right)) {
+        return environment_.result(left, right);
+    }
+    // In a generic `fn() -> T ! E`, `E` is checked when the function is instantiated.
+    if (right->kind == TypeKind::parameter) {
+        return environment_.result(left, right);
+    }
+    bool const left_void = left->kind == TypeKind::void_;
+    if (left_void != (right->kind == TypeKind::void_)) {
+        return environment_.result(left_void ? right : left, environment_.open_error());
+    }
+    environment_.report(Diagnostic{
+        Code::S2001, type.span,
+        fmt::format("neither `{}` nor `{}` is an error type", to_string(left), to_string(right))}
+                            .suggest("declare one with `error Name { … }`"));
+    return environment_.error_type();
+}
+
+// -- type expressions
+// Resolves qualified names, and reads expressions that denote types, such as the first part of
+// `Map[String, i64].new()`.
+
+Symbol TypeReader::find_path(ast::Path path, bool use)
+{
+    if (!context_.scope->find(path[0].text)) {
+        Symbol const found = find_in_library(path);
+        record_symbol(environment_, path.back().span, found);
+        return found;
+    }
+    ModuleScope* scope = context_.scope;
+    for (std::size_t at = 0; at + 1 < path.size(); ++at) {
+        Symbol const part = scope->find_before(path[at].text, path[at + 1].text);
+        record_symbol(environment_, path[at].span, part);
+        record_qualifier(environment_, path[at + 1].span, part);
+        if (part.kind != SymbolKind::module) {
+            return {};
+        }
+        scope = part.module;
+    }
+    Symbol const found =
+        path.size() == 1 ? scope->find(path[0].text) : scope->find_own(path.back().text);
+    record_symbol(environment_, path.back().span, found);
+    if (use) {
+        report_hidden(environment_, *context_.scope, *scope, found, path.back());
+    }
+    return found;
+}
+
+/// Finds a type such as `json.JsonValue` or `std.json.JsonValue`, which needs no import.
+Symbol TypeReader::find_in_library(ast::Path path)
+{
+    std::string module;
+    for (ast::Name const& part : path.first(path.size() - 1)) {
+        module += (module.empty() ? "" : "/") + std::string(part.text);
+    }
+    if (module == "cluster") { // `cluster` is built in, and is not a library module.
+        return environment_.prelude.find_own("Cluster" + std::string(path.back().text));
+    }
+    std::string_view const library = library_of(module);
+    if (library.empty()) {
+        return {};
+    }
+    ModuleScope const& scope = library_scope(environment_, library);
+    record_qualifier(environment_, path.back().span, scope);
+    return scope.find_own(path.back().text);
+}
+
+/// Returns the symbol that an expression such as `module.Name` refers to.
+Symbol TypeReader::symbol_of(ast::Expr const* expression)
+{
+    std::vector<ast::Name> path;
+    while (auto const* member = ast::get_if<ast::Member>(expression)) {
+        path.insert(path.begin(), member->name);
+        expression = member->base;
+    }
+    auto const* first = ast::get_if<ast::NameExpr>(expression);
+    if (!first || path.empty()) {
+        return {};
+    }
+    path.insert(path.begin(), first->name);
+    return find_path(path, true);
+}
+
+TypeRef TypeReader::from_expression(ast::Expr const* expression)
+{
+    if (auto const* name = ast::get_if<ast::NameExpr>(expression)) {
+        return find_named(name->name.text, {}, name->span);
+    }
+    if (auto const* index = ast::get_if<ast::Index>(expression)) {
+        auto const* name = ast::get_if<ast::NameExpr>(index->base);
+        Symbol const qualified = name ? Symbol{} : symbol_of(index->base);
+        if (!name && !qualified.is_type()) {
+            return nullptr;
+        }
+        std::vector<TypeRef> arguments;
+        for (ast::IndexArgument const& argument : index->arguments) {
+            TypeRef type = nullptr;
+            if (argument.type) {
+                type = read(argument.type);
+            } else if (argument.value && !argument.slice) {
+                type = from_expression(argument.value);
+            }
+            auto const* word = ast::get_if<ast::NameExpr>(argument.value);
+            bool const generic =
+                name && context_.scope->find(name->name.text).type_parameters() > 0;
+            if (!type && word && generic) {
+                type = unknown(word->name.text, word->span);
+            }
+            if (!type || type->kind == TypeKind::error) {
+                return type;
+            }
+            arguments.push_back(type);
+        }
+        return name ? find_named(name->name.text, arguments, index->span)
+                    : apply(qualified, std::move(arguments), index->span);
+    }
+    if (expression->kind == ast::ExprKind::member) {
+        Symbol const qualified = symbol_of(expression);
+        return qualified.is_type() ? apply(qualified, {}, expression->span) : nullptr;
+    }
+    if (auto const* table = ast::get_if<ast::Table>(expression)) {
+        return record_from_table(*table);
+    }
+    if (expression->kind == ast::ExprKind::array) {
+        auto const& array = static_cast<ast::Many const&>(*expression);
+        if (array.elements.size() != 1) {
+            return nullptr;
+        }
+        TypeRef const element = from_expression(array.elements[0]);
+        return element ? environment_.list(element) : nullptr;
+    }
+    if (expression->kind == ast::ExprKind::tuple) {
+        std::vector<TypeRef> parts;
+        for (ast::Expr const* part : static_cast<ast::Many const&>(*expression).elements) {
+            TypeRef const type = from_expression(part);
+            if (!type) {
+                return nullptr;
+            }
+            parts.push_back(type);
+        }
+        return parts.empty() ? environment_.scalar(TypeKind::void_)
+                             : environment_.types.composite(TypeKind::tuple, std::move(parts));
+    }
+    return nullptr;
+}
+
+// -- array sizes
+
+namespace {
+
+using Number = std::optional<std::int64_t>;
+
+/// The size is limited because an array is stored inline, often on a stack.
+constexpr std::int64_t max_array_size = 1 << 20;
+/// Bounds the recursion, because constants may be defined in terms of each other.
+constexpr int max_size_depth = 32;
+
+class SizeReader {
+public:
+    SizeReader(Environment& environment, TypeContext const& context)
+        : environment_(environment), context_(context)
+    {}
+
+    Number read(ast::Expr const* value, int depth = 0);
+
+private:
+    Number named(ast::Expr const* value, int depth);
+    Number combined(ast::Binary const& operation, int depth);
+    Number global(Global const* global, int depth);
+
+    Environment& environment_;
+    TypeContext const& context_;
+};
+
+Number combine(ast::BinaryOp op, std::int64_t left, std::int64_t right)
+{
+    std::int64_t result = 0;
+    switch (op) {
+    case ast::BinaryOp::add:
+        return __builtin_add_overflow(left, right, &result) ? Number{} : result;
+    case ast::BinaryOp::subtract:
+        return __builtin_sub_overflow(left, right, &result) ? Number{} : result;
+    case ast::BinaryOp::multiply:
+        return __builtin_mul_overflow(left, right, &result) ? Number{} : result;
+    case ast::BinaryOp::divide:
+        return right <= 0 ? Number{} : left / right;
+    case ast::BinaryOp::shift_left:
+        return left < 0 || right < 0 || right > 40 || left > max_array_size ? Number{}
+                                                                            : left << right;
+    default:
+        return {};
+    }
+}
+
+Number SizeReader::global(Global const* global, int depth)
+{
+    auto const found = environment_.global_syntax.find(global);
+    if (found == environment_.global_syntax.end() || global->mutable_) {
+        return {};
+    }
+    auto const* let = ast::get_if<ast::Let>(found->second.statement);
+    return let && let->value ? read(let->value, depth + 1) : Number{};
+}
+
+/// Evaluates the name of a constant, such as `N` or `limits.N`.
+Number SizeReader::named(ast::Expr const* value, int depth)
+{
+    if (auto const* name = ast::get_if<ast::NameExpr>(value)) {
+        if (Local const* local =
+                context_.locals ? context_.locals->find(name->name.text) : nullptr) {
+            auto const found = environment_.local_constants.find(local);
+            return found == environment_.local_constants.end() ? Number{}
+                                                               : read(found->second, depth + 1);
+        }
+        return global(context_.scope->find(name->name.text).global, depth);
+    }
+    auto const* member = ast::get_if<ast::Member>(value);
+    auto const* space = member ? ast::get_if<ast::NameExpr>(member->base) : nullptr;
+    Symbol const module =
+        space ? context_.scope->find_before(space->name.text, member->name.text) : Symbol{};
+    return module.kind == SymbolKind::module
+               ? global(module.module->find_own(member->name.text).global, depth)
+               : Number{};
+}
+
+Number SizeReader::combined(ast::Binary const& operation, int depth)
+{
+    Number const left = read(operation.left, depth + 1);
+    Number const right = read(operation.right, depth + 1);
+    return left && right ? combine(operation.op, *left, *right) : Number{};
+}
+
+Number SizeReader::read(ast::Expr const* value, int depth)
+{
+    if (depth > max_size_depth) {
+        return {};
+    }
+    if (auto const* literal = ast::get_if<ast::IntLiteral>(value)) {
+        return literal->too_large || literal->high || literal->low >> 62
+                   ? Number{}
+                   : static_cast<std::int64_t>(literal->low);
+    }
+    if (value->kind == ast::ExprKind::paren) {
+        return read(static_cast<ast::Wrapped const*>(value)->operand, depth + 1);
+    }
+    if (auto const* operation = ast::get_if<ast::Binary>(value)) {
+        return combined(*operation, depth);
+    }
+    return named(value, depth);
+}
+
+/// Returns the name if the size is a single undeclared name, and an empty name otherwise.
+ast::Name unknown_name(TypeContext const& context, ast::Expr const& size)
+{
+    auto const* name = ast::get_if<ast::NameExpr>(ast::without_parentheses(&size));
+    bool const known =
+        !name || (context.locals && context.locals->find(name->name.text)) ||
+        context.scope->find(name->name.text) ||
+        std::any_of(context.generics.begin(), context.generics.end(),
+                    [&](TypeParameter const& each) { return each.name == name->name.text; });
+    return known ? ast::Name{} : name->name;
+}
+
+void report_unknown(Environment& environment, ModuleScope const& scope, ast::Name name)
+{
+    if (scope.is_poisoned(name.text)) {
+        return;
+    }
+    Diagnostic problem{Code::S0001, name.span, fmt::format("undefined identifier `{}`", name.text)};
+    suggest_nearest(problem, name.text, value_names(scope, name.text));
+    environment.report(std::move(problem));
+}
+
+} // namespace
+
+bool may_be_size(ast::Expr const* value)
+{
+    return value->kind == ast::ExprKind::int_literal || value->kind == ast::ExprKind::paren ||
+           value->kind == ast::ExprKind::binary || value->kind == ast::ExprKind::name;
+}
+
+std::optional<std::uint64_t> array_size(Environment& environment, TypeContext const& context,
+                                        ast::Expr const& size)
+{
+    if (size.kind == ast::ExprKind::error) {
+        return {};
+    }
+    Number const number = SizeReader{environment, context}.read(&size);
+    if (number && *number >= 0 && *number <= max_array_size) {
+        return static_cast<std::uint64_t>(*number);
+    }
+    if (number) {
+        environment.report(Diagnostic{Code::S2001, size.span,
+                                      fmt::format("an array cannot have {} elements", *number)}
+                               .suggest("use a list, `[T]`, which may have any length"));
+    } else if (ast::Name const name = unknown_name(context, size)) {
+        report_unknown(environment, *context.scope, name);
+    } else {
+        environment.report(
+            Diagnostic{Code::S2001, size.span, "the size of an array must be known at compile time"}
+                .note("a size may use integer literals, `const` and `let` names for them, and `+ - "
+                      "* / <<`")
+                .suggest("use a list, `[T]`, if the length is only known at run time"));
+    }
+    return {};
+}
+
+// -- undeclared structs
+
+namespace {
+
+constexpr std::size_t max_typo_distance = 2; // in edits
+
+/// Returns whether the program declares a type with a similar name, or a case with this name.
+bool may_mean_another(Environment const& environment, ModuleScope const& scope,
+                      std::string_view name)
+{
+    std::vector<std::string_view> names;
+    scope.collect_names(names);
+    auto const near = [&](std::string_view known) {
+        Symbol const symbol = scope.find(known);
+        return symbol.is_type() && !(symbol.structure && symbol.structure->implied) &&
+               edit_distance(known, name) <= max_typo_distance && !scope.prelude->find_own(known);
+    };
+    auto const has_case = [name](Variants const& variants) {
+        return std::any_of(variants.cases.begin(), variants.cases.end(),
+                           [name](Case const& one) { return one.name == name; });
+    };
+    std::deque<Variants> const& variants = environment.program.variants;
+    return std::any_of(names.begin(), names.end(), near) ||
+           std::any_of(variants.begin(), variants.end(), has_case);
+}
+
+} // namespace
+
+Struct* declare_record(Environment& environment, ModuleScope& scope, ast::Literal const& literal)
+{
+    ast::Name const name = literal.path[0];
+    Module* const module = scope.module;
+    if (environment.options.strict || !module || name.text == "Self" ||
+        !module->syntax->record_names.contains(name.text) ||
+        may_mean_another(environment, scope, name.text)) {
+        return nullptr;
+    }
+    Struct& made = environment.program.structs.emplace_back();
+    made.name = name.text;
+    made.span = name.span;
+    made.declaration = name.span;
+    made.module = module;
+    made.implied = true;
+    for (ast::FieldInit const& field : literal.fields) {
+        std::string_view const type = environment.keep(std::string(field.name.text) + "_type");
+        TypeRef const parameter =
+            environment.types.parameter(type, environment.next_identity++, {});
+        made.generics.push_back({type, parameter});
+        made.fields.push_back({field.name.text, field.name.span, parameter});
+    }
+    Symbol symbol;
+    symbol.kind = SymbolKind::structure;
+    symbol.structure = &made;
+    symbol.span = made.span;
+    scope.names.emplace(made.name, symbol);
+    if (scope.siblings && !scope.siblings->by_name.empty()) {
+        scope.siblings->by_name[made.name].push_back(&scope);
+    }
+    Declaration declaration;
+    declaration.kind = Declaration::Kind::structure;
+    declaration.structure = &made;
+    module->declarations.insert(module->declarations.begin(), declaration);
+    return &made;
+}
+
+TypeRef record_type(Environment& environment, std::vector<Field> const& fields, Span span)
+{
+    std::string names;
+    std::vector<TypeRef> types;
+    for (Field const& field : fields) {
+        names += fmt::format("{}.", field.name);
+        types.push_back(field.type);
+    }
+    Struct*& known = environment.records[names];
+    if (!known) {
+        known = &environment.program.structs.emplace_back();
+        known->name = "Record";
+        known->prefix = environment.keep(names);
+        known->span = span;
+        known->implied = true;
+        for (Field const& field : fields) {
+            std::string_view const name =
+                environment.keep(fmt::format("T{}", known->fields.size() + 1));
+            TypeRef const parameter =
+                environment.types.parameter(name, environment.next_identity++, {});
+            known->generics.push_back({name, parameter});
+            known->fields.push_back({field.name, field.span, parameter});
+        }
+    }
+    return environment.types.structure(known, std::move(types));
 }
 
 } // namespace janus::semantics

@@ -1,6 +1,6 @@
 #include "semantics/passes/linking.hpp"
 
-#include "semantics/declare/annotation_places.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/declare/columns.hpp"
 #include "semantics/declare/settings.hpp"
 #include "semantics/environment/environment.hpp"

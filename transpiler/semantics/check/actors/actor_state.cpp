@@ -1,9 +1,9 @@
 #include "semantics/check/actors/actor_state.hpp"
 
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/actor_signature.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/declare/state_parts.hpp"
-#include "semantics/declare/stored_names.hpp"
+#include "semantics/declare/name_annotations.hpp"
 #include "semantics/program/sendable.hpp"
 #include "semantics/program/text/schema.hpp"
 

@@ -5,7 +5,7 @@
 #include "semantics/check/actors/hooks.hpp"
 #include "semantics/check/default_values.hpp"
 #include "semantics/check/functions.hpp"
-#include "semantics/declare/exposed_cases.hpp"
+#include "semantics/declare/exposure.hpp"
 
 namespace janus::semantics {
 

@@ -3,7 +3,7 @@
 //! become final only at the end of the body.
 #pragma once
 
-#include "semantics/advice/misspelt_cases.hpp"
+#include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/frame.hpp"
 #include "semantics/check/body/null_tests.hpp"
 #include "semantics/declare/type_reader.hpp"

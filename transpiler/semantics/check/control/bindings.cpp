@@ -2,7 +2,7 @@
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/script_globals.hpp"
-#include "semantics/declare/array_size.hpp"
+#include "semantics/declare/type_reader.hpp"
 #include "semantics/program/posts.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "semantics/check/control/statements.hpp"
 
-#include "semantics/advice/operand_help.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"

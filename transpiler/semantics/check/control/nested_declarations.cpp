@@ -4,9 +4,8 @@
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/check/default_values.hpp"
 #include "semantics/check/functions.hpp"
-#include "semantics/declare/annotation_places.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
-#include "semantics/declare/returns_value.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -1,8 +1,6 @@
 #include "semantics/check/expressions/coercions.hpp"
 
 #include "semantics/advice/fixes.hpp"
-#include "semantics/advice/operand_help.hpp"
-#include "semantics/advice/untyped_parameters.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/expressions/sql_conversions.hpp"
 #include "semantics/program/literal_rules.hpp"

@@ -1,7 +1,7 @@
 #include "semantics/check/expressions/structs.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/declare/undeclared_record.hpp"
+#include "semantics/declare/type_reader.hpp"
 
 #include <fmt/format.h>
 #include <utility>

@@ -3,7 +3,7 @@
 #include "semantics/check/expressions/literals.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/declare/undeclared_record.hpp"
+#include "semantics/declare/type_reader.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "semantics/check/expressions/operators.hpp"
 
-#include "semantics/advice/untyped_parameters.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/literal_rules.hpp"
 

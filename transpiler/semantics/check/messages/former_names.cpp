@@ -2,7 +2,7 @@
 
 #include "semantics/check/plural.hpp"
 #include "semantics/declare/actor_annotations.hpp"
-#include "semantics/declare/stored_names.hpp"
+#include "semantics/declare/name_annotations.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 // Checks the reminders of a grain, and the access to its old state in a schema migration.
 #include "semantics/check/messages/own_actor.hpp"
 
-#include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/messages/cron_literal.hpp"
+#include "semantics/declare/annotations.hpp"
 
 #include <fmt/format.h>
 #include <optional>

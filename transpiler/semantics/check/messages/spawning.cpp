@@ -1,10 +1,10 @@
 #include "semantics/check/messages/spawning.hpp"
 
-#include "semantics/advice/option_words.hpp"
 #include "semantics/check/body/body_checker.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/check/calls/argument_names.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/annotations.hpp"
 #include "semantics/program/type.hpp"
 
 #include <algorithm>

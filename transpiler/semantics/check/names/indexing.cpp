@@ -1,6 +1,6 @@
 #include "semantics/check/names/members.hpp"
 
-#include "semantics/advice/operand_help.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <fmt/format.h>

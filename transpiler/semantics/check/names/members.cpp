@@ -1,8 +1,7 @@
 #include "semantics/check/names/members.hpp"
 
 #include "semantics/advice/candidates.hpp"
-#include "semantics/advice/operand_help.hpp"
-#include "semantics/advice/untyped_parameters.hpp"
+#include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
 #include "semantics/program/type.hpp"

@@ -1,6 +1,6 @@
 #include "semantics/check/patterns/case_patterns.hpp"
 
-#include "semantics/advice/misspelt_cases.hpp"
+#include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/sendable.hpp"
 

@@ -2,7 +2,7 @@
 // variable.
 #include "semantics/check/patterns/patterns.hpp"
 
-#include "semantics/advice/misspelt_cases.hpp"
+#include "semantics/advice/candidates.hpp"
 #include "semantics/check/body/parts.hpp"
 
 #include <fmt/format.h>

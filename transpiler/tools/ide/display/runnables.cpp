@@ -1,6 +1,6 @@
 #include "ide/display/runnables.hpp"
 
-#include "semantics/declare/script_names.hpp"
+#include "semantics/declare/declarations.hpp"
 
 namespace janus::ide {
 

@@ -1,4 +1,4 @@
-//! Decides which types may travel between a client and an exposed grain.
+//! Reads `@expose` on a grain, and decides which types may travel between it and a client.
 #pragma once
 
 #include "semantics/environment/environment.hpp"
@@ -24,5 +24,9 @@ struct ShownErrorField {
 /// errors among `generic_types`.
 std::vector<ShownErrorField> error_fields_for_clients(Program const& program, Actor const& grain,
                                                       std::vector<TypeRef> const& generic_types);
+
+/// Fills in `Actor::exposed`. Reports S8001 for an invalid declaration, and S8002 for a type that
+/// cannot be exposed. The signatures of all types must have been resolved.
+void read_exposed_cases(Environment& environment, Actor& actor, ast::Actor const& syntax);
 
 } // namespace janus::semantics
