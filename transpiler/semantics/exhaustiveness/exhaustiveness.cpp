@@ -1,11 +1,454 @@
+// Implements the usefulness algorithm, and writes the values that no arm matches as patterns.
+
 #include "semantics/exhaustiveness/exhaustiveness.hpp"
 
-#include "semantics/exhaustiveness/pattern_constructors.hpp"
+#include "semantics/exhaustiveness/pattern_literals.hpp"
+#include "semantics/program/program.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- constructors
+// Splits a type into the constructors that the patterns of one column distinguish: the cases of an
+// enum, the intervals between the integers mentioned, or the lengths of a list. Internal to the
+// exhaustiveness check.
+
+/// A set of values that all patterns of a column treat alike.
+struct Constructor {
+    enum class Kind : std::uint8_t {
+        whole, // the only constructor of a tuple or a struct
+        truth, // a boolean; `low` is 0 or 1
+        case_,
+        none,
+        some,
+        ok,
+        error,
+        interval, // low to high, both included
+        text,     // string, bytes, float
+        length,   // lists of `arity` elements, or of at least that many if `open`
+        other,    // everything the column does not mention
+    };
+    Kind kind{};
+    std::size_t arity = 0;
+    Case const* case_ = nullptr;
+    Variants const* variants = nullptr; // the type that declares `case_`
+    SortableInteger low = 0;
+    SortableInteger high = 0;
+    std::string key{};
+    bool open = false;
+};
+
+/// Formats the constructor as a pattern, given the texts of its parts.
+std::string pattern_text(TypeRef type, Constructor const& constructor,
+                         std::vector<std::string> const& parts);
+
+namespace {
+
+using Kind = Constructor::Kind;
+using Column = std::vector<Pattern const*>;
+
+std::vector<Constructor> split_ordinals(TypeRef type, Column const& column)
+{
+    SortableInteger last = max_ordinal(type);
+    std::set<SortableInteger> starts{min_ordinal(type)};
+    for (Pattern const* pattern : column) {
+        auto interval = interval_of(type, *pattern);
+        if (!interval || interval->empty) {
+            continue;
+        }
+        starts.insert(interval->low);
+        if (interval->high < last) {
+            starts.insert(interval->high + 1);
+        }
+    }
+    std::vector<Constructor> constructors;
+    for (auto start = starts.begin(); start != starts.end(); ++start) {
+        auto next = std::next(start);
+        constructors.push_back({.kind = Kind::interval,
+                                .low = *start,
+                                .high = next == starts.end() ? last : *next - 1});
+    }
+    return constructors;
+}
+
+std::vector<Constructor> split_texts(Column const& column)
+{
+    std::vector<Constructor> constructors;
+    std::set<std::string> seen;
+    for (Pattern const* pattern : column) {
+        if (pattern->kind != PatternKind::literal && pattern->kind != PatternKind::not_literal) {
+            continue;
+        }
+        auto key = text_key(as<LiteralPattern>(*pattern).value);
+        if (key && seen.insert(*key).second) {
+            constructors.push_back({.kind = Kind::text, .key = *key});
+        }
+    }
+    constructors.push_back({.kind = Kind::other});
+    return constructors;
+}
+
+/// Splits lists by length. One open constructor represents all lengths that no pattern
+/// distinguishes.
+std::vector<Constructor> split_lengths(TypeRef type, Column const& column)
+{
+    if (type->kind == TypeKind::array) {
+        return {{.kind = Kind::length, .arity = static_cast<std::size_t>(type->number)}};
+    }
+    std::size_t enough = 0;
+    for (Pattern const* pattern : column) {
+        if (pattern->kind != PatternKind::list) {
+            continue;
+        }
+        auto const& list = as<ListPattern>(*pattern);
+        std::size_t named = list.front.size() + list.back.size();
+        enough = std::max(enough, list.has_rest ? named : named + 1);
+    }
+    std::vector<Constructor> constructors;
+    for (std::size_t length = 0; length <= enough; ++length) {
+        constructors.push_back({.kind = Kind::length, .arity = length, .open = length == enough});
+    }
+    return constructors;
+}
+
+void add_cases(TypeRef type, std::vector<Constructor>& constructors)
+{
+    for (Case const& case_ : type->variants->cases) {
+        constructors.push_back({.kind = Kind::case_,
+                                .arity = case_.fields.size(),
+                                .case_ = &case_,
+                                .variants = type->variants});
+    }
+    if (type->variants->kind == VariantsKind::flags) { // any combination is a value
+        constructors.push_back({.kind = Kind::other});
+    }
+}
+
+/// Splits the open type `Error` into the cases that the column mentions, and all other errors.
+std::vector<Constructor> split_open_errors(Column const& column)
+{
+    std::vector<Constructor> constructors;
+    std::set<Case const*> seen;
+    for (Pattern const* pattern : column) {
+        if (pattern->kind != PatternKind::case_) {
+            continue;
+        }
+        auto const& made = as<CasePattern>(*pattern);
+        if (seen.insert(made.case_).second) {
+            constructors.push_back({.kind = Kind::case_,
+                                    .arity = made.case_->fields.size(),
+                                    .case_ = made.case_,
+                                    .variants = made.error ? made.error->variants : nullptr});
+        }
+    }
+    constructors.push_back({.kind = Kind::other});
+    return constructors;
+}
+
+/// Splits a struct according to its patterns: by length for a list, by literal for a string, and
+/// otherwise not at all.
+std::vector<Constructor> split_by_patterns(TypeRef type, Column const& column)
+{
+    for (Pattern const* pattern : column) {
+        if (pattern->kind == PatternKind::list) {
+            return split_lengths(type, column);
+        }
+        if (pattern->kind == PatternKind::structure && type->kind == TypeKind::structure) {
+            return {{.kind = Kind::whole, .arity = type->structure->fields.size()}};
+        }
+    }
+    return split_texts(column);
+}
+
+NodeList<Pattern* const> elements_of(Pattern const& pattern)
+{
+    switch (pattern.kind) {
+    case PatternKind::case_:
+        return as<CasePattern>(pattern).elements;
+    case PatternKind::structure:
+        return as<StructPattern>(pattern).elements;
+    case PatternKind::tuple:
+    case PatternKind::some:
+    case PatternKind::ok:
+    case PatternKind::error:
+    case PatternKind::either:
+        return as<ManyPattern>(pattern).elements;
+    default:
+        return {};
+    }
+}
+
+bool literal_covers(Pattern const& pattern, Constructor const& constructor)
+{
+    Expr const* value = as<LiteralPattern>(pattern).value;
+    TypeRef type = matched_type(pattern.type);
+    switch (constructor.kind) {
+    case Kind::truth:
+        return ordinal(type, value) == constructor.low;
+    case Kind::none:
+        return is_null(value);
+    case Kind::text:
+        return text_key(value) == constructor.key;
+    case Kind::interval: {
+        auto interval = interval_of(type, pattern);
+        return interval && !interval->empty && interval->low <= constructor.low &&
+               constructor.high <= interval->high;
+    }
+    default:
+        return false;
+    }
+}
+
+bool list_covers(ListPattern const& list, Constructor const& constructor)
+{
+    if (constructor.kind != Kind::length) {
+        return false;
+    }
+    std::size_t named = list.front.size() + list.back.size();
+    return list.has_rest ? constructor.arity >= named
+                         : constructor.arity == named && !constructor.open;
+}
+
+} // namespace
+
+/// Returns the pattern inside any bindings. Returns null for a wildcard and for an opaque leaf.
+static Pattern const* strip_bindings(Pattern const* pattern)
+{
+    while (pattern && pattern->kind == PatternKind::binding) {
+        pattern = as<BindingPattern>(*pattern).inner;
+    }
+    if (!pattern || pattern->kind == PatternKind::wildcard || is_opaque_leaf(*pattern)) {
+        return nullptr;
+    }
+    return pattern;
+}
+
+/// Returns whether the pattern depends on a value that is unknown at compile time or not modelled.
+/// Such a pattern may match any value, but is not certain to match one.
+static bool is_opaque(Pattern const& pattern)
+{
+    if (is_opaque_leaf(pattern)) {
+        return true;
+    }
+    auto opaque = [](Pattern const* element) { return element && is_opaque(*element); };
+    if (pattern.kind == PatternKind::binding) {
+        return opaque(as<BindingPattern>(pattern).inner);
+    }
+    if (pattern.kind == PatternKind::list) {
+        auto const& list = as<ListPattern>(pattern);
+        return std::any_of(list.front.begin(), list.front.end(), opaque) ||
+               std::any_of(list.back.begin(), list.back.end(), opaque);
+    }
+    auto elements = elements_of(pattern);
+    return std::any_of(elements.begin(), elements.end(), opaque);
+}
+
+/// Returns all constructors of a type, split finely enough for the patterns of the column. The
+/// patterns must be results of `strip_bindings`.
+static std::vector<Constructor> split(TypeRef type, std::vector<Pattern const*> const& column)
+{
+    type = matched_type(type);
+    std::vector<Constructor> constructors;
+    switch (type->kind) {
+    case TypeKind::boolean:
+        return {{.kind = Kind::truth, .low = 1}, {.kind = Kind::truth, .low = 0}};
+    case TypeKind::option:
+        return {{.kind = Kind::some, .arity = 1}, {.kind = Kind::none}};
+    case TypeKind::result:
+        return {{.kind = Kind::ok, .arity = 1}, {.kind = Kind::error, .arity = 1}};
+    case TypeKind::tuple:
+        return {{.kind = Kind::whole, .arity = type->arguments.size()}};
+    case TypeKind::open_error:
+        return split_open_errors(column);
+    case TypeKind::variants:
+        add_cases(type, constructors);
+        return constructors;
+    case TypeKind::one_of:
+        for (TypeRef protocol : type->arguments) {
+            add_cases(protocol, constructors);
+        }
+        return constructors;
+    default:
+        return is_ordinal(type) ? split_ordinals(type, column) : split_by_patterns(type, column);
+    }
+}
+
+/// Returns whether the pattern matches values of the constructor.
+static bool covers(Pattern const& pattern, Constructor const& constructor)
+{
+    switch (pattern.kind) {
+    case PatternKind::literal:
+    case PatternKind::range:
+        return literal_covers(pattern, constructor);
+    case PatternKind::not_literal:
+        return !literal_covers(pattern, constructor);
+    case PatternKind::tuple:
+    case PatternKind::structure:
+        return constructor.kind == Kind::whole;
+    case PatternKind::case_:
+        return constructor.kind == Kind::case_ &&
+               as<CasePattern>(pattern).case_ == constructor.case_;
+    case PatternKind::some:
+        return constructor.kind == Kind::some;
+    case PatternKind::none:
+        return constructor.kind == Kind::none;
+    case PatternKind::ok:
+        return constructor.kind == Kind::ok;
+    case PatternKind::error:
+        return constructor.kind == Kind::error;
+    case PatternKind::list:
+        return list_covers(as<ListPattern>(pattern), constructor);
+    default:
+        return true;
+    }
+}
+
+/// Returns the subpatterns for the parts of the constructor. A null element matches everything.
+static std::vector<Pattern const*> parts(Pattern const& pattern, Constructor const& constructor)
+{
+    std::vector<Pattern const*> found(constructor.arity, nullptr);
+    if (pattern.kind == PatternKind::list) {
+        auto const& list = as<ListPattern>(pattern);
+        std::copy(list.front.begin(), list.front.end(), found.begin());
+        std::copy_backward(list.back.begin(), list.back.end(), found.end());
+        return found;
+    }
+    auto elements = elements_of(pattern);
+    std::copy_n(elements.begin(), std::min(elements.size(), found.size()), found.begin());
+    return found;
+}
+
+// -- patterns as text
+
+namespace {
+
+using Kind = Constructor::Kind;
+
+bool all_wildcards(std::vector<std::string> const& parts)
+{
+    return std::all_of(parts.begin(), parts.end(), [](auto const& part) { return part == "_"; });
+}
+
+std::string joined(std::vector<std::string> const& parts)
+{
+    std::string text;
+    for (std::string const& part : parts) {
+        text += (text.empty() ? "" : ", ") + part;
+    }
+    return text;
+}
+
+/// Formats fields as `{ x: 0, .. }`, leaving out those that are wildcards.
+template <class Fields> std::string record(Fields const& fields, std::vector<std::string> parts)
+{
+    std::vector<std::string> shown;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        if (parts[i] != "_") {
+            shown.push_back(fmt::format("{}: {}", fields[i].name, parts[i]));
+        }
+    }
+    if (shown.size() < parts.size()) {
+        shown.push_back("..");
+    }
+    return "{ " + joined(shown) + " }";
+}
+
+std::string case_text(Constructor const& constructor, std::vector<std::string> const& parts)
+{
+    Case const& case_ = *constructor.case_;
+    std::string text = constructor.variants ? std::string{constructor.variants->name} : "Error";
+    text += "." + std::string{case_.name};
+    if (all_wildcards(parts)) { // The name alone matches any payload.
+        return text;
+    }
+    return case_.tuple ? fmt::format("{}({})", text, joined(parts))
+                       : fmt::format("{} {}", text, record(case_.fields, parts));
+}
+
+std::string decimal(SortableInteger magnitude)
+{
+    std::string digits;
+    do {
+        digits.insert(digits.begin(), static_cast<char>('0' + static_cast<int>(magnitude % 10)));
+        magnitude /= 10;
+    } while (magnitude != 0);
+    return digits;
+}
+
+std::string number_text(TypeRef type, SortableInteger value)
+{
+    SortableInteger zero = is_signed_integer(type) ? SortableInteger{1} << 127 : 0;
+    return value < zero ? "-" + decimal(zero - value) : decimal(value - zero);
+}
+
+/// Formats an interval. One that reaches a limit of its type is shown as `_`, because the
+/// programmer will want to cover it with a wildcard.
+std::string interval_text(TypeRef type, Constructor const& interval)
+{
+    if (interval.low == min_ordinal(type) || interval.high == max_ordinal(type)) {
+        return "_";
+    }
+    if (type->kind == TypeKind::character) {
+        bool plain = interval.low == interval.high && interval.low > ' ' && interval.low < 0x7F;
+        return plain ? fmt::format("'{}'", static_cast<char>(interval.low)) : "_";
+    }
+    std::string low = number_text(type, interval.low);
+    return interval.low == interval.high
+               ? low
+               : fmt::format("{}..{}", low, number_text(type, interval.high));
+}
+
+} // namespace
+
+std::string pattern_text(TypeRef type, Constructor const& constructor,
+                         std::vector<std::string> const& parts)
+{
+    type = matched_type(type);
+    switch (constructor.kind) {
+    case Kind::whole:
+        if (type->kind == TypeKind::tuple) {
+            return fmt::format("({})", joined(parts));
+        }
+        return all_wildcards(parts) ? "_"
+                                    : fmt::format("{} {}", type->structure->name,
+                                                  record(type->structure->fields, parts));
+    case Kind::truth:
+        return constructor.low != 0 ? "true" : "false";
+    case Kind::case_:
+        return case_text(constructor, parts);
+    case Kind::none:
+        return "null";
+    case Kind::some:
+        return fmt::format("Some({})", joined(parts));
+    case Kind::ok:
+        return fmt::format("Ok({})", joined(parts));
+    case Kind::error:
+        return fmt::format("Err({})", joined(parts));
+    case Kind::interval:
+        return interval_text(type, constructor);
+    case Kind::length: {
+        auto elements = parts;
+        if (constructor.open) {
+            elements.emplace_back("..");
+        }
+        return fmt::format("[{}]", joined(elements));
+    }
+    case Kind::text:
+    case Kind::other:
+        return "_";
+    }
+    return "_";
+}
+
+// -- usefulness
 
 namespace {
 
@@ -254,6 +697,66 @@ Coverage check_coverage(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
         coverage.missing.back() = "…";
     }
     return coverage;
+}
+
+// -- missing patterns
+
+namespace {
+
+/// Returns whether a last arm for the whole case would be reached.
+bool lacks_case(TypeRef scrutinee, std::vector<ArmPattern> arms, Case const& case_)
+{
+    std::erase_if(arms, [&](ArmPattern const& arm) {
+        return arm.pattern->kind == PatternKind::case_ &&
+               as<CasePattern>(*arm.pattern).case_ != &case_;
+    });
+    std::vector<Pattern*> ignored(case_.fields.size(), nullptr);
+    CasePattern whole;
+    whole.kind = PatternKind::case_;
+    whole.type = scrutinee;
+    whole.case_ = &case_;
+    whole.elements = ignored;
+    arms.push_back({&whole, false});
+    return std::ranges::count(check_coverage(scrutinee, arms).unreachable, arms.size() - 1) == 0;
+}
+
+} // namespace
+
+std::string whole_case_pattern(Case const& case_)
+{
+    std::vector<std::string> names;
+    for (Field const& field : case_.fields) {
+        bool const is_reply = std::ssize(names) == case_.reply_field;
+        names.push_back(!case_.tuple               ? std::string(field.name)
+                        : is_reply                 ? "reply"
+                        : case_.fields.size() == 1 ? "value"
+                                                   : fmt::format("value{}", names.size() + 1));
+    }
+    return names.empty() ? std::string(case_.name)
+           : case_.tuple ? fmt::format("{}({})", case_.name, fmt::join(names, ", "))
+                         : fmt::format("{} {{ {} }}", case_.name, fmt::join(names, ", "));
+}
+
+std::vector<std::string> missing_patterns(TypeRef scrutinee, std::vector<ArmPattern> const& arms)
+{
+    // A longer list of arms is of no use, and each case costs a pass over all arms.
+    constexpr std::size_t max_cases = 200;
+    std::vector<std::string> patterns;
+    if (scrutinee->variants && !is_flags(scrutinee) &&
+        scrutinee->variants->cases.size() <= max_cases) {
+        for (Case const& case_ : scrutinee->variants->cases) {
+            if (lacks_case(scrutinee, arms, case_)) {
+                patterns.push_back(whole_case_pattern(case_));
+            }
+        }
+        return patterns;
+    }
+    for (std::string const& witness : check_coverage(scrutinee, arms).missing) {
+        if (patterns.emplace_back(witness == "…" ? "_" : witness) == "_") {
+            break;
+        }
+    }
+    return patterns;
 }
 
 } // namespace janus::semantics

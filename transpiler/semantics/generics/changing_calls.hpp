@@ -6,7 +6,7 @@
 #pragma once
 
 #include "semantics/environment/environment.hpp"
-#include "semantics/generics/requirement.hpp"
+#include "semantics/generics/requirements.hpp"
 
 #include <map>
 #include <set>

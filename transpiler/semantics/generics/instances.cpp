@@ -1,16 +1,421 @@
+// Decides whether types meet requirements, for each definition and for each of its instances.
+
 #include "semantics/generics/instances.hpp"
 
-#include "semantics/generics/collect_requirements.hpp"
-#include "semantics/generics/requirement_rules.hpp"
+#include "semantics/environment/environment.hpp"
+#include "semantics/environment/traits.hpp"
+#include "semantics/environment/type_properties.hpp"
+#include "semantics/generics/changing_calls.hpp"
+#include "semantics/generics/requirements.hpp"
+#include "semantics/program/literal_rules.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/sendable.hpp"
 #include "semantics/program/type.hpp"
+#include "semantics/program/value_parts.hpp"
 
 #include <deque>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
+#include <optional>
 #include <set>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- rules
+// Decides whether types meet a requirement. This is the one place that does so, for plain code and
+// for instances of generic code alike. Used by one thread.
+
+struct RequirementOutcome {
+    std::optional<Diagnostic> problem;     // at the span of the requirement; null if it is met
+    std::vector<Requirement> consequences; // further requirements that meeting this one brings
+};
+
+namespace {
+
+bool names_anonymous_struct(TypeRef type)
+{
+    return is_anonymous_struct(type) ||
+           std::ranges::any_of(type->arguments, names_anonymous_struct);
+}
+
+/// The rules that depend on a single type.
+class TypeRules {
+public:
+    using Problem = std::optional<Diagnostic>;
+
+    TypeRules(Environment& environment, TypeRef type, Span span)
+        : environment_(environment), type_(type), span_(span)
+    {}
+
+    Problem operator()(need::ZeroValue const& need) const
+    {
+        Problem found =
+            because(why_no_zero_value(environment_.types, type_), Code::S2002, "has no zero value");
+        if (!found) {
+            return found;
+        }
+        std::erase(found->notes, found->message);
+        return found->suggest(need.variable.empty()
+                                  ? "give the elements an initial value: `[value; count]`"
+                                  : fmt::format("give `{}` an initial value", need.variable));
+    }
+
+    Problem operator()(need::Sendable const& need) const
+    {
+        Problem found = because(why_not_sendable(type_), Code::S3002, "is not sendable");
+        if (found && need.is_in_error) {
+            found->note("an error may be passed to another actor, such as a supervisor");
+        }
+        return found;
+    }
+
+    Problem operator()(need::BlockingArgument) const
+    {
+        // A C++ object is locked during the call, and a closure checks where it runs.
+        auto const rule = [](ValuePart part) -> PartVerdict {
+            TypeRef const held = part.type;
+            if (held->kind == TypeKind::function || held->extern_type ||
+                is_library_type(held, {"ActorRef", "GrainRef"})) {
+                return AcceptPart{};
+            }
+            if (is_single_threaded(held) || held->kind == TypeKind::dyn) {
+                return RejectPart{fmt::format("`{}` refers to data that other tasks may change",
+                                              to_string(held))};
+            }
+            return InspectPart{};
+        };
+        Problem found = because(find_rejected_part(environment_.types, type_, rule), Code::S3002,
+                                "cannot be passed to a `@blocking` function");
+        if (found) {
+            found->suggest("pass a list or another plain value, as `&mut` if C++ changes it");
+        }
+        return found;
+    }
+
+    Problem operator()(need::RemoteArgument const& need) const
+    {
+        auto const reason = why_not_encodable(environment_.types, type_);
+        if (!reason) {
+            return std::nullopt;
+        }
+        return problem(Code::S3002,
+                       fmt::format("the argument `{}` of `{}` cannot be sent to another node",
+                                   need.parameter->name, need.actor->name))
+            .note(*reason)
+            .note("an actor with `node` or `@requires` may start on another node")
+            .suggest("pass plain data or an `ActorRef`, and make the value in `on_start`")
+            .at(need.parameter->span, "declared here");
+    }
+
+    Problem operator()(need::Storable const& need) const
+    {
+        Problem found = because(why_not_storable(type_), Code::S3002,
+                                need.is_session ? "cannot be replicated" : "cannot be stored");
+        if (found && need.is_session) {
+            found->suggest("a session is encoded like stored state; tag the field "
+                           "`Volatile.Ephemeral`, and set it again after each activation");
+        }
+        if (found && need.may_be_transient) {
+            found->suggest("write `@transient` before the field to leave it out");
+        }
+        if (!found && need.is_in_name && names_anonymous_struct(type_)) {
+            return problem(Code::S3002, "an anonymous struct cannot be a type argument of a grain")
+                .note("the grain would lose its stored state whenever a field is added or renamed")
+                .suggest("declare a struct with these fields");
+        }
+        if (!found && need.is_key) {
+            return because(why_not_grain_key(environment_.types, type_), Code::S3002,
+                           "cannot be the key of a grain");
+        }
+        return found;
+    }
+
+    Problem operator()(need::CanonicalKey) const
+    {
+        return because(why_key_is_ambiguous(environment_, type_), Code::S2040,
+                       "cannot be the key of a grain");
+    }
+
+    Problem operator()(need::FitsLiteral const& need) const
+    {
+        if (literal_fits(*need.literal, type_)) {
+            return std::nullopt;
+        }
+        return problem(Code::S2001, fmt::format("the literal does not fit `{}`", name()));
+    }
+
+    Problem operator()(need::IntegerOperand const& need) const
+    {
+        if (is_integer(type_) || type_->kind == TypeKind::character || is_unknown()) {
+            return std::nullopt;
+        }
+        return problem(Code::S0005,
+                       fmt::format("`{}` needs an integer, found `{}`", need.operation, name()));
+    }
+
+    Problem operator()(need::JsonEncodable) const
+    {
+        return because(why_not_json_encodable(environment_.types, type_), Code::S2030,
+                       "cannot be written as JSON");
+    }
+
+    Problem operator()(need::JsonDecodable) const
+    {
+        return because(why_not_json_decodable(environment_.types, type_), Code::S2030,
+                       "cannot be read from JSON");
+    }
+
+    Problem operator()(need::SqlValue) const
+    {
+        return because(why_not_sql_value(type_), Code::S2036, "cannot be a parameter of SQL");
+    }
+
+    Problem operator()(need::SqlRow) const
+    {
+        return because(why_not_sql_row(environment_.types, type_), Code::S2036,
+                       "cannot be a row of SQL");
+    }
+
+    Problem operator()(need::ErrorType) const
+    {
+        if (is_error_type(type_) || is_unknown()) {
+            return std::nullopt;
+        }
+        return problem(Code::S2001, fmt::format("`{}` is not an error type", name()))
+            .note("the second type of a result must be an error type")
+            .suggest("declare one with `error Name { … }`, or use `Error.any_name()`");
+    }
+
+    Problem operator()(need::Droppable) const
+    {
+        if (!may_hold_error(environment_.builtins, type_)) {
+            return std::nullopt;
+        }
+        Diagnostic found =
+            problem(Code::W0008, fmt::format("a `{}` is dropped, so its error is ignored", name()));
+        if (environment_.options.strict) {
+            found.severity = diagnostics::Severity::error;
+        }
+        return found.suggest("handle the error first, or write `_ = …` where the value is dropped");
+    }
+
+    template <class Other> Problem operator()(Other const&) const { return std::nullopt; }
+
+private:
+    std::string name() const { return to_string(type_); }
+
+    bool is_unknown() const
+    {
+        return type_->kind == TypeKind::parameter || type_->kind == TypeKind::error;
+    }
+
+    Diagnostic problem(Code code, std::string message) const
+    {
+        return {code, span_, std::move(message)};
+    }
+
+    Problem because(std::optional<std::string> reason, Code code, std::string_view lack) const
+    {
+        if (!reason) {
+            return std::nullopt;
+        }
+        return problem(code, fmt::format("`{}` {}", name(), lack)).note(std::move(*reason));
+    }
+
+    Environment& environment_;
+    TypeRef type_;
+    Span span_;
+};
+
+/// The rules that involve impls. An impl may be generic, and so bring requirements of its own.
+class ImplRules {
+public:
+    ImplRules(Environment& environment, ChangingCalls const& changing,
+              Requirement const& requirement)
+        : environment_(environment), changing_(changing), types_(requirement.types),
+          type_(types_[0]), span_(requirement.span)
+    {}
+
+    void operator()(need::Printable const& need)
+    {
+        if (std::string wrong = format_error(need.format, type_); !wrong.empty()) {
+            return fail({Code::S2001, span_, std::move(wrong)});
+        }
+        use_own_operations(environment_.builtins.display);
+        use_own_operations(environment_.builtins.show);
+    }
+
+    void operator()(need::Bound const& need)
+    {
+        TypeRef const trait = types_[1];
+        if (!implements(trait)) {
+            return fail(unsatisfied(trait, need.required_by));
+        }
+        if (is_built_in(*trait->trait)) {
+            return use_built_in_trait(*trait->trait);
+        }
+        if (auto const found = find_impl(environment_, type_, trait)) {
+            for (TypeParameter const& parameter : found->impl->generics) {
+                for (TypeRef const bound : parameter.type->bounds) {
+                    follow(need, {substitute(environment_.types, parameter.type, found->arguments),
+                                  substitute(environment_.types, bound, found->arguments)});
+                }
+            }
+        }
+        for (TypeRef const super : supertraits(trait)) {
+            follow(need::Bound{trait->trait->name}, {type_, super});
+        }
+    }
+
+    void operator()(need::TraitObject)
+    {
+        TypeRef const trait = types_[1];
+        follow(need::Bound{"&dyn"}, types_);
+        for (Function const* const method : trait->trait->methods) {
+            if (is_dynamic(*method)) {
+                if (Function const* const own = implementation(*method, trait)) {
+                    outcome.consequences.push_back(instance_of(*own, type_, {}, span_));
+                }
+            }
+        }
+        for (TypeRef const super : supertraits(trait)) {
+            if (!is_built_in(*super->trait)) {
+                follow(need::TraitObject{}, {type_, super});
+            }
+        }
+    }
+
+    void operator()(need::TraitMethod const& need)
+    {
+        Function const& method = *need.method;
+        if (type_->kind == TypeKind::dyn && implies(*type_->trait, *types_[1]->trait)) {
+            if (!is_dynamic(method)) {
+                fail(Diagnostic{Code::S2001, span_,
+                                fmt::format("`{}` cannot be called through `{}`", method.name,
+                                            to_string(type_))}
+                         .note("it has type parameters, mentions `Self` or takes no `self`"));
+            }
+            return;
+        }
+        Function const* const own = implementation(method, types_[1]);
+        if (!own) {
+            // An impl that lacks the method has been reported where it is declared.
+            if (method.derived || !find_impl(environment_, type_, types_[1])) {
+                fail(unsatisfied(types_[1], method.name));
+            }
+            return;
+        }
+        outcome.consequences.push_back(
+            instance_of(*own, type_, std::span{types_}.subspan(2), span_));
+    }
+
+    void operator()(need::UnchangedReceiver const& need)
+    {
+        if (changing_.changes(*need.method, type_, types_.size() > 1 ? types_[1] : nullptr)) {
+            fail(cannot_change(*need.method, *need.receiver));
+        }
+    }
+
+    template <class Other> void operator()(Other const&) {}
+
+    RequirementOutcome outcome;
+
+private:
+    void fail(Diagnostic problem) { outcome.problem = std::move(problem); }
+
+    void follow(Need need, std::vector<TypeRef> types)
+    {
+        outcome.consequences.push_back({need, std::move(types), span_});
+    }
+
+    /// An impl of a subtrait does not provide the methods of its supertraits.
+    bool implements(TypeRef trait) const
+    {
+        bool const needs_impl = !is_built_in(*trait->trait) && !trait->trait->methods.empty() &&
+                                type_->kind != TypeKind::dyn && type_->kind != TypeKind::never;
+        return needs_impl ? find_impl(environment_, type_, trait).has_value()
+                          : satisfies(environment_, type_, trait);
+    }
+
+    Diagnostic unsatisfied(TypeRef trait, std::string_view required_by) const
+    {
+        return Diagnostic{
+            Code::S2003, span_,
+            fmt::format("type `{}` does not satisfy trait bound `{}` required by `{}`",
+                        to_string(type_), trait_name(trait), required_by)}
+            .suggest(missing_impl(environment_, type_, trait->trait));
+    }
+
+    std::vector<TypeRef> supertraits(TypeRef trait) const
+    {
+        std::vector<TypeRef> found;
+        for (TypeRef const super : trait->trait->supertraits) {
+            found.push_back(substitute(environment_.types, super, trait_arguments(trait)));
+        }
+        return found;
+    }
+
+    Function const* implementation(Function const& method, TypeRef trait) const
+    {
+        auto const found = find_impl(environment_, type_, trait);
+        return found ? method_of(*found->impl, method) : nullptr;
+    }
+
+    void use_built_in_trait(Trait const& trait)
+    {
+        use_own_operations(&trait);
+        if (&trait == environment_.builtins.hash) {
+            use_own_operations(environment_.builtins.eq);
+        }
+    }
+
+    /// Comparing, hashing or printing a value calls the methods that its parts have for that.
+    void use_own_operations(Trait const* trait)
+    {
+        find_rejected_part(environment_.types, type_, [&](ValuePart part) -> PartVerdict {
+            if (Function const* const own = own_operation(environment_, part.type, trait)) {
+                outcome.consequences.push_back(instance_of(*own, part.type, {}, span_));
+                return AcceptPart{};
+            }
+            bool const is_opaque = is_handle(part.type) || part.type->kind == TypeKind::dyn ||
+                                   part.type->kind == TypeKind::function;
+            return is_opaque ? PartVerdict{AcceptPart{}} : InspectPart{};
+        });
+    }
+
+    Environment& environment_;
+    ChangingCalls const& changing_;
+    std::vector<TypeRef> const& types_;
+    TypeRef type_;
+    Span span_;
+};
+
+} // namespace
+
+/// Checks what can be told from the types alone, without following calls. A type parameter is
+/// assumed to meet every requirement.
+static std::optional<Diagnostic> check_types(Environment& environment, Requirement const& requirement)
+{
+    return std::visit(TypeRules{environment, requirement.types[0], requirement.span},
+                      requirement.need);
+}
+
+/// Checks a requirement whose types have no type parameters, and finds the impls that it uses.
+/// A `need::Instance` is always met; the caller checks the requirements of that instance.
+static RequirementOutcome check_requirement(Environment& environment, ChangingCalls const& changing,
+                                     Requirement const& requirement)
+{
+    if (std::optional<Diagnostic> problem = check_types(environment, requirement)) {
+        return {std::move(problem), {}};
+    }
+    ImplRules rules{environment, changing, requirement};
+    std::visit(rules, requirement.need);
+    return std::move(rules.outcome);
+}
+
+// -- instances
 
 namespace {
 

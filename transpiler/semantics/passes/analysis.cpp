@@ -9,7 +9,6 @@
 #include "semantics/check/settings_uses.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/passes/bodies.hpp"
-#include "semantics/passes/contested_names.hpp"
 #include "semantics/passes/final_checks.hpp"
 #include "semantics/passes/linking.hpp"
 

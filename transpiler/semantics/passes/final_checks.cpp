@@ -28,7 +28,7 @@
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/unread_results.hpp"
 #include "semantics/check/actors/actors.hpp"
-#include "semantics/generics/collect_requirements.hpp"
+#include "semantics/generics/requirements.hpp"
 #include "semantics/workflow/step_helpers.hpp"
 #include "semantics/workflow/workflows.hpp"
 

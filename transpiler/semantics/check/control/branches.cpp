@@ -1,7 +1,7 @@
 #include "semantics/check/control/branches.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/exhaustiveness/missing_patterns.hpp"
+#include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "ide/editing/layout.hpp"
 #include "ide/targets.hpp"
 #include "ide/tokens.hpp"
-#include "semantics/exhaustiveness/missing_patterns.hpp"
+#include "semantics/exhaustiveness/exhaustiveness.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "semantics/generics/collect_requirements.hpp"
+#include "semantics/generics/requirements.hpp"
 
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/text/operation_names.hpp"
