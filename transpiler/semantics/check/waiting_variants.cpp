@@ -1,6 +1,6 @@
 #include "semantics/check/waiting_variants.hpp"
 
-#include "semantics/check/functions.hpp"
+#include "semantics/check/definitions.hpp"
 #include "semantics/declare/declarations.hpp"
 
 namespace janus::semantics {

@@ -3,6 +3,7 @@
 //! also available without an import.
 #pragma once
 
+#include <array>
 #include <string_view>
 #include <vector>
 
@@ -23,5 +24,9 @@ ModuleScope& library_scope(Environment& environment, std::string_view library);
 
 /// Returns whether a call `library.f(x, …)` may also mean the method call `x.f(…)`.
 bool has_methods(std::string_view library);
+
+/// `using` calls the first of these methods that its value has.
+inline constexpr auto closing_methods =
+    std::to_array<std::string_view>({"close", "release", "deinit", "cleanup", "dispose"});
 
 } // namespace janus::semantics

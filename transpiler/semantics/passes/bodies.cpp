@@ -2,13 +2,9 @@
 
 #include "semantics/passes/bodies.hpp"
 
-#include "semantics/check/actors/actors.hpp"
+#include "semantics/check/actors.hpp"
 #include "semantics/check/body/body_checker.hpp"
-#include "semantics/check/default_values.hpp"
-#include "semantics/check/functions.hpp"
-#include "semantics/check/globals.hpp"
-#include "semantics/check/receivers.hpp"
-#include "semantics/check/script_globals.hpp"
+#include "semantics/check/definitions.hpp"
 #include "semantics/check/settings_uses.hpp"
 #include "semantics/check/supervisors.hpp"
 #include "semantics/environment/environment.hpp"

@@ -27,7 +27,7 @@
 #include "semantics/analyse/metric_calls.hpp"
 #include "semantics/analyse/outside_actors.hpp"
 #include "semantics/analyse/unread_results.hpp"
-#include "semantics/check/actors/actors.hpp"
+#include "semantics/check/actors.hpp"
 #include "semantics/generics/requirements.hpp"
 #include "semantics/workflow/step_helpers.hpp"
 #include "semantics/workflow/workflows.hpp"

@@ -1,5 +1,4 @@
-//! Checks the whole body of a function, arm, hook or script, and infers its result type from its
-//! `return` statements.
+//! The first and the last step of checking a body.
 #pragma once
 
 #include "semantics/check/body/part.hpp"
@@ -8,6 +7,8 @@
 
 namespace janus::semantics {
 
+/// Checks the whole body of a function, arm, hook or script, and infers its result type from its
+/// `return` statements.
 class FunctionBodies : public BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -28,6 +29,21 @@ public:
 private:
     TypeRef common_result(Frame const& frame);
     void infer_result_of(Function& function, Frame& frame, Expr& body, ast::Block const& syntax);
+};
+
+/// The last step of checking a body. It gives every node its final type, and then runs the checks
+/// that need final types.
+class FinalTypes : public BodyPart {
+public:
+    using BodyPart::BodyPart;
+
+    TypeRef finish_type(TypeRef type);
+    /// Resolves the types of everything checked since the last call, and resets type inference.
+    void finish();
+
+private:
+    void check_widening(Convert& made);
+    void finish_index(FileIndex& index);
 };
 
 } // namespace janus::semantics

@@ -1,7 +1,6 @@
 #include "semantics/check/body/part.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/plural.hpp"
 #include "semantics/environment/profile.hpp"
 
 #include <algorithm>

@@ -6,6 +6,8 @@
 #include "semantics/check/body/state.hpp"
 #include "semantics/environment/environment.hpp"
 
+#include <cstddef>
+#include <fmt/format.h>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -105,5 +107,11 @@ protected:
     Environment& environment_;
     Inference& inference_;
 };
+
+/// Returns "1 argument" or "2 arguments". The plural of `noun` must be formed with an "s".
+inline std::string count_with_noun(std::size_t count, std::string_view noun)
+{
+    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
 
 } // namespace janus::semantics

@@ -1,11 +1,16 @@
-#include "semantics/check/calls/function_calls.hpp"
+#include "semantics/check/calls/calls.hpp"
 
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/functions.hpp"
+#include "semantics/check/definitions.hpp"
+#include "semantics/program/places.hpp"
 #include "semantics/program/type.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <optional>
+#include <utility>
 
 namespace janus::semantics {
 
@@ -222,6 +227,527 @@ void FunctionCalls::check_receiver_mutation(Function& function, CallArguments co
     }
     parts_.places.require_place(arguments.receiver, {function.name, function.span}, arguments.span);
     parts_.narrowing.forget_null_test(*arguments.receiver); // `option.take()` makes it null
+}
+
+// -- instantiation
+// Creates the type variables for a call of a generic function, and collects their trait bounds.
+
+Substitution FunctionCalls::instantiate(Function const& function, TypeRef owner,
+                                        std::vector<TypeRef> const& type_arguments,
+                                        std::vector<TypeRef>& variables, Span span)
+{
+    if (type_arguments.size() > function.generics.size()) {
+        report({Code::S2001, span,
+                fmt::format("`{}` takes {}, {} given", function.name,
+                            count_with_noun(function.generics.size(), "type argument"),
+                            type_arguments.size())});
+    }
+    Substitution substitution;
+    std::vector<TypeParameter> const& outer =
+        environment_.function_syntax[&function].outer_generics;
+    // The type parameters of an actor are not substituted inside that actor.
+    for (std::size_t at = 0; at < outer.size() && !function.actor; ++at) {
+        // In a trait's default method, the trait's parameters are already replaced by concrete
+        // types.
+        if (outer[at].type->kind != TypeKind::parameter ||
+            substitution.contains(outer[at].type->number)) {
+            continue;
+        }
+        TypeRef const variable = any(span);
+        substitution[outer[at].type->number] = variable;
+        if (owner && function.kind == FunctionKind::builtin && at < owner->arguments.size()) {
+            inference_.unify(variable, owner->arguments[at]);
+        }
+    }
+    if (owner && function.owner && function.owner->kind == TypeKind::parameter) {
+        substitution[function.owner->number] = owner; // binds `Self` of a trait method
+        if (!function.owner->bounds.empty()) {
+            add_trait_arguments(*function.owner->bounds[0]->trait, owner, substitution, span);
+        }
+    } else if (owner && function.owner && function.kind != FunctionKind::builtin) {
+        inference_.unify(substitute(environment_.types, function.owner, substitution), owner);
+    }
+    for (std::size_t at = 0; at < function.generics.size(); ++at) {
+        // In a call such as `array.create(n)`, no argument determines the element type.
+        bool const only_named = function.cpp_name.ends_with("<>");
+        TypeRef const variable = at < type_arguments.size() ? type_arguments[at]
+                                 : only_named               ? any_or_integer(span)
+                                                            : any(span);
+        substitution[function.generics[at].type->number] = variable;
+        variables.push_back(variable);
+    }
+    if (owner && function.kind == FunctionKind::builtin && function.owner && !function.is_static) {
+        match_receiver(function, substitution, owner, span);
+        // The receiver's elements are fixed, whereas the result can be widened to what is expected.
+        infer_elements(function, substitution);
+    }
+    return substitution;
+}
+
+/// Adds to `known` the type arguments with which `type` implements the trait.
+void FunctionCalls::add_trait_arguments(Trait const& trait, TypeRef type, Substitution& known,
+                                        Span span)
+{
+    if (trait.generics.empty()) {
+        return;
+    }
+    std::vector<TypeRef> const all = implementations(environment_, type, trait);
+    for (std::size_t at = 0; at < trait.generics.size(); ++at) {
+        known[trait.generics[at].type->number] =
+            all.size() == 1 ? all.front()->arguments[at] : any(span);
+    }
+}
+
+/// Infers type arguments from trait bounds. If `Box[i64]` implements `Container[i64]`, then passing
+/// it for the `C` of `[T, C: Container[T]]` makes `T` an `i64`.
+void FunctionCalls::infer_from_bounds(Function const& function, Substitution const& substitution)
+{
+    infer_elements(function, substitution); // check_bounds reports a mismatch later
+    for (TypeParameter const& parameter : function.generics) {
+        for (TypeRef const bound : parameter.type->bounds) {
+            if (bound->arguments.empty()) {
+                continue;
+            }
+            TypeRef const type = inference_.shown(substitution.at(parameter.type->number));
+            std::vector<TypeRef> const all = implementations(environment_, type, *bound->trait);
+            if (all.size() == 1) {
+                inference_.unify(substitute(environment_.types, bound, substitution), all.front());
+            }
+        }
+    }
+}
+
+void FunctionCalls::check_bounds(Function const& function, Substitution const& substitution,
+                                 Span span)
+{
+    if (std::optional<ArgumentMismatch> const mismatch = infer_elements(function, substitution)) {
+        return abandon(function, substitution, *mismatch, span);
+    }
+    PendingBounds pending;
+    auto add = [&](TypeParameter const& parameter, std::span<TypeRef const> bounds) {
+        // The `Item` of a shared method of the library may be any type, such as a map's `(K, V)`.
+        if (parameter.type->kind == TypeKind::parameter &&
+            !substitution.contains(parameter.type->number)) {
+            return;
+        }
+        for (TypeRef const bound : bounds) {
+            pending.wanted.emplace_back(
+                substitute(environment_.types, parameter.type, substitution),
+                substitute(environment_.types, bound, substitution));
+        }
+    };
+    FunctionSyntax const& syntax = environment_.function_syntax[&function];
+    for (auto const* parameters : {&function.generics, &syntax.outer_generics}) {
+        for (TypeParameter const& parameter : *parameters) {
+            add(parameter, parameter.type->bounds);
+        }
+    }
+    for (auto const& [parameter, bounds] : syntax.where) {
+        add(parameter, bounds);
+    }
+    if (pending.wanted.empty()) {
+        return;
+    }
+    pending.name = std::string(function.name);
+    pending.span = span;
+    body_.pending_bounds.push_back(std::move(pending));
+}
+
+// -- arguments
+
+void record_callee(Environment& environment, Function const& function,
+                   CallArguments const& arguments)
+{
+    CallSite* const site = record_call(environment, arguments.span, arguments.written);
+    if (!site) {
+        return;
+    }
+    site->callee = &function;
+    site->has_receiver = arguments.receiver && site->arguments.size() == arguments.written.size();
+    // A property is called without parentheses, so the call ends with its name.
+    record_name(environment,
+                site->name.empty() ? name_at_end(site->span, function.name) : site->name,
+                &function);
+    for (ast::Argument const& argument : arguments.written) {
+        auto const named = std::ranges::find(function.parameters, argument.name.text, &Local::name);
+        if (argument.name && named != function.parameters.end()) {
+            record_name(environment, argument.name.span, *named);
+        }
+    }
+}
+
+bool FunctionCalls::place_arguments(Function const& function, CallArguments const& arguments,
+                                    std::vector<ast::Argument const*>& placed)
+{
+    FunctionSyntax const& syntax = environment_.function_syntax[&function];
+    std::size_t const skip = arguments.receiver ? 1 : 0;
+    placed.assign(function.parameters.size(), nullptr);
+    std::size_t next = skip;
+    bool has_named = false;
+    for (ast::Argument const& argument : arguments.written) {
+        std::size_t at = next;
+        if (argument.name) {
+            at = skip;
+            while (at < function.parameters.size() &&
+                   function.parameters[at]->name != argument.name.text) {
+                ++at;
+            }
+            has_named = true;
+        } else if (has_named && !is_trailing_closure(argument, arguments.written)) {
+            return false;
+        } else {
+            while (at < placed.size() && placed[at]) {
+                ++at;
+            }
+            next = at + 1;
+        }
+        bool const given = at < placed.size() && !placed[at] && argument.value;
+        if (!given || function.parameters[at] == function.context) {
+            return false;
+        }
+        placed[at] = &argument;
+    }
+    for (std::size_t at = skip; at < placed.size(); ++at) {
+        bool const filled = placed[at] || function.parameters[at] == function.context;
+        if (!filled && !(syntax.syntax && syntax.syntax->parameters[at].value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/// Reports why the arguments do not match the parameters.
+Expr* FunctionCalls::report_bad_arguments(Function const& function, CallArguments const& arguments)
+{
+    std::string const name = quoted(function.name);
+    std::size_t const skip = arguments.receiver ? 1 : 0;
+    Names names;
+    for (std::size_t at = skip; at < function.parameters.size(); ++at) {
+        if (function.parameters[at] != function.context) {
+            names.push_back(function.parameters[at]->name);
+        }
+    }
+    ast::List<ast::Argument> written = arguments.written;
+    if (!written.empty() && !written.back().name && is_trailing_closure(written.back(), written)) {
+        written = written.first(written.size() - 1);
+    }
+    if (std::optional<Diagnostic> problem = find_naming_error(name, names, written)) {
+        if (function.module) {
+            problem->at(function.span, "declared here");
+        }
+        parts_.methods.check_for_errors_only(arguments);
+        return fail(std::move(*problem));
+    }
+    std::size_t const count = function.parameters.size() - skip - (function.context ? 1 : 0);
+    Expr* made = wrong_argument_count(name, count, arguments.written.size(), arguments.span);
+    for (ast::Argument const& argument : arguments.written) {
+        if (argument.value && argument.value->kind != ast::ExprKind::closure &&
+            parts_.lookup.path_symbol(argument.value).kind != SymbolKind::functions) {
+            check(argument.value);
+        }
+    }
+    return made;
+}
+
+namespace {
+
+/// Returns whether the expression always has the same value, so that evaluating it can be
+/// postponed.
+bool has_stable_value(Expr const& expression)
+{
+    switch (expression.kind) {
+    case ExprKind::integer:
+    case ExprKind::floating:
+    case ExprKind::string:
+    case ExprKind::boolean:
+    case ExprKind::none:
+    case ExprKind::unit:
+    case ExprKind::function_reference:
+    case ExprKind::enum_case:
+    case ExprKind::closure:
+        return true;
+    case ExprKind::list:
+        return as<Many>(expression).elements.empty();
+    case ExprKind::local: {
+        Local const& local = *as<LocalRef>(expression).local;
+        return !local.mutable_ && !local.self && local.kind != LocalKind::state;
+    }
+    default:
+        return false;
+    }
+}
+
+/// Returns whether the argument borrows a `var` as a trait object, or an array `var` as a slice.
+/// Evaluating such an argument early would make a copy.
+bool borrows_variable(Expr const& argument)
+{
+    Expr const* const viewed = argument.kind == ExprKind::convert ? viewed_by(argument) : nullptr;
+    if (!viewed || !(as<Convert>(argument).shares || viewed->type->kind == TypeKind::array)) {
+        return false;
+    }
+    Local const* const local = changed_local(*viewed);
+    return local ? local->mutable_ : variable_of(*viewed).kind == ExprKind::global;
+}
+
+/// Finds the parts of a deferred call that are evaluated at once.
+struct EarlyOperands {
+    void add_call(Expr& call)
+    {
+        if (call.kind == ExprKind::call) {
+            auto const& made = as<Call>(call);
+            for (std::size_t at = 0; at < made.arguments.size(); ++at) {
+                add(made.arguments[at],
+                    (at == 0 && made.function->mutates_self) || borrows(*made.function, at));
+            }
+        } else if (call.kind == ExprKind::intrinsic) {
+            for (Expr*& argument : as<IntrinsicCall>(call).arguments) {
+                if (argument && argument->kind == ExprKind::construct_case) {
+                    for (Expr*& field : as<ConstructCase>(*argument).fields) {
+                        add(field); // the message itself is built later, when its Reply is known
+                    }
+                } else {
+                    add(argument);
+                }
+            }
+        } else if (call.kind == ExprKind::call_value) {
+            auto& made = as<CallValue>(call);
+            add(made.callee);
+            for (std::size_t at = 0; at < made.arguments.size(); ++at) {
+                add(made.arguments[at], borrows(resolve(made.callee->type), at));
+            }
+        } else if (call.kind == ExprKind::option_chain) {
+            add_chain(as<OptionChain>(call));
+        } else if (call.kind == ExprKind::propagate) {
+            add_call(*as<Propagate>(call).operand);
+        } else if (call.kind == ExprKind::convert) {
+            add_call(*as<Convert>(call).operand);
+        }
+    }
+
+    /// In `option?.method(x)`, the option is treated like the receiver of the method.
+    void add_chain(OptionChain& chain)
+    {
+        EarlyOperands rest{resolve, contents};
+        rest.contents.push_back(chain.local);
+        rest.add_call(*chain.body);
+        if (!rest.changes_content && !uses_content(chain.operand)) {
+            chain.local->stands_for = nullptr;
+        }
+        add(chain.operand, rest.changes_content && chain.local->stands_for);
+        changes_content = changes_content || rest.changes_content;
+        slots.insert(slots.end(), rest.slots.begin(), rest.slots.end());
+    }
+
+    /// A place that the call changes stays a place, and only its indices are evaluated.
+    void add(Expr*& argument, bool is_changed = false)
+    {
+        if (!argument) {
+            return;
+        }
+        bool const is_late = uses_content(argument);
+        if (!is_changed && !is_late && !borrows_variable(*argument)) {
+            return slots.push_back(&argument);
+        }
+        changes_content = changes_content || (is_late && is_changed);
+        std::vector<Expr*> parts;
+        for (Expr const* part = argument; part && !is_content(*part); part = around(*part)) {
+            parts.push_back(const_cast<Expr*>(part));
+        }
+        std::for_each(parts.rbegin(), parts.rend(), [&](Expr* part) {
+            if (part->kind == ExprKind::index) {
+                add(as<Index>(*part).index);
+            } else if (is_late && !around(*part)) {
+                add_call(*part);
+            }
+        });
+    }
+
+    bool is_content(Expr const& node) const
+    {
+        return node.kind == ExprKind::local &&
+               std::ranges::count(contents, as<LocalRef>(node).local) != 0;
+    }
+
+    bool uses_content(Expr* whole) const
+    {
+        struct Search final : Visitor {
+            explicit Search(EarlyOperands const& its_owner) : owner(its_owner) {}
+            void visit(Expr*& slot) override
+            {
+                is_found = is_found || owner.is_content(*slot);
+                for_each_child(*slot, *this);
+            }
+
+            EarlyOperands const& owner;
+            bool is_found = false;
+        } search(*this);
+        if (!contents.empty()) {
+            search.visit(whole);
+        }
+        return search.is_found;
+    }
+
+    std::function<TypeRef(TypeRef)> resolve;
+    std::vector<Local const*> contents = {}; ///< The contents of the options of enclosing `?.`.
+    std::vector<Expr**> slots = {};          ///< In the order of evaluation.
+    bool changes_content = false;
+};
+
+} // namespace
+
+std::vector<Let*> FunctionCalls::evaluate_arguments(Expr& call)
+{
+    EarlyOperands early{[this](TypeRef type) { return resolve(type); }};
+    early.add_call(call);
+    std::vector<Let*> evaluated;
+    for (Expr** const slot : early.slots) {
+        Expr*& argument = *slot;
+        if (resolve(argument->type)->kind == TypeKind::never || has_stable_value(*argument)) {
+            continue;
+        }
+        auto* let = statement_node<Let>(StmtKind::let, argument->span);
+        let->local = environment_.make_local("", argument->span, argument->type);
+        body_.locals.push_back(let->local);
+        let->value = argument;
+        argument = local_ref(let->local, argument->span);
+        evaluated.push_back(let);
+    }
+    return evaluated;
+}
+
+// -- named arguments
+
+std::optional<Diagnostic> find_naming_error(std::string const& callee, Names const& parameters,
+                                            ast::List<ast::Argument> arguments)
+{
+    Names given;
+    bool named = false;
+    for (ast::Argument const& argument : arguments) {
+        std::string_view const name = argument.name.text;
+        if (!argument.name && named) {
+            return Diagnostic{Code::S2001, argument.value ? argument.value->span : Span{},
+                              "a positional argument cannot follow a named argument"}
+                .suggest("name this argument too, or move it before the named arguments");
+        }
+        if (!argument.name) {
+            if (given.size() < parameters.size()) {
+                given.push_back(parameters[given.size()]);
+            }
+            continue;
+        }
+        named = true;
+        if (std::find(parameters.begin(), parameters.end(), name) == parameters.end()) {
+            Diagnostic problem{Code::S0001, argument.name.span,
+                               fmt::format("{} has no parameter `{}`", callee, name)};
+            if (name == "node") {
+                problem.note("to choose an actor's node, write the option outside all parentheses: "
+                             "`let a = spawn Worker(1), node: .any`");
+            }
+            suggest_nearest(problem, name, parameters);
+            return problem;
+        }
+        if (std::find(given.begin(), given.end(), name) != given.end()) {
+            return Diagnostic{Code::S2001, argument.name.span,
+                              fmt::format("`{}` is given twice", name)};
+        }
+        given.push_back(name);
+    }
+    return std::nullopt;
+}
+
+bool is_trailing_closure(ast::Argument const& argument, ast::List<ast::Argument> all)
+{
+    return &argument == &all.back() && argument.value &&
+           argument.value->kind == ast::ExprKind::closure;
+}
+
+// -- foreign functions
+// Checks what is special about foreign functions: their stand-ins, and what a graft refuses.
+
+Expr* FunctionCalls::refuse_graft(Function const& function, Span span)
+{
+    if (!is_zig_function(function)) {
+        return nullptr;
+    }
+    auto const& refusals = function.module->graft->refusals;
+    auto const found = refusals.find(function.name);
+    if (found == refusals.end()) {
+        return nullptr;
+    }
+    return fail(Diagnostic{
+        Code::S4011, span,
+        fmt::format("`{}` of {} cannot be used from Janus", function.name, function.module->path)}
+                    .note(found->second)
+                    .suggest("call a `pub fn` whose types `janusc explain S4011` lists; write one "
+                             "in Zig as a wrapper if necessary"));
+}
+
+Expr* FunctionCalls::replaced_function(ast::Expr const* written, TypeRef type)
+{
+    Expr* value = check(written, type);
+    Function* const function =
+        value->kind == ExprKind::function_reference ? as<FunctionRef>(*value).function : nullptr;
+    Symbol const symbol = parts_.lookup.path_symbol(written);
+    bool const is_ambiguous = symbol.kind == SymbolKind::functions &&
+                              symbol.functions->size() > 1 &&
+                              resolve(type)->kind != TypeKind::function;
+    if (!is_error(value) && (!function || !function->foreign)) {
+        value = fail(Diagnostic{Code::S2001, written->span, "this cannot have a stand-in"}.suggest(
+            "name an `extern func`, or a function of a graft"));
+    } else if (function && function->result->kind == TypeKind::never) {
+        value = fail(Diagnostic{Code::S2001, written->span,
+                                "a function that never returns cannot have a stand-in"}
+                         .suggest("declare it without `-> never`"));
+    } else if (function && is_ambiguous) {
+        value = fail(Diagnostic{Code::S2001, written->span,
+                                fmt::format("`{}` is overloaded", function->name)}
+                         .suggest("choose one by its type: `stand_in[fn(i64) -> i64](…)`"));
+    } else if (function) {
+        function->foreign->has_stand_in = true;
+        auto const parts = value->type->arguments;
+        value->type = environment_.types.composite(TypeKind::function, {parts.begin(), parts.end()},
+                                                   function->blocking || function->suspends);
+        return inference_.unify(type, value->type) ? value : parts_.coercions.mismatch(value, type);
+    }
+    inference_.poison(type, environment_.error_type());
+    return value;
+}
+
+// -- exposed grains
+// Checks the list of grains that `http.api` serves.
+
+NodeList<Actor*> FunctionCalls::exposed_grains(ast::Expr const* written)
+{
+    auto const refuse = [this](Span span, std::string problem, std::string help) {
+        report(Diagnostic{Code::S8001, span, std::move(problem)}.suggest(std::move(help)));
+    };
+    char const* const form = "write `http.api(request, [Room, User], identify)`";
+    if (written->kind != ast::ExprKind::array ||
+        static_cast<ast::Many const*>(written)->elements.empty()) {
+        refuse(written->span, "`http.api` needs a list of the names of grains", form);
+        return {};
+    }
+    std::vector<Actor*> grains;
+    for (ast::Expr const* const name : static_cast<ast::Many const*>(written)->elements) {
+        Symbol const symbol = parts_.lookup.path_symbol(name);
+        Actor* const grain = symbol.kind == SymbolKind::actor ? symbol.actor : nullptr;
+        if (!symbol && is_error(check(name))) {
+            continue;
+        }
+        if (!grain || !grain->grain) {
+            refuse(name->span, "this must be the name of a grain, without a key", form);
+        } else if (!grain->options.is_exposed) {
+            refuse(name->span, fmt::format("`{}` exposes nothing", grain->name),
+                   fmt::format("write `@expose(calls: […], views: […])` before `grain {}`",
+                               grain->name));
+        } else if (std::ranges::count(grains, grain->name, &Actor::name) != 0) {
+            refuse(name->span, fmt::format("two grains are called `{}`", grain->name),
+                   "list each grain once, and rename one of two that share a name");
+        } else {
+            grains.push_back(grain);
+        }
+    }
+    return list(grains);
 }
 
 } // namespace janus::semantics

@@ -1,8 +1,12 @@
-#include "semantics/check/calls/library_calls.hpp"
+#include "semantics/check/calls/calls.hpp"
 
+#include "diagnostics/quoted.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/library.hpp"
+#include "semantics/program/type.hpp"
 
+#include <algorithm>
+#include <array>
 #include <fmt/format.h>
 #include <utility>
 
@@ -148,6 +152,257 @@ Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Cod
                                    code == Code::S0002 ? "function" : "member", name.text)};
     suggest_nearest(problem, name.text, names);
     return fail(std::move(problem));
+}
+
+// -- library methods
+
+Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
+{
+    constexpr std::array<std::pair<std::string_view, Intrinsic>, 5> printing{{
+        {"print", Intrinsic::print},
+        {"println", Intrinsic::println},
+        {"eprint", Intrinsic::eprint},
+        {"eprintln", Intrinsic::eprintln},
+        {"print_int", Intrinsic::print_int},
+    }};
+    if (name.text == "abs" && arguments.written.empty()) {
+        return absolute(receiver, arguments.span);
+    }
+    if ((name.text == "min" || name.text == "max") && arguments.written.size() == 1 &&
+        arguments.written[0].value) {
+        return minimum_of(name.text == "min" ? Intrinsic::min : Intrinsic::max, receiver,
+                          check(arguments.written[0].value, receiver->type), arguments.span);
+    }
+    for (auto const& [word, which] : printing) {
+        if (word == name.text && arguments.written.empty()) {
+            return intrinsic(which, {parts_.intrinsics.displayed(receiver)},
+                             scalar(TypeKind::void_), arguments.span);
+        }
+    }
+    return arguments.written.empty() ? duration(receiver, name, arguments.span) : nullptr;
+}
+
+Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
+{
+    constexpr std::array<std::pair<std::string_view, std::size_t>, 11> known{{
+        {"Some", 1},
+        {"Ok", 1},
+        {"Err", 1},
+        {"print", 1},
+        {"println", 1},
+        {"eprint", 1},
+        {"eprintln", 1},
+        {"print_int", 1},
+        {"abs", 1},
+        {"min", 2},
+        {"max", 2},
+    }};
+    constexpr std::array<std::string_view, 2> names{"first", "second"};
+    auto const found = std::find_if(known.begin(), known.end(),
+                                    [&](auto const& entry) { return entry.first == name.text; });
+    TypeRef const wanted = expected ? resolve(expected) : nullptr;
+    if (found == known.end() || !wanted || wanted->kind != TypeKind::function) {
+        return nullptr;
+    }
+    auto const word = [&](std::string_view text) {
+        auto* made = environment_.make<ast::NameExpr>();
+        made->kind = ast::ExprKind::name;
+        made->span = name.span;
+        made->name = {text, name.span};
+        return made;
+    };
+    auto* call = environment_.make<ast::Call>();
+    call->kind = ast::ExprKind::call;
+    call->span = name.span;
+    call->callee = word(name.text);
+    std::vector<ast::Argument> arguments;
+    std::vector<ast::ClosureParameter> parameters;
+    for (std::size_t at = 0; at < found->second; ++at) {
+        arguments.emplace_back().value = word(names[at]);
+        auto* pattern = environment_.make<ast::PathPattern>();
+        pattern->kind = ast::PatternKind::path;
+        pattern->span = name.span;
+        pattern->path = list(std::vector<ast::Name>{{names[at], name.span}});
+        parameters.push_back({pattern, nullptr});
+    }
+    call->arguments = list(arguments);
+    auto* statement = environment_.make<ast::ExprStmt>();
+    statement->kind = ast::StmtKind::expression;
+    statement->span = name.span;
+    statement->value = call;
+    auto* made = environment_.make<ast::Closure>();
+    made->kind = ast::ExprKind::closure;
+    made->span = name.span;
+    made->parameters = list(parameters);
+    made->body = environment_.make<ast::Block>();
+    made->body->span = name.span;
+    made->body->statements = list(std::vector<ast::Stmt*>{statement});
+    made->expression = true;
+    return parts_.closures.closure(*made, expected);
+}
+
+Expr* LibraryCalls::duration(Expr* count, ast::Name unit, Span span)
+{
+    TypeRef const type = resolve(count->type);
+    auto const found = environment_.prelude.functions.find("Duration." + std::string(unit.text));
+    bool const integer = is_integer(type) || inference_.is_variable(type, VariableKind::integer);
+    if (!integer || found == environment_.prelude.functions.end()) {
+        return nullptr;
+    }
+    Function& function = *found->second.front();
+    return call_builtin(function, {coerce(count, scalar(TypeKind::i64))}, function.result, span);
+}
+
+Expr* LibraryCalls::absolute(Expr* value, Span span)
+{
+    TypeRef const type = resolve(value->type);
+    if (!is_numeric(type) && !is_any_number(type) &&
+        type->structure != environment_.builtins.duration && type->kind != TypeKind::variable &&
+        type->kind != TypeKind::error) {
+        return fail(Diagnostic{Code::S2001, value->span,
+                               fmt::format("`abs` needs a number, found {}", show(type))});
+    }
+    return intrinsic(Intrinsic::abs, {value}, value->type, span);
+}
+
+Expr* LibraryCalls::minimum_of(Intrinsic which, Expr* left, Expr* right, Span span)
+{
+    if (is_error(left) || is_error(right)) {
+        return error_node(span);
+    }
+    if (Expr* made = parts_.operators.diverging_operation(left, right, span)) {
+        return made;
+    }
+    if (!parts_.operators.make_ordered(left, right)) {
+        return parts_.operators.bad_operands(BinaryOp::less, left, right, span);
+    }
+    return intrinsic(which, {left, right}, left->type, span);
+}
+
+// -- library arguments
+// Supports the signatures that only the library may declare: a parameter that accepts any
+// collection, a receiver of a narrower type than its owner, and a callback that takes the elements
+// of a tuple.
+
+using diagnostics::quoted;
+
+void FunctionCalls::match_receiver(Function const& function, Substitution const& substitution,
+                                   TypeRef receiver, Span span)
+{
+    TypeRef const wanted = function.parameters[0]->type;
+    if (wanted != function.owner &&
+        !inference_.unify(substitute(environment_.types, wanted, substitution), receiver)) {
+        abandon(function, substitution, {show(wanted), receiver}, span);
+    }
+}
+
+std::optional<FunctionCalls::ArgumentMismatch> FunctionCalls::infer_elements(
+    Function const& function, Substitution const& substitution)
+{
+    auto const actual = [&](TypeRef type) {
+        return resolve(substitute(environment_.types, type, substitution));
+    };
+    // A bound mentions only earlier parameters, so the types become known from back to front.
+    for (auto next = function.generics.rbegin(); next != function.generics.rend(); ++next) {
+        auto const bounds = next->type->bounds;
+        if (bounds.empty() || bounds[0]->trait != environment_.builtins.iterable) {
+            continue;
+        }
+        TypeRef const given = actual(next->type);
+        TypeRef const wanted = actual(bounds[0]->arguments[0]);
+        if (given->kind == TypeKind::error) {
+            inference_.poison(wanted, given);
+        }
+        if (given->kind == TypeKind::error || inference_.is_variable(given, VariableKind::any)) {
+            continue;
+        }
+        TypeRef const element = iterable_element(environment_, given);
+        if (!element) {
+            return ArgumentMismatch{"a collection", given};
+        }
+        bool const wants_pairs = wanted->kind == TypeKind::tuple && wanted->open &&
+                                 resolve(element)->kind != TypeKind::tuple;
+        if (wanted->kind == TypeKind::result && resolve(element)->kind != TypeKind::result) {
+            return ArgumentMismatch{"a collection of results", given};
+        }
+        if (!inference_.unify(wanted, element)) {
+            return ArgumentMismatch{
+                fmt::format("a collection of {}", wants_pairs ? "tuples" : show(wanted)), given};
+        }
+    }
+    return std::nullopt;
+}
+
+void FunctionCalls::abandon(Function const& function, Substitution const& substitution,
+                            ArgumentMismatch const& mismatch, Span span)
+{
+    Diagnostic problem{Code::S2001, span,
+                       fmt::format("{} needs {}, found {}", quoted(function.name), mismatch.wanted,
+                                   show(mismatch.found))};
+    if (mismatch.found->kind == TypeKind::result && function.name == "flat_map") {
+        problem.suggest("add `.ok()` to leave out the errors");
+    }
+    report(std::move(problem));
+    for (auto const& [parameter, type] : substitution) {
+        if (inference_.is_variable(resolve(type), VariableKind::any)) {
+            inference_.bind(resolve(type), environment_.error_type());
+        }
+    }
+}
+
+Expr* FunctionCalls::collection_argument(ast::Expr const* written, TypeRef type)
+{
+    Expr* const value = check(written, type);
+    if (!parts_.statements.has_own_next(resolve(value->type))) {
+        return coerce(value, type);
+    }
+    // This builds `do var source := value; iterable.iter(|| source.next()) end`.
+    Span const span = value->span;
+    auto* const held = statement_node<Let>(StmtKind::let, span);
+    held->value = value;
+    held->local = hidden_local(span, value->type);
+    held->local->mutable_ = true;
+    Expr* const next = parts_.closures.closure_around(
+        span, [&] { return parts_.statements.call_next(local_ref(held->local, span)); });
+    TypeRef const result = resolve(next->type->arguments.back());
+    if (result->kind != TypeKind::option) {
+        return error_node(span);
+    }
+    auto& call = as<Call>(*call_builtin(
+        *environment_.prelude.functions.at("iterable.iter").front(), {next},
+        environment_.types.structure(environment_.builtins.iter, {result->arguments[0]}), span));
+    call.type_arguments = list(std::vector{result->arguments[0]});
+    body_.type_lists.push_back(call.type_arguments);
+    auto* const whole = node<Block>(ExprKind::block, span, call.type);
+    whole->statements = list(std::vector<Stmt*>{held});
+    whole->value = &call;
+    return coerce(whole, type);
+}
+
+Expr* FunctionCalls::string_argument(ast::Expr const* written)
+{
+    TypeRef const text = environment_.string();
+    Expr* const value = written->kind == ast::ExprKind::char_literal
+                            ? check_as(written, scalar(TypeKind::character))
+                            : check(written, text);
+    if (resolve(value->type)->kind == TypeKind::character) {
+        return intrinsic(Intrinsic::to_text, {value}, text, value->span);
+    }
+    return coerce(value, text);
+}
+
+TypeRef FunctionCalls::spread_to(TypeRef function, std::size_t parameters)
+{
+    if (parameters < 2 || function->arguments.size() != 2) {
+        return function;
+    }
+    TypeRef const tuple = resolve(function->arguments[0]);
+    if (tuple->kind != TypeKind::tuple || tuple->arguments.size() != parameters) {
+        return function;
+    }
+    std::vector<TypeRef> parts{tuple->arguments.begin(), tuple->arguments.end()};
+    parts.push_back(function->arguments[1]);
+    return environment_.types.composite(TypeKind::function, std::move(parts));
 }
 
 } // namespace janus::semantics

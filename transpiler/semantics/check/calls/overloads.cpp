@@ -1,4 +1,4 @@
-#include "semantics/check/calls/overloads.hpp"
+#include "semantics/check/calls/calls.hpp"
 
 #include "semantics/check/body/parts.hpp"
 

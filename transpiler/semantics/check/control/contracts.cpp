@@ -1,4 +1,4 @@
-#include "semantics/check/control/contracts.hpp"
+#include "semantics/check/control/control.hpp"
 
 #include "semantics/check/body/parts.hpp"
 

@@ -1,4 +1,4 @@
-#include "semantics/check/control/statements.hpp"
+#include "semantics/check/control/control.hpp"
 
 #include "semantics/advice/fixes.hpp"
 #include "semantics/check/body/parts.hpp"

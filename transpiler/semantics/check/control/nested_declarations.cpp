@@ -1,9 +1,8 @@
-#include "semantics/check/control/nested_declarations.hpp"
+#include "semantics/check/control/control.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/calls/argument_names.hpp"
-#include "semantics/check/default_values.hpp"
-#include "semantics/check/functions.hpp"
+#include "semantics/check/calls/calls.hpp"
+#include "semantics/check/definitions.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/declare/declarations.hpp"
 

@@ -1,8 +1,8 @@
-#include "semantics/check/expressions/cases.hpp"
+#include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/advice/candidates.hpp"
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/plural.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

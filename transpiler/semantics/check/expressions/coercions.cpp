@@ -1,8 +1,10 @@
-#include "semantics/check/expressions/coercions.hpp"
+// Implicit conversions: which ones exist, and the nodes that perform them.
+
+#include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/advice/fixes.hpp"
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/expressions/sql_conversions.hpp"
 #include "semantics/program/literal_rules.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/program/value_parts.hpp"
@@ -12,6 +14,196 @@
 #include <utility>
 
 namespace janus::semantics {
+
+// -- SQL
+// The implicit conversions to `sql.Text` and `sql.Value`. The former is the only way to make the
+// text of a statement, and accepts only literals, so that no input can become SQL.
+
+class SqlConversions : public BodyPart {
+public:
+    explicit SqlConversions(BodyPart const& other) : BodyPart(other) {}
+
+    /// Converts the expression if `to` is one of the two types, or reports that a string is not a
+    /// literal. Returns null if neither conversion applies.
+    Expr* try_convert(Expr* expression, TypeRef to);
+
+private:
+    Expr* call_prelude(std::string_view function, Expr* argument, TypeRef result);
+};
+
+namespace {
+
+/// Returns whether the string is a literal, or joins literals and module-level names for them.
+/// `entered` holds the enclosing names, because a cycle of initialisers is reported only later.
+bool is_literal_text(Expr const& text, std::vector<Global const*> entered = {})
+{
+    if (text.kind == ExprKind::global) {
+        Global const* const global = as<GlobalRef>(text).global;
+        entered.push_back(global);
+        return !global->mutable_ && global->initial && std::ranges::count(entered, global) == 1 &&
+               is_literal_text(*global->initial, entered);
+    }
+    if (text.kind == ExprKind::binary) {
+        auto const& joined = as<Binary>(text);
+        return is_literal_text(*joined.left, entered) && is_literal_text(*joined.right, entered);
+    }
+    if (text.kind == ExprKind::block) {
+        return as<Block>(text).value && is_literal_text(*as<Block>(text).value, entered);
+    }
+    return text.kind == ExprKind::string;
+}
+
+} // namespace
+
+Expr* SqlConversions::call_prelude(std::string_view function, Expr* argument, TypeRef result)
+{
+    return call_builtin(*environment_.prelude.functions.find(function)->second.front(), {argument},
+                        result, argument->span);
+}
+
+Expr* SqlConversions::try_convert(Expr* expression, TypeRef to)
+{
+    TypeRef const from = resolve(expression->type);
+    if (is_library_type(to, {"SqlText"}) && from == environment_.string()) {
+        if (is_literal_text(*expression)) {
+            return call_prelude("sql.text", expression, to);
+        }
+        bool const is_interpolated = expression->kind == ExprKind::interpolation;
+        return fail(
+            Diagnostic{Code::S2035, expression->span,
+                       is_interpolated ? "an interpolated string cannot be the text of SQL"
+                                       : "a computed string cannot be the text of SQL"}
+                .note("input that becomes part of the text could change the statement")
+                .suggest(expression->kind == ExprKind::local
+                             ? "if the variable holds a literal, give it the type `sql.Text`"
+                             : "write `$1` in a literal, and pass the value in the list after it"));
+    }
+    if (!is_library_type(to, {"SqlValue"}) || inference_.is_variable(from, VariableKind::any)) {
+        return nullptr;
+    }
+    if (expression->kind == ExprKind::none) { // Nothing else would give `null` a type.
+        inference_.unify(from, environment_.option(to));
+    }
+    auto& call = as<Call>(*call_prelude("sql.value", expression, to));
+    call.type_arguments = list(std::vector{from});
+    body_.type_lists.push_back(call.type_arguments);
+    return &call;
+}
+
+// -- possible conversions
+// Decides whether one type converts implicitly to another. coercions.cpp performs the conversion.
+
+bool Coercions::widens(TypeRef from, TypeRef to) const
+{
+    if (is_integer(from) && is_integer(to)) {
+        int const gained = integer_bits(to) - integer_bits(from);
+        if (is_signed_integer(from) == is_signed_integer(to)) {
+            return gained > 0 || (gained == 0 && from != to);
+        }
+        return !is_signed_integer(from) && gained > 0;
+    }
+    return from->kind == TypeKind::f32 && to->kind == TypeKind::f64;
+}
+
+bool Coercions::error_fits(TypeRef from, TypeRef to)
+{
+    from = resolve(from);
+    to = resolve(to);
+    if (from == to || to->kind == TypeKind::open_error) {
+        return true;
+    }
+    if (from->kind != TypeKind::variants || to->kind != TypeKind::variants) {
+        return false;
+    }
+    for (Case const& case_ : from->variants->cases) {
+        Case const* target = parts_.cases.find_case(to, case_.name);
+        if (!target || target->fields.size() != case_.fields.size()) {
+            return false;
+        }
+        for (std::size_t at = 0; at < case_.fields.size(); ++at) {
+            if (target->fields[at].type != case_.fields[at].type) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+bool Coercions::slices(TypeRef from, TypeRef to) const
+{
+    auto list = [&](TypeRef type) {
+        return type->kind == TypeKind::structure && type->structure == environment_.builtins.list;
+    };
+    return to->kind == TypeKind::slice ? list(from) || from->kind == TypeKind::array
+                                       : from->kind == TypeKind::slice && list(to);
+}
+
+bool Coercions::is_coercible(TypeRef from, TypeRef to)
+{
+    from = resolve(from);
+    to = resolve(to);
+    if (from == to || from->kind == TypeKind::never || from->kind == TypeKind::error) {
+        return true;
+    }
+    if (from->kind == TypeKind::variable) {
+        if (inference_.is_variable(from, VariableKind::integer)) {
+            return is_numeric(to) || to->kind == TypeKind::character ||
+                   to->kind == TypeKind::variable ||
+                   (to->kind == TypeKind::option && is_coercible(from, to->arguments[0])) ||
+                   (to->kind == TypeKind::result && is_coercible(from, to->arguments[0]));
+        }
+        if (inference_.is_variable(from, VariableKind::floating)) {
+            return is_float(to) ||
+                   (to->kind == TypeKind::variable &&
+                    !inference_.is_variable(to, VariableKind::integer)) ||
+                   (to->kind == TypeKind::option && is_coercible(from, to->arguments[0])) ||
+                   (to->kind == TypeKind::result && is_coercible(from, to->arguments[0]));
+        }
+        return true;
+    }
+    if (to->kind == TypeKind::dyn) {
+        return satisfies(environment_, from, to);
+    }
+    if (to->kind == TypeKind::variable) {
+        return inference_.is_variable(to, VariableKind::any) ||
+               (inference_.is_variable(to, VariableKind::integer) && is_integer(from)) ||
+               (inference_.is_variable(to, VariableKind::floating) && is_float(from));
+    }
+    if (slices(from, to)) {
+        return is_coercible(from->arguments[0], to->arguments[0]);
+    }
+    if (to->kind == TypeKind::option && from->kind != TypeKind::option) {
+        return is_coercible(from, to->arguments[0]);
+    }
+    if (to->kind == TypeKind::result && from->kind != TypeKind::result) {
+        return is_error_type(from) ? error_fits(from, to->arguments[1])
+                                   : is_coercible(from, to->arguments[0]);
+    }
+    if (widens(from, to) || (is_error_type(from) && error_fits(from, to))) {
+        return true;
+    }
+    if (becomes_number(from, to)) {
+        return true;
+    }
+    // Narrows an ActorRef to one protocol
+    if (from->kind == TypeKind::one_of && to->kind == TypeKind::variants) {
+        return std::any_of(from->arguments.begin(), from->arguments.end(),
+                           [&](TypeRef protocol) { return is_coercible(protocol, to); });
+    }
+    if (from->kind != to->kind || from->structure != to->structure ||
+        from->variants != to->variants || from->number != to->number ||
+        from->arguments.size() != to->arguments.size()) {
+        return false;
+    }
+    for (std::size_t at = 0; at < from->arguments.size(); ++at) {
+        if (!is_coercible(from->arguments[at], to->arguments[at])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+// -- converting
 
 namespace {
 
@@ -303,6 +495,128 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     }
     parts_.narrowing.explain_null(problem, expression);
     return fail(std::move(problem));
+}
+
+// -- function adapters
+// A function that fails with fewer errors than its place allows is wrapped in a closure that
+// converts its result: `load` becomes `|x| load(x)`.
+
+Expr* Coercions::widen_function(Expr* function, TypeRef expected)
+{
+    TypeRef const from = resolve(function->type);
+    TypeRef const to = resolve(expected);
+    if (from->kind != TypeKind::function || to->kind != TypeKind::function) {
+        return function;
+    }
+    TypeRef const given = resolve(from->arguments.back());
+    TypeRef const wanted = resolve(to->arguments.back());
+    if (wanted->kind != TypeKind::result) {
+        return function;
+    }
+    TypeRef const error = resolve(wanted->arguments[1]);
+    if (given->kind == TypeKind::void_ && error->kind != TypeKind::variable) {
+        return with_result(function, environment_.result(given, error));
+    }
+    TypeRef const own = given->kind == TypeKind::result ? resolve(given->arguments[1]) : error;
+    if (own == error || !is_error_type(own) || !error_fits(own, error)) {
+        return function;
+    }
+    return with_result(function, environment_.result(given->arguments[0], error));
+}
+
+/// Returns a closure that calls `function` and converts what it returns to `result`.
+Expr* Coercions::with_result(Expr* function, TypeRef result)
+{
+    Span const span = function->span;
+    TypeRef const type = resolve(function->type);
+    Function& adapter = environment_.program.functions.emplace_back();
+    adapter.kind = FunctionKind::closure;
+    adapter.span = adapter.declaration = span;
+    adapter.module = body_.context.scope->module;
+    adapter.result = result;
+    body_.closures.push_back(&adapter);
+    std::vector<Expr*> arguments;
+    for (TypeRef part : type->arguments.first(type->arguments.size() - 1)) {
+        part = resolve(part);
+        bool const is_borrowed = part->kind == TypeKind::reference;
+        Local* const parameter = hidden_local(span, is_borrowed ? part->arguments[0] : part);
+        parameter->kind = LocalKind::parameter;
+        parameter->reference = parameter->mutable_ = is_borrowed;
+        adapter.parameters.push_back(parameter);
+        arguments.push_back(local_ref(parameter, span));
+    }
+    std::vector<Stmt*> before;
+    Expr* call = nullptr;
+    if (function->kind == ExprKind::function_reference) {
+        auto const& named = as<FunctionRef>(*function);
+        call = call_builtin(*named.function, arguments, type->arguments.back(), span);
+        as<Call>(*call).type_arguments = named.type_arguments;
+    } else {
+        auto* made = node<CallValue>(ExprKind::call_value, span, type->arguments.back());
+        made->callee = evaluated_once(function, before);
+        made->arguments = list(arguments);
+        call = made;
+    }
+    adapter.body = coerce(call, result);
+    std::vector<TypeRef> parts{type->arguments.begin(), type->arguments.end()};
+    parts.back() = result;
+    auto* closure = node<Closure>(
+        ExprKind::closure, span,
+        environment_.types.composite(TypeKind::function, std::move(parts), type->flag));
+    closure->function = &adapter;
+    if (before.empty()) {
+        return closure;
+    }
+    auto* block = node<Block>(ExprKind::block, span, closure->type);
+    block->statements = list(before);
+    block->value = closure;
+    return block;
+}
+
+// -- trait objects
+// Converts values to trait objects (`&dyn Trait`).
+
+Expr* Coercions::dynamic(Expr* value, TypeRef type)
+{
+    TypeRef from = resolve(value->type);
+    bool const same_trait = from->kind == TypeKind::dyn && from->trait == type->trait;
+    if (from == type || from->kind == TypeKind::error ||
+        (same_trait && inference_.unify(from, type))) {
+        return value;
+    }
+    if (from->kind == TypeKind::variable) {
+        from = parts_.final_types.finish_type(from);
+        inference_.unify(value->type, from);
+    }
+    // If the type's only impl is `Source[i64]`, that determines the `T` of `&dyn Source[T]`.
+    if (std::vector<TypeRef> const all =
+            implementations(environment_, inference_.shown(from), *type->trait);
+        all.size() == 1) {
+        inference_.unify(type, all.front());
+    }
+    if (!satisfies(environment_, inference_.shown(from), inference_.shown(type))) {
+        std::string const trait = trait_name(type);
+        return fail(
+            Diagnostic{Code::S2003, value->span,
+                       fmt::format("type {} does not implement trait `{}`", show(from), trait)}
+                .suggest(fmt::format("write `impl {} for {} {{ … }}`", trait, to_string(from)))
+                .at(type->trait->span, "declared here"));
+    }
+    return convert(Conversion::dynamic, value, type);
+}
+
+Expr* Coercions::dynamic_reference(ast::Unary const& expression, TypeRef type)
+{
+    Expr* const object = dynamic(check(expression.operand), type);
+    return expression.op == ast::UnaryOp::reference_mut ? as_argument(object) : object;
+}
+
+Expr* as_argument(Expr* value)
+{
+    if (value->kind == ExprKind::convert && as<Convert>(*value).conversion == Conversion::dynamic) {
+        as<Convert>(*value).shares = path_of(*as<Convert>(*value).operand).has_value();
+    }
+    return value;
 }
 
 } // namespace janus::semantics

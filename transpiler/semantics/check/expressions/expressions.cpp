@@ -1,10 +1,17 @@
+// Dispatches an expression to the checker for its kind, and checks `comptime`.
+
 #include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
+#include "semantics/environment/environment.hpp"
+#include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
+#include <set>
 
 namespace janus::semantics {
+
+// -- dispatch
 
 Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeRef expected)
 {
@@ -161,6 +168,174 @@ Expr* Expressions::check_time(ast::Expr const* expression, bool as_number)
     return as_number ? call_builtin(builtin_method(*duration->structure, "millis"), {made},
                                     scalar(TypeKind::i64), made->span)
                      : made;
+}
+
+// -- constant expressions
+// Decides whether a checked expression is constant, which means that it always has the same value
+// and has no side effects. `comptime` accepts only such expressions.
+
+/// Returns the first subexpression that is not constant, or null if the whole expression is
+/// constant.
+Expr const* not_constant(Environment const& environment, Expr& expression);
+
+namespace {
+
+class ConstantCheck final : public Visitor {
+public:
+    explicit ConstantCheck(Environment const& environment) : environment_(environment) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (changing) {
+            return;
+        }
+        if (may_change(*slot)) {
+            changing = slot;
+        } else {
+            for_each_child(*slot, *this);
+        }
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::let || slot->kind == StmtKind::expression) {
+            for_each_child(*slot, *this);
+        } else if (!changing) {
+            changing = first_expression(*slot);
+        }
+    }
+    void bind(Local& local) override { bound_.insert(&local); }
+
+    Expr const* changing = nullptr;
+
+private:
+    bool may_change(Expr& node)
+    {
+        switch (node.kind) {
+        case ExprKind::local: {
+            Local const* local = as<LocalRef>(node).local;
+            return !bound_.contains(local) && !environment_.local_constants.contains(local);
+        }
+        case ExprKind::global: {
+            Global& global = *as<GlobalRef>(node).global;
+            return global.mutable_ || !global.initial ||
+                   not_constant(environment_, *global.initial) != nullptr;
+        }
+        case ExprKind::call: {
+            Function const& function = *as<Call>(node).function;
+            return function.kind != FunctionKind::builtin || !function.owner ||
+                   function.owner->kind != TypeKind::structure ||
+                   function.owner->structure != environment_.builtins.string;
+        }
+        case ExprKind::intrinsic:
+            return !is_pure(as<IntrinsicCall>(node).intrinsic);
+        default:
+            return !is_plain(node.kind);
+        }
+    }
+
+    static bool is_pure(Intrinsic which)
+    {
+        return which == Intrinsic::abs || which == Intrinsic::min || which == Intrinsic::max ||
+               which == Intrinsic::to_text || which == Intrinsic::format_text;
+    }
+
+    static bool is_plain(ExprKind kind)
+    {
+        switch (kind) {
+        case ExprKind::function_reference:
+        case ExprKind::self_reference:
+        case ExprKind::call_value:
+        case ExprKind::propagate:
+        case ExprKind::closure:
+        case ExprKind::return_:
+        case ExprKind::break_:
+        case ExprKind::continue_:
+        case ExprKind::panic_none:
+        case ExprKind::spawn_task:
+        case ExprKind::nursery:
+        case ExprKind::select:
+            return false;
+        default:
+            return true;
+        }
+    }
+
+    /// Returns the first expression in the statement, for a diagnostic to point at.
+    static Expr const* first_expression(Stmt& statement)
+    {
+        class First final : public Visitor {
+        public:
+            using Visitor::visit;
+            void visit(Expr*& slot) override { found = found ? found : slot; }
+
+            Expr const* found = nullptr;
+        };
+        First first;
+        for_each_child(statement, first);
+        return first.found;
+    }
+
+    Environment const& environment_;
+    std::set<Local const*> bound_;
+};
+
+} // namespace
+
+Expr const* not_constant(Environment const& environment, Expr& expression)
+{
+    ConstantCheck check{environment};
+    Expr* root = &expression;
+    check.visit(root);
+    return check.changing;
+}
+
+// -- comptime
+// Checks `comptime e`, whose value must be constant.
+
+namespace {
+
+/// Returns a copy of the block in which a final `yield e` is replaced by `e`.
+ast::Block with_yielded_value(Environment& environment, ast::Block const& block)
+{
+    ast::Block made = block;
+    auto const* last =
+        block.statements.empty() ? nullptr : ast::get_if<ast::Yield>(block.statements.back());
+    if (!last || !last->value) {
+        return made;
+    }
+    auto* value = environment.make<ast::ExprStmt>();
+    value->kind = ast::StmtKind::expression;
+    value->span = last->span;
+    value->value = last->value;
+    std::vector<ast::Stmt*> statements{block.statements.begin(), block.statements.end()};
+    statements.back() = value;
+    made.statements = environment.program.arena->list(statements);
+    return made;
+}
+
+} // namespace
+
+/// Accepts only expressions that are already constant, and leaves their evaluation to the C++
+/// compiler.
+Expr* Expressions::comptime(ast::Wrapped const& expression, Want want, TypeRef expected)
+{
+    ast::Expr const* operand = ast::without_parentheses(expression.operand);
+    Expr* made = nullptr;
+    if (auto const* whole = ast::get_if<ast::BlockExpr>(operand)) {
+        made = parts_.statements.block(with_yielded_value(environment_, *whole->block), want,
+                                       expected);
+    } else {
+        made = value_or_effect(operand, want, expected);
+    }
+    if (is_error(made)) {
+        return made;
+    }
+    if (Expr const* changing = not_constant(environment_, *made)) {
+        environment_.unsupported(changing->span, "a non-constant expression in `comptime`",
+                                 "remove `comptime` to compute the value at run time");
+    }
+    return made;
 }
 
 } // namespace janus::semantics

@@ -1,12 +1,20 @@
-#include "semantics/check/expressions/structs.hpp"
+// Checks struct literals and their fields, and supplies the default values that they omit.
 
+#include "semantics/check/expressions/expressions.hpp"
+
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
+#include "semantics/check/definitions.hpp"
 #include "semantics/declare/type_reader.hpp"
+#include "semantics/program/type.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <utility>
 
 namespace janus::semantics {
+
+// -- structs
 
 Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
 {
@@ -172,6 +180,241 @@ Expr* Structs::undeclared_literal(ast::Literal const& literal)
     }
     types().unknown(literal.path[0].text, literal.path[0].span, declaration_of(literal, fields));
     return error_node(literal.span);
+}
+
+// -- fields
+
+void Structs::unknown_struct_field(Struct const& structure, ast::Name name, Span value)
+{
+    if (body_.context.scope->is_poisoned(structure.name) ||
+        (name && body_.context.scope->is_poisoned(name.text))) {
+        return;
+    }
+    std::vector<std::string_view> names;
+    for (Field const& known : structure.fields) {
+        names.push_back(known.name);
+    }
+    Diagnostic problem{Code::S0001, name ? name.span : value,
+                       name
+                           ? fmt::format("struct `{}` has no field `{}`", structure.name, name.text)
+                           : fmt::format("struct `{}` has only {}", structure.name,
+                                         count_with_noun(structure.fields.size(), "field"))};
+    if (std::string const near{nearest_name(name.text, names)}; name && !near.empty()) {
+        problem.suggest(fmt::format("did you mean `{}`?", near), near);
+    }
+    report(std::move(problem));
+}
+
+/// Fills each omitted field from `..base` or from its default. Returns the names of the fields that
+/// have neither, formatted for a diagnostic.
+std::string Structs::fill_from_defaults(TypeRef type, std::vector<Expr*>& values, Expr* base,
+                                        Span span)
+{
+    std::string missing;
+    for (std::size_t at = 0; at < values.size(); ++at) {
+        if (values[at]) {
+            continue;
+        }
+        Field const& field = type->structure->fields[at];
+        if (base) {
+            auto* copied =
+                node<FieldAccess>(ExprKind::field, span, parts_.members.field_type(type, field));
+            copied->base = base;
+            copied->field = &field;
+            values[at] = copied;
+        } else if (Expr* given = parts_.defaults.default_of_field(field, type, span)) {
+            values[at] = given;
+        } else if (parts_.members.is_hidden(type, field)) {
+            parts_.members.require_visible(type, field, span);
+            values[at] = error_node(span);
+        } else {
+            missing += fmt::format("{}`{}`", missing.empty() ? "" : ", ", field.name);
+            values[at] = error_node(span);
+        }
+    }
+    return missing;
+}
+
+/// Returns the `let`s that evaluate `..base` once, because several fields may read it. The values
+/// written before `..base` are evaluated first, to keep the order of evaluation.
+std::vector<Stmt*> Structs::evaluate_once(std::vector<Expr*>& values, Expr*& base)
+{
+    if (!base || base->kind == ExprKind::local || is_error(base)) {
+        return {};
+    }
+    std::vector<Expr**> held;
+    for (Expr*& value : values) {
+        if (value && value->span.begin < base->span.begin && value->kind != ExprKind::closure) {
+            held.push_back(&value);
+        }
+    }
+    std::sort(held.begin(), held.end(),
+              [](Expr** left, Expr** right) { return (*left)->span.begin < (*right)->span.begin; });
+    held.push_back(&base);
+    std::vector<Stmt*> statements;
+    for (Expr** value : held) {
+        auto* let = statement_node<Let>(StmtKind::let, (*value)->span);
+        let->value = *value;
+        let->local = environment_.make_local("", (*value)->span, (*value)->type);
+        body_.locals.push_back(let->local);
+        *value = local_ref(let->local, (*value)->span);
+        statements.push_back(let);
+    }
+    return statements;
+}
+
+Expr* Structs::construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span)
+{
+    if (type->kind == TypeKind::error) {
+        return error_node(span);
+    }
+    if (!has_literals(type)) {
+        return fail(Diagnostic{Code::S2001, span, fmt::format("{} is not a struct", show(type))});
+    }
+    Struct& structure = *type->structure;
+    auto position = [&](std::string_view name) {
+        for (std::size_t at = 0; at < structure.fields.size(); ++at) {
+            if (structure.fields[at].name == name) {
+                return at;
+            }
+        }
+        return structure.fields.size();
+    };
+    bool named = false;
+    bool shorthand = !fields.empty();
+    for (ast::FieldInit const& field : fields) {
+        named = named || field.name || field.spread;
+        auto const* word = ast::get_if<ast::NameExpr>(field.value);
+        shorthand = shorthand && !field.name && !field.spread && word &&
+                    position(word->name.text) < structure.fields.size();
+    }
+    std::vector<Expr*> values(structure.fields.size(), nullptr);
+    bool unknown = false;
+    Expr* base = nullptr;
+    std::size_t next = 0;
+    for (ast::FieldInit const& field : fields) {
+        if (field.spread) {
+            auto const* marker = ast::get_if<ast::NameExpr>(field.value);
+            if (!(marker && marker->name.text == "defaults")) {
+                base = parts_.operators.with_type(check_as(field.value, type), type);
+            }
+            continue;
+        }
+        std::size_t at = next;
+        ast::Name name = field.name;
+        if (auto const* word = ast::get_if<ast::NameExpr>(field.value);
+            !name && word && (named || shorthand)) {
+            name = word->name;
+        }
+        if (name) {
+            at = position(name.text);
+        }
+        ++next;
+        if (at >= structure.fields.size()) {
+            unknown_struct_field(structure, name, field.value->span);
+            unknown = true;
+            check(field.value);
+            continue;
+        }
+        record_name(environment_, name.span, &structure.fields[at], type);
+        parts_.members.require_visible(type, structure.fields[at],
+                                       name ? name.span : field.value->span);
+        if (values[at]) {
+            report(Diagnostic{Code::S0008, field.value->span,
+                              fmt::format("field `{}` is given twice", structure.fields[at].name)});
+        }
+        values[at] = check_as(field.value, parts_.members.field_type(type, structure.fields[at]));
+    }
+    return constructed(type, values, base, unknown, span);
+}
+
+Expr* Structs::constructed(TypeRef type, std::vector<Expr*>& values, Expr* base, bool unknown,
+                           Span span)
+{
+    std::vector<Stmt*> const before = evaluate_once(values, base);
+    std::string const missing = fill_from_defaults(type, values, base, span);
+    // The node is built despite the error, so that the code after it can be checked.
+    if (!missing.empty() && !unknown) {
+        report(
+            Diagnostic{Code::S2001, span,
+                       fmt::format("missing field {} of struct `{}`", missing,
+                                   type->structure->implied ? to_string(inference_.shown(type))
+                                                            : std::string(type->structure->name))});
+    }
+    auto* made = node<Construct>(ExprKind::construct, span, type);
+    made->fields = list(values);
+    if (before.empty()) {
+        return made;
+    }
+    auto* block = node<Block>(ExprKind::block, span, type);
+    block->statements = list(before);
+    block->value = made;
+    return block;
+}
+
+// -- default values
+
+Expr* Defaults::default_of_field(Field const& field, TypeRef owner, Span span)
+{
+    auto const found = environment_.field_defaults.find(&field);
+    if (found == environment_.field_defaults.end()) {
+        return field.initial;
+    }
+    FieldDefault& written = found->second;
+    if (field.initial && written.generics->empty()) {
+        return field.initial;
+    }
+    if (std::exchange(written.open, true)) {
+        return fail(
+            Diagnostic{Code::S2002, span,
+                       fmt::format("the default value of `{}` depends on itself", field.name)}
+                .at(field.span, "declared here"));
+    }
+    TypeContext where{written.scope, *written.generics, nullptr};
+    for (std::size_t at = 0; at < owner->arguments.size(); ++at) {
+        where.generics[at].type = owner->arguments[at];
+    }
+    Expr* value =
+        check_in_context(written.value, std::move(where), parts_.members.field_type(owner, field));
+    written.open = false;
+    return value;
+}
+
+Expr* Defaults::default_of_parameter(Function& function, std::size_t at, Substitution const& known)
+{
+    TypeRef const type = function.parameters[at]->type;
+    if (!type->open) {
+        return default_argument(environment_, function, at);
+    }
+    FunctionSyntax& syntax = environment_.function_syntax[&function];
+    ast::Expr const* const written = syntax.syntax->parameters[at].value;
+    if (report_cyclic_default(environment_, syntax, at)) {
+        return error_node(written->span);
+    }
+    TypeContext where{syntax.scope, function.generics, function.owner};
+    where.generics.insert(where.generics.end(), syntax.outer_generics.begin(),
+                          syntax.outer_generics.end());
+    for (TypeParameter& parameter : where.generics) {
+        parameter.type = substitute(environment_.types, parameter.type, known);
+    }
+    syntax.begun_defaults.push_back(at);
+    Expr* const made =
+        check_in_context(written, std::move(where), substitute(environment_.types, type, known));
+    syntax.begun_defaults.pop_back();
+    return made;
+}
+
+/// Checks a default value in the scope of its declaration, not in the scope of its use.
+Expr* Defaults::check_in_context(ast::Expr const* value, TypeContext where, TypeRef type)
+{
+    TypeContext const around = std::exchange(body_.context, std::move(where));
+    LocalScopes const locals = std::exchange(body_.scopes, {});
+    environment_.choices.clear(); // cached overloads may have been chosen for other type arguments
+    body_.context.locals = &body_.scopes;
+    Expr* made = check_as(value, type);
+    body_.context = around;
+    body_.scopes = locals;
+    return made;
 }
 
 } // namespace janus::semantics

@@ -1,6 +1,6 @@
 // Checks `{ key: value }`, which is a struct if one is expected or if its values differ in type,
 // and otherwise a map.
-#include "semantics/check/expressions/literals.hpp"
+#include "semantics/check/expressions/expressions.hpp"
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/type_reader.hpp"

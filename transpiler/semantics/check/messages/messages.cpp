@@ -1,14 +1,21 @@
+// Checks the operations on references to actors and groups, and the queries over grains.
+
 #include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/parts.hpp"
-#include "semantics/check/calls/argument_names.hpp"
+#include "semantics/check/calls/calls.hpp"
 #include "semantics/program/posts.hpp"
+#include "semantics/program/view.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <optional>
 #include <utility>
 
 namespace janus::semantics {
+
+// -- messages
 
 /// Returns whether the code is in a function that a workflow inlines if it has steps.
 /// `check_step_helpers` refuses its posts later if it has none.
@@ -234,6 +241,382 @@ Expr* Messages::whereis(ast::Call const& expression, TypeRef protocol, TypeRef e
         inference_.unify(found, expected);
     }
     return intrinsic(Intrinsic::whereis, {name}, found, expression.span);
+}
+
+// -- message arguments
+
+TypeRef Messages::protocol_of(TypeRef several, ast::Expr const* message, bool& reported)
+{
+    ast::Expr const* written = message;
+    if (auto const* call = ast::get_if<ast::Call>(written)) {
+        written = call->callee;
+    }
+    ast::Name name;
+    std::string_view owner;
+    TypeRef type = nullptr;
+    if (written->kind == ast::ExprKind::enum_literal ||
+        written->kind == ast::ExprKind::struct_literal) {
+        ast::Path const path = ast::as<ast::Literal>(*written).path;
+        name = path.back();
+        owner = path.size() > 1 ? path[path.size() - 2].text : std::string_view{};
+        if (owner.empty() && written->kind == ast::ExprKind::struct_literal &&
+            body_.context.scope->find(name.text).is_type()) {
+            return nullptr;
+        }
+    } else if (auto const* member = ast::get_if<ast::Member>(written)) {
+        type = parts_.lookup.path_type(member->base);
+        if (!type) {
+            return nullptr;
+        }
+        name = member->name;
+    } else if (auto const* word = ast::get_if<ast::NameExpr>(written)) {
+        if (find_local(word->name.text) || body_.context.scope->find(word->name.text)) {
+            return nullptr;
+        }
+        name = word->name;
+    } else {
+        return nullptr;
+    }
+    record_receiver(environment_, name.span, MemberSite::Kind::type, type ? type : several);
+    TypeRef found = nullptr;
+    for (TypeRef part : several->arguments) {
+        Variants const* const protocol = resolve(part)->variants;
+        bool const meant =
+            type ? type->variants == protocol : owner.empty() || owner == protocol->name;
+        if (!meant || !parts_.cases.find_case(part, name.text)) {
+            continue;
+        }
+        if (found) {
+            reported = true;
+            report(Diagnostic{Code::S0006, name.span,
+                              fmt::format("`{}` is a message of both {} and {}", name.text,
+                                          show(found), show(part))}
+                       .suggest(fmt::format("qualify it with its protocol: `{}.{}`",
+                                            to_string(found), name.text)));
+            return nullptr;
+        }
+        found = part;
+    }
+    if (!found && body_.context.scope->is_poisoned(name.text)) {
+        reported = true;
+    } else if (!found && written->kind == ast::ExprKind::enum_literal) {
+        reported = true;
+        std::vector<std::string_view> names;
+        for (TypeRef part : several->arguments) {
+            for (Case const& case_ : part->variants->cases) {
+                names.push_back(case_.name);
+            }
+        }
+        Diagnostic problem{Code::S2001, name.span,
+                           fmt::format("{} has no case `{}`", show(several), name.text)};
+        if (std::string const near{nearest_name(name.text, names)}; !near.empty()) {
+            problem.suggest(fmt::format("did you mean `{}`?", near));
+            problem.edits = {{name.span, near}};
+        }
+        report(std::move(problem));
+    }
+    return found;
+}
+
+Expr* Messages::message_of_protocols(TypeRef protocol, ast::Expr const* message,
+                                     bool reply_is_optional)
+{
+    bool reported = false;
+    if (TypeRef const found = protocol_of(protocol, message, reported)) {
+        return message_argument(found, message, reply_is_optional);
+    }
+    if (reported) {
+        return error_node(message->span);
+    }
+    Expr* value = check(message);
+    TypeRef const given = resolve(value->type);
+    if (given == protocol || std::find(protocol->arguments.begin(), protocol->arguments.end(),
+                                       given) != protocol->arguments.end()) {
+        return value;
+    }
+    return is_error(value) ? value : parts_.coercions.mismatch(value, protocol);
+}
+
+/// Checks a message for an actor of this protocol. It is either a case, in any of its spellings, or
+/// an expression of the message type.
+Expr* Messages::message_argument(TypeRef protocol, ast::Expr const* message, bool reply_is_optional)
+{
+    protocol = resolve(protocol);
+    if (protocol->kind == TypeKind::one_of) {
+        return message_of_protocols(protocol, message, reply_is_optional);
+    }
+    if (protocol->kind != TypeKind::variants) {
+        return check_as(message, protocol);
+    }
+    if (message->kind == ast::ExprKind::enum_literal) {
+        auto const& literal = ast::as<ast::Literal>(*message);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
+        if (!case_) {
+            return parts_.cases.unknown_case(protocol, literal.path[0]);
+        }
+        return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
+                                             reply_is_optional);
+    }
+    if (message->kind == ast::ExprKind::struct_literal) {
+        auto const& literal = ast::as<ast::Literal>(*message);
+        Case const* case_ = parts_.cases.find_case(protocol, literal.path.back().text);
+        bool const own = literal.path.size() == 1 ||
+                         literal.path[literal.path.size() - 2].text == protocol->variants->name;
+        if (case_ && own &&
+            !(literal.path.size() == 1 &&
+              body_.context.scope->find(literal.path[0].text).is_type())) {
+            record_name(environment_, literal.path.back().span, case_, protocol);
+            if (literal.path.size() > 1) {
+                record_name(environment_, literal.path.last(2)[0].span, protocol->variants);
+            }
+            return parts_.cases.case_with_fields(protocol, *case_, literal.fields, message->span,
+                                                 reply_is_optional);
+        }
+    }
+    auto const* member = ast::get_if<ast::Member>(message);
+    auto const* call = ast::get_if<ast::Call>(message);
+    auto const* callee = call ? ast::get_if<ast::Member>(call->callee) : nullptr;
+    // The qualifier may omit the type arguments, as in `Box.Put` for a `Box[i64]`.
+    auto const names_protocol = [&](ast::Expr const* written) {
+        TypeRef const type = parts_.lookup.path_type(written);
+        return type && type->kind == TypeKind::variants && type->variants == protocol->variants &&
+               inference_.unify(type, protocol);
+    };
+    if (member && names_protocol(member->base)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, member->name)) {
+            return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
+                                                 reply_is_optional);
+        }
+    }
+    if (callee && names_protocol(callee->base)) {
+        if (Case const* case_ = parts_.cases.named_case(protocol, callee->name)) {
+            return parts_.cases.case_with_arguments(
+                protocol, *case_, {nullptr, call->arguments, message->span}, reply_is_optional);
+        }
+    }
+    if (call && call->callee->kind == ast::ExprKind::enum_literal) {
+        auto const& literal = ast::as<ast::Literal>(*call->callee);
+        Case const* case_ = parts_.cases.named_case(protocol, literal.path[0]);
+        return case_ ? parts_.cases.case_with_arguments(protocol, *case_,
+                                                        {nullptr, call->arguments, message->span},
+                                                        reply_is_optional)
+                     : parts_.cases.unknown_case(protocol, literal.path[0]);
+    }
+    // A plain name may be a case, unless a variable or declaration shadows it.
+    if (auto const* name = ast::get_if<ast::NameExpr>(message);
+        name && !find_local(name->name.text)) {
+        if (Case const* case_ = parts_.cases.find_case(protocol, name->name.text);
+            case_ && !body_.context.scope->find(name->name.text)) {
+            record_name(environment_, name->span, case_, protocol);
+            return parts_.cases.case_with_fields(protocol, *case_, {}, message->span,
+                                                 reply_is_optional);
+        }
+    }
+    return check_as(message, protocol);
+}
+
+// -- groups
+
+namespace {
+
+/// Finds the members for which `join` would panic, as far as the expression names its actor.
+std::optional<Diagnostic> find_unfit_member(Expr const& member)
+{
+    Actor const* const actor =
+        member.kind == ExprKind::intrinsic ? as<IntrinsicCall>(member).actor : nullptr;
+    if (actor != nullptr && actor->grain) {
+        return Diagnostic{Code::S0005, member.span, "a grain cannot join a group"}
+            .note("it would miss messages while it is inactive")
+            .suggest("let an actor join, and send to the grain from there");
+    }
+    if (actor != nullptr && actor->options.mailbox.policy == MailboxPolicy::drop_oldest) {
+        return Diagnostic{Code::S0005, member.span,
+                          "an actor with the mailbox policy `.drop_oldest` cannot join a group"}
+            .note("it would lose messages without a `Gap`")
+            .suggest("choose another policy; a group never waits for a full mailbox");
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+Expr* GroupCalls::method(Expr* receiver, ast::Name name, CallArguments const& arguments)
+{
+    if (name.text != "join" && name.text != "publish") {
+        return nullptr;
+    }
+    TypeRef const published = resolve(resolve(receiver->type)->arguments[0]);
+    bool const is_message =
+        published->kind == TypeKind::variants && published->variants->kind == VariantsKind::message;
+    if (!is_message && published->kind != TypeKind::parameter &&
+        published->kind != TypeKind::error) {
+        return wrong_message_type(receiver->span);
+    }
+    return name.text == "join" ? join(receiver, arguments) : publish(receiver, arguments);
+}
+
+Expr* GroupCalls::wrong_message_type(Span span)
+{
+    return fail(Diagnostic{Code::S2001, span, "a group needs exactly one message type"}.suggest(
+        "declare `message NewsMsg { … }`, and write `cluster.group[NewsMsg](name)`"));
+}
+
+// A publication is a `send` to the group, so that the rules for sent values and for loops apply.
+Expr* GroupCalls::publish(Expr* receiver, CallArguments const& arguments)
+{
+    if (auto problem = find_naming_error("`publish`", {"message"}, arguments.written)) {
+        return fail(std::move(*problem));
+    }
+    if (arguments.written.size() != 1 || !arguments.written[0].value) {
+        return wrong_argument_count("`publish`", 1, arguments.written.size(), arguments.span);
+    }
+    Expr* message = parts_.messages.message_argument(resolve(receiver->type)->arguments[0],
+                                                     arguments.written[0].value, true);
+    if (message->kind == ExprKind::construct_case &&
+        as<ConstructCase>(*message).case_->reply_field >= 0) {
+        return fail(
+            Diagnostic{Code::S2001, message->span, "a message with a `Reply` cannot be published"}
+                .note("a request has one reply, but a group has any number of members")
+                .suggest("publish an `ActorRef` to which the members can send their replies"));
+    }
+    auto* const made =
+        intrinsic(Intrinsic::send, {receiver, message}, scalar(TypeKind::void_), arguments.span);
+    made->text = "publish";
+    return made;
+}
+
+Expr* GroupCalls::join(Expr* receiver, CallArguments const& arguments)
+{
+    Expr* made = parts_.function_calls.call_function(
+        builtin_method(*environment_.builtins.group, "join"), arguments, nullptr, {});
+    if (made->kind != ExprKind::call || is_error(as<Call>(*made).arguments[1])) {
+        return made;
+    }
+    Expr const* member = as<Call>(*made).arguments[1];
+    if (auto problem = find_unfit_member(*member)) {
+        return fail(std::move(*problem));
+    }
+    TypeRef const accepted = resolve(resolve(member->type)->arguments[0]);
+    TypeRef const published = resolve(resolve(receiver->type)->arguments[0]);
+    TypeRef const event = environment_.types.variants(environment_.builtins.group_event);
+    auto const accepts = [&](TypeRef protocol) {
+        return accepted->kind == TypeKind::one_of &&
+               std::ranges::any_of(accepted->arguments,
+                                   [&](TypeRef one) { return inference_.unify(one, protocol); });
+    };
+    if (published->kind == TypeKind::error || (accepts(published) && accepts(event))) {
+        return made;
+    }
+    return fail(
+        Diagnostic{Code::S0005, member->span,
+                   fmt::format("a member of this group must accept {} and `cluster.GroupEvent`, "
+                               "found {}",
+                               show(published), show(member->type))}
+            .note("a member that misses messages receives `Gap`, a case of `cluster.GroupEvent`")
+            .suggest(fmt::format("declare the actor with `implements {}, cluster.GroupEvent`",
+                                 to_string(published))));
+}
+
+// -- queries
+
+constexpr std::string_view query_prefix = "by_";
+
+Expr* Queries::query(Actor& actor, ast::Call const& expression, ast::Name name)
+{
+    if (!actor.grain || !name.text.starts_with(query_prefix)) {
+        return nullptr;
+    }
+    auto const column = std::ranges::find(actor.columns, name.text.substr(query_prefix.size()),
+                                          &ExposedField::name);
+    if (column != actor.columns.end() && column->is_indexed) {
+        return call(actor, *column, expression, name);
+    }
+    // For a grain without a key, this may be a function that takes the reference to the grain.
+    if (actor.parameters.empty() && body_.context.scope->find(name.text)) {
+        return nullptr;
+    }
+    return no_index(actor, name);
+}
+
+Expr* Queries::no_index(Actor const& grain, ast::Name name)
+{
+    std::string_view const field = name.text.substr(query_prefix.size());
+    Diagnostic problem{Code::S0002, name.span,
+                       fmt::format("`{}` has no index on `{}`", grain.name, field)};
+    Names queries;
+    for (ExposedField const& column : grain.columns) {
+        if (column.name == field) {
+            return fail(problem.at(column.span, "declared here, with `@column`")
+                            .suggest("write `@index` instead of `@column`"));
+        }
+        if (column.is_indexed) {
+            queries.push_back(environment_.keep(fmt::format("{}{}", query_prefix, column.name)));
+        }
+    }
+    if (std::ranges::count(grain.parameters, field, &Local::name) != 0) {
+        return fail(problem.suggest(fmt::format("`{}` is a part of the key; list the keys with "
+                                                "`{}.all(…)`",
+                                                field, grain.name)));
+    }
+    if (!suggest_nearest(problem, name.text, queries)) {
+        if (!queries.empty()) {
+            problem.note(fmt::format("its queries are `{}`", fmt::join(queries, "`, `")));
+        }
+        problem.suggest(fmt::format("declare the field as `@index var {}`", field));
+    }
+    return fail(std::move(problem));
+}
+
+Expr* Queries::call(Actor& grain, ExposedField const& index, ast::Call const& expression,
+                    ast::Name name)
+{
+    Names const parameters{"value", "from", "to", "descending", "limit", "after"};
+    ast::List<ast::Argument> const written = expression.arguments;
+    if (written.size() > 1 && !written[0].name && !written[1].name) {
+        return fail(
+            Diagnostic{Code::S2001, written[1].value ? written[1].value->span : expression.span,
+                       fmt::format("`{}` takes only one argument without a name", name.text)}
+                .suggest("name this argument: `from`, `to`, `descending`, `limit` or `after`"));
+    }
+    if (auto problem = find_naming_error(quoted(name.text), parameters, written)) {
+        return fail(std::move(*problem));
+    }
+    TypeRef const row = environment_.types.structure(grain.row);
+    TypeRef const bound = without_option(index.type);
+    TypeRef const wanted[] = {index.type,
+                              bound,
+                              bound,
+                              scalar(TypeKind::boolean),
+                              scalar(TypeKind::i64),
+                              environment_.option(row)};
+    std::vector<Expr*> arguments(parameters.size(), nullptr);
+    for (ast::Argument const& argument : written) {
+        if (!argument.value) {
+            return fail({Code::S2001, expression.span, "a query takes values, not types"});
+        }
+        auto const parameter =
+            argument.name ? std::ranges::find(parameters, argument.name.text) : parameters.begin();
+        auto const at = static_cast<std::size_t>(parameter - parameters.begin());
+        arguments[at] = check_as(argument.value, wanted[at]);
+    }
+    Expr const* const range = arguments[1] ? arguments[1] : arguments[2];
+    if (range && arguments[0]) {
+        return fail(Diagnostic{Code::S2001, range->span,
+                               fmt::format("`{}` takes either a value or a range", name.text)}
+                        .suggest("remove the value, or remove `from` and `to`"));
+    }
+    if (range && bound->kind == TypeKind::variants) {
+        return fail(Diagnostic{
+            Code::S2001, range->span,
+            fmt::format("`{}` takes no range, because {} is an enum", name.text, show(bound))}
+                        .note("an index holds the names of the cases, not their order")
+                        .suggest("make one query for each case"));
+    }
+    TypeRef const result = environment_.result(environment_.list(row), environment_.open_error());
+    IntrinsicCall* const made = intrinsic(Intrinsic::query, arguments, result, expression.span);
+    made->actor = &grain;
+    made->text = index.name;
+    return made;
 }
 
 } // namespace janus::semantics

@@ -1,4 +1,4 @@
-#include "semantics/check/messages/receives.hpp"
+#include "semantics/check/messages/messages.hpp"
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/exhaustiveness/exhaustiveness.hpp"

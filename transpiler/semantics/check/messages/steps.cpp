@@ -1,12 +1,21 @@
-#include "semantics/check/messages/steps.hpp"
+// Checks what is special about the code of a workflow: its steps, and its former names.
 
-#include <fmt/format.h>
+#include "semantics/check/messages/messages.hpp"
 
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/declare/actor_annotations.hpp"
+#include "semantics/declare/name_annotations.hpp"
 #include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <optional>
 
 namespace janus::semantics {
+
+// -- steps
 
 Expr* Steps::ask(ast::Call const& expression)
 {
@@ -95,6 +104,264 @@ Stmt* Steps::annotated(Stmt* made, ast::Stmt const& syntax)
         }
     }
     return made;
+}
+
+// -- former names
+
+namespace {
+
+/// Finds the steps in the head of a statement, which excludes its branches, blocks and closures.
+class HeadSteps final : public Visitor {
+public:
+    explicit HeadSteps(ast::Stmt const& syntax) : syntax_(syntax) {}
+
+    std::vector<Call*> found;
+    bool has_error = false;
+
+    using Visitor::visit;
+
+    void visit(Expr*& slot) override
+    {
+        has_error = has_error || (slot->type && slot->type->kind == TypeKind::error);
+        switch (slot->kind) {
+        case ExprKind::call:
+            add(as<Call>(*slot));
+            return for_each_child(*slot, *this);
+        case ExprKind::if_: {
+            auto& branch = as<If>(*slot);
+            visit(branch.condition);
+            bool const is_postfix_guard = branch.then && !branch.pattern &&
+                                          branch.then->span.begin < branch.condition->span.begin;
+            if (is_postfix_guard) {
+                visit(branch.then);
+            }
+            return;
+        }
+        case ExprKind::match:
+            return visit(as<Match>(*slot).value);
+        case ExprKind::catch_:
+            visit(as<Catch>(*slot).operand);
+            return visit_unless_block(as<Catch>(*slot).handler);
+        case ExprKind::coalesce:
+            visit(as<Coalesce>(*slot).operand);
+            return visit_unless_block(as<Coalesce>(*slot).otherwise);
+        case ExprKind::closure:
+        case ExprKind::nursery:
+        case ExprKind::select:
+            return;
+        default:
+            return for_each_child(*slot, *this);
+        }
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::for_) {
+            return visit(as<For>(*slot).iterable);
+        }
+        if (slot->kind != StmtKind::while_) {
+            return for_each_child(*slot, *this);
+        }
+        auto& loop = as<While>(*slot);
+        auto const* const written = ast::get_if<ast::While>(&syntax_);
+        if (loop.condition) {
+            visit(loop.condition);
+        } else if (written && written->condition.value) {
+            visit(loop.body); // The checker has moved the condition into an `if` around the body.
+        }
+    }
+
+private:
+    void add(Call& call)
+    {
+        if (call.function->role == LibraryRole::step && call.function->name != "retired") {
+            found.push_back(&call);
+        }
+    }
+
+    void visit_unless_block(Expr*& slot)
+    {
+        if (slot && slot->kind != ExprKind::block) {
+            visit(slot);
+        }
+    }
+
+    ast::Stmt const& syntax_;
+};
+
+bool has_head(ast::Stmt const& syntax)
+{
+    switch (syntax.kind) {
+    case ast::StmtKind::let:
+    case ast::StmtKind::var:
+    case ast::StmtKind::assign:
+    case ast::StmtKind::while_:
+    case ast::StmtKind::for_:
+        return true;
+    case ast::StmtKind::expression:
+        return ast::as<ast::ExprStmt>(syntax).value->kind != ast::ExprKind::block;
+    case ast::StmtKind::defer:
+        return !ast::as<ast::Defer>(syntax).block_form;
+    default:
+        return false;
+    }
+}
+
+/// Returns the text in which the statement names its variables, or nothing if it has no such part.
+std::optional<Span> declaring_part(ast::Stmt const& syntax)
+{
+    ast::Pattern const* pattern = nullptr;
+    if (auto const* const var = ast::get_if<ast::Var>(&syntax)) {
+        return var->name.span;
+    }
+    if (auto const* const each = ast::get_if<ast::For>(&syntax); each && !each->patterns.empty()) {
+        return join(each->patterns.front()->span, each->patterns.back()->span);
+    }
+    if (auto const* const let = ast::get_if<ast::Let>(&syntax)) {
+        pattern = let->pattern;
+    } else if (auto const* const loop = ast::get_if<ast::While>(&syntax)) {
+        pattern = loop->condition.pattern;
+    } else if (auto const* const plain = ast::get_if<ast::ExprStmt>(&syntax)) {
+        auto const* const branch = ast::get_if<ast::If>(plain->value);
+        pattern = branch ? branch->condition.pattern : nullptr;
+    }
+    return pattern ? std::optional(pattern->span) : std::nullopt;
+}
+
+/// Returns the variables in the order in which they are written.
+std::vector<Local*> variables_in(Span part, std::span<Local* const> locals)
+{
+    std::vector<Local*> variables;
+    std::ranges::copy_if(locals, std::back_inserter(variables), [&](Local const* local) {
+        return !local->name.empty() && part.contains(local->span);
+    });
+    std::ranges::stable_sort(variables, {}, [](Local const* local) { return local->span.begin; });
+    return variables;
+}
+
+std::string_view text_of(ast::Argument const& argument)
+{
+    auto const* const literal = ast::get_if<ast::StringLiteral>(argument.value);
+    return literal ? literal->value : std::string_view{};
+}
+
+Diagnostic invalid_arguments(Span annotation)
+{
+    return Diagnostic{Code::S2001, annotation, "invalid arguments for `@was`"}.suggest(
+        "write `@was(\"old_name\")`, or `@was(step: \"old name\")` for the step of a statement "
+        "that declares variables");
+}
+
+Diagnostic second_name(Span annotation)
+{
+    return Diagnostic{Code::S2001, annotation, "this already has a stored name"}.suggest(
+        "keep only the name that it was first stored under");
+}
+
+} // namespace
+
+void FormerNames::apply(ast::Stmt const& syntax, CheckedStatement checked)
+{
+    HeadSteps head(syntax);
+    if (has_head(syntax)) {
+        for (Stmt* statement : checked.code) {
+            head.visit(statement);
+        }
+    }
+    if (checked.code.empty() || head.has_error) {
+        return;
+    }
+    std::optional<Span> const declared = declaring_part(syntax);
+    // `Steps::annotated` reads the other annotations of these statements.
+    bool const has_other_annotations = syntax.kind == ast::StmtKind::let ||
+                                       syntax.kind == ast::StmtKind::var ||
+                                       syntax.kind == ast::StmtKind::defer;
+    for (ast::Annotation const& annotation : syntax.annotations) {
+        if (annotation.name.text != "was") {
+            if (!has_other_annotations) {
+                unknown_annotation(environment_, annotation, {"was"});
+            }
+            continue;
+        }
+        std::vector<ast::Argument const*> of_variables;
+        std::vector<ast::Argument const*> of_step;
+        bool is_valid = !annotation.arguments.empty();
+        for (ast::Argument const& argument : annotation.arguments) {
+            is_valid = is_valid && ast::get_if<ast::StringLiteral>(argument.value) &&
+                       (!argument.name || argument.name.text == "step");
+            (declared && !argument.name ? of_variables : of_step).push_back(&argument);
+        }
+        if (!is_valid || of_step.size() > 1) {
+            report(invalid_arguments(annotation.span));
+            continue;
+        }
+        if (!of_variables.empty()) {
+            name_variables(variables_in(*declared, checked.locals), of_variables, annotation.span);
+        }
+        if (!of_step.empty()) {
+            name_step(head.found, *of_step.front(), annotation.span);
+        }
+    }
+}
+
+void FormerNames::name_variables(std::vector<Local*> const& variables,
+                                 std::vector<ast::Argument const*> const& names, Span annotation)
+{
+    if (variables.size() != names.size()) {
+        return report(
+            Diagnostic{Code::S2001, annotation,
+                       fmt::format("`@was` has {}, but this statement declares {}",
+                                   count_with_noun(names.size(), "name"),
+                                   count_with_noun(variables.size(), "variable"))}
+                .suggest(variables.empty()
+                             ? "to name the step, write `@was(step: \"old name\")`"
+                             : "list one name for each variable in order, also for a variable "
+                               "whose name has not changed"));
+    }
+    for (std::size_t at = 0; at < names.size(); ++at) {
+        std::string_view const name = text_of(*names[at]);
+        if (!is_valid_stored_name(name)) {
+            return report(invalid_arguments(annotation));
+        }
+        if (!variables[at]->stored_as.empty()) {
+            return report(second_name(annotation));
+        }
+        variables[at]->stored_as = name;
+    }
+}
+
+void FormerNames::name_step(std::vector<Call*> const& steps, ast::Argument const& name,
+                            Span annotation)
+{
+    std::string_view const text = text_of(name);
+    std::string_view const path = text.substr(text.starts_with('/') ? 1 : 0);
+    if (!is_valid_stored_name(path)) {
+        return report(
+            Diagnostic{Code::S7002, name.value->span, "this is not a valid name for a step"}
+                .note("a name has no quote, backslash or control character, and does "
+                      "not begin with `#`")
+                .suggest("write the name that the step had first"));
+    }
+    if (steps.empty()) {
+        return report(
+            Diagnostic{Code::S7002, annotation, "`@was` names a step, but this statement has none"}
+                .note("a step in a nested block, in a closure or in a called function does not "
+                      "count")
+                .suggest("write `@was` before the statement that has the call `step.…(…)`"));
+    }
+    if (steps.size() > 1) {
+        return report(
+            Diagnostic{
+                Code::S7002, annotation,
+                fmt::format("`@was` names one step, but this statement has {}", steps.size())}
+                .at(steps[0]->span, "one step is here")
+                .at(steps[1]->span, "another step is here")
+                .suggest("give the renamed step a statement of its own, such as a `let`"));
+    }
+    if (!steps.front()->stored_as.empty()) {
+        return report(second_name(annotation));
+    }
+    steps.front()->stored_as = text;
 }
 
 } // namespace janus::semantics

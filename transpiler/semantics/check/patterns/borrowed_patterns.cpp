@@ -1,4 +1,4 @@
-#include "semantics/check/patterns/borrowed_patterns.hpp"
+#include "semantics/check/patterns/patterns.hpp"
 
 #include "semantics/check/body/parts.hpp"
 #include "semantics/program/places.hpp"

@@ -1,5 +1,7 @@
 #include "semantics/check/patterns/patterns.hpp"
 
+#include "semantics/advice/candidates.hpp"
+#include "semantics/check/body/part.hpp"
 #include "semantics/check/body/parts.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/exhaustiveness/pattern_literals.hpp"
@@ -234,6 +236,263 @@ bool Patterns::irrefutable(Pattern const& pattern) const
     default:
         return false;
     }
+}
+
+// -- names
+// Checks a name in a pattern that is not a case. It is either a constant to compare with or a new
+// variable.
+
+Pattern* Patterns::declaration(ast::Pattern const* syntax, TypeRef type, bool mutable_bindings)
+{
+    bool const outer = std::exchange(declares_, true);
+    Pattern* const made = pattern(syntax, type, mutable_bindings);
+    declares_ = outer;
+    return made;
+}
+
+/// Returns the local variable of this name, unless the pattern being read has bound it.
+Local* Patterns::outer_local(std::string_view name) const
+{
+    Local* const local = body_.scopes.find(name);
+    return std::ranges::count(bound_, local) == 0 ? local : nullptr;
+}
+
+/// Returns whether an unqualified name is a constant: a `const`, or a `let` whose name is
+/// capitalised.
+bool Patterns::is_constant(std::string_view name) const
+{
+    if (body_.scopes.find(name)) {
+        Local const* const local = outer_local(name);
+        return local && (local->constant || (!local->mutable_ && begins_like_type(name)));
+    }
+    Global const* const global = body_.context.scope->find(name).global;
+    if (!global || global->mutable_) {
+        return false;
+    }
+    auto const* let = ast::get_if<ast::Let>(environment_.global_syntax.at(global).statement);
+    return (let && let->constant) || begins_like_type(name);
+}
+
+/// Returns the path as an expression if it names a constant, and null otherwise.
+ast::Expr* Patterns::constant_expression(ast::Path path)
+{
+    auto* first = environment_.make<ast::NameExpr>();
+    first->kind = ast::ExprKind::name;
+    first->span = path[0].span;
+    first->name = path[0];
+    if (path.size() == 1) {
+        return is_constant(path[0].text) ? first : nullptr;
+    }
+    ast::Expr* whole = first;
+    for (ast::Name const& name : path.subspan(1)) {
+        auto* member = environment_.make<ast::Member>();
+        member->kind = ast::ExprKind::member;
+        member->span = source::join(whole->span, name.span);
+        member->base = whole;
+        member->name = name;
+        whole = member;
+    }
+    if (Global const* const global = parts_.lookup.path_symbol(whole).global) {
+        return global->mutable_ ? nullptr : whole;
+    }
+    bool const is_limit = path.size() == 2 && (path[1].text == "MIN" || path[1].text == "MAX");
+    TypeRef const owner = is_limit ? parts_.lookup.path_type(first) : nullptr;
+    return owner && is_integer(owner) ? whole : nullptr;
+}
+
+Pattern* Patterns::constant(ast::PathPattern const& syntax, TypeRef type)
+{
+    if (declares_ || syntax.leading_dot || syntax.positional || syntax.named) {
+        return nullptr;
+    }
+    ast::Expr const* const written = constant_expression(syntax.path);
+    return written ? compared_with(check(written), type) : nullptr;
+}
+
+/// Returns the constant that a part of a bit pattern names, or null if the name is a new variable.
+Expr* Patterns::bits_constant(ast::Name name)
+{
+    ast::Expr const* const written = declares_ ? nullptr : constant_expression({&name, 1});
+    return written ? check_as(written, scalar(TypeKind::i64)) : nullptr;
+}
+
+Pattern* Patterns::compared_with(Expr* constant, TypeRef type)
+{
+    Span const span = constant->span;
+    TypeRef const scrutinee = resolve(type);
+    TypeRef const own = resolve(constant->type);
+    if (is_error(constant) || scrutinee->kind == TypeKind::error) {
+        return wildcard(span, environment_.error_type());
+    }
+    if (scrutinee->kind == TypeKind::option && own->kind != TypeKind::option) {
+        auto* made = pattern_node<ManyPattern>(PatternKind::some, span, type);
+        made->elements =
+            list(std::vector<Pattern*>{compared_with(constant, scrutinee->arguments[0])});
+        return made;
+    }
+    auto* made = pattern_node<LiteralPattern>(PatternKind::literal, span, type);
+    // As with `==`, a narrow number can be compared with a wider constant.
+    made->value = parts_.coercions.widens(scrutinee, own)
+                      ? constant
+                      : parts_.coercions.try_coerce(constant, type);
+    if (!made->value) {
+        return report_mismatch(
+            span, fmt::format("expected a pattern of type {}, found a constant of type {}",
+                              show(type), show(own)));
+    }
+    body_.compared.push_back(made->value);
+    return made;
+}
+
+Pattern* Patterns::variable(ast::PathPattern const& syntax, TypeRef type, bool mutable_binding)
+{
+    ast::Name const name = syntax.path.back();
+    Local const* const hidden = outer_local(name.text);
+    bool const is_doubtful = !declares_ || (begins_like_type(name.text) && is_constant(name.text));
+    Pattern* const made = bind(name, type, syntax.span, mutable_binding);
+    if (is_doubtful && made->kind == PatternKind::binding) {
+        body_.pattern_variables.push_back(
+            {as<BindingPattern>(*made).local, hidden, body_.context.scope});
+    }
+    return made;
+}
+
+// -- sequences
+// Checks tuple patterns, list patterns, and bit patterns such as `<<version: 4, length: 12,
+// ...rest>>`, which split bytes into integers.
+
+Pattern* Patterns::many_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings)
+{
+    TypeRef const scrutinee = resolve(type);
+    if (syntax.kind == ast::PatternKind::either) {
+        return either_pattern(syntax, type, mutable_bindings);
+    }
+    if (inference_.is_variable(scrutinee, VariableKind::any)) {
+        std::vector<TypeRef> parts;
+        for (ast::Pattern const* element : syntax.elements) {
+            parts.push_back(any(element->span));
+        }
+        inference_.unify(scrutinee,
+                         environment_.types.composite(TypeKind::tuple, std::move(parts)));
+        return many_pattern(syntax, type, mutable_bindings);
+    }
+    if (scrutinee->kind == TypeKind::void_ && syntax.elements.empty()) {
+        return wildcard(syntax.span, type); // `Ok(())`
+    }
+    if (scrutinee->kind != TypeKind::tuple ||
+        scrutinee->arguments.size() != syntax.elements.size()) {
+        if (scrutinee->kind != TypeKind::error) {
+            report_mismatch(syntax.span,
+                            fmt::format("a tuple pattern with {} cannot match {}",
+                                        count_with_noun(syntax.elements.size(), "element"),
+                                        show(type)));
+        }
+        for (ast::Pattern const* element : syntax.elements) {
+            pattern(element, environment_.error_type(), mutable_bindings);
+        }
+        return wildcard(syntax.span, environment_.error_type());
+    }
+    auto* made = pattern_node<ManyPattern>(PatternKind::tuple, syntax.span, type);
+    std::vector<Pattern*> elements;
+    for (std::size_t at = 0; at < syntax.elements.size(); ++at) {
+        elements.push_back(
+            pattern(syntax.elements[at], scrutinee->arguments[at], mutable_bindings));
+    }
+    made->elements = list(elements);
+    return made;
+}
+
+Pattern* Patterns::list_pattern(ast::ManyPattern const& syntax, TypeRef type, bool mutable_bindings)
+{
+    TypeKind const kind = resolve(type)->kind;
+    bool const is_wrapped = kind == TypeKind::option || kind == TypeKind::result;
+    TypeRef element = is_wrapped ? nullptr : parts_.literals.list_element(type);
+    if (!element) {
+        if (kind != TypeKind::error) {
+            report_mismatch(syntax.span, fmt::format("a list pattern cannot match {}", show(type)));
+        }
+        type = element = environment_.error_type();
+    }
+    auto* made = pattern_node<ListPattern>(PatternKind::list, syntax.span, type);
+    std::vector<Pattern*> front;
+    std::vector<Pattern*> back;
+    for (ast::Pattern const* part : syntax.elements) {
+        if (auto const* rest = ast::get_if<ast::RestPattern>(part)) {
+            if (made->has_rest) {
+                report(
+                    Diagnostic{Code::S5003, part->span, "a list pattern can have only one `..`"});
+            }
+            made->has_rest = true;
+            if (rest->name) {
+                made->rest = bind_name(rest->name.text, rest->name.span, type, mutable_bindings,
+                                       alternatives_);
+            }
+            continue;
+        }
+        (made->has_rest ? back : front).push_back(pattern(part, element, mutable_bindings));
+    }
+    made->front = list(front);
+    made->back = list(back);
+    return made;
+}
+
+namespace {
+
+constexpr std::int64_t max_bit_width = 64;
+
+std::int64_t width_of(ast::Expr const& written)
+{
+    auto const& literal = ast::as<ast::IntLiteral>(written);
+    bool const large = literal.too_large || literal.high || literal.low > max_bit_width;
+    return large ? max_bit_width + 1 : static_cast<std::int64_t>(literal.low);
+}
+
+} // namespace
+
+Pattern* Patterns::bits_pattern(ast::BitsPattern const& syntax, TypeRef type, bool mutable_bindings)
+{
+    TypeRef const bytes = environment_.types.structure(environment_.builtins.bytes);
+    auto* made = pattern_node<BitsPattern>(PatternKind::bits, syntax.span, type);
+    std::vector<BitsPart> parts;
+    std::int64_t total = 0;
+    bool fits = true;
+    auto const refuse = [&](Span span, std::string const& text) {
+        report(Diagnostic{Code::S5003, span, text});
+        fits = false;
+    };
+    for (ast::BitsPart const& part : syntax.parts) {
+        TypeRef const taken = part.width ? scalar(TypeKind::i64) : bytes;
+        Expr* const constant = part.width ? bits_constant(part.name) : nullptr;
+        bool const ignored = constant || part.name.text == "_";
+        Local* local = ignored ? nullptr
+                               : bind_name(part.name.text, part.name.span, taken, mutable_bindings,
+                                           alternatives_);
+        if (made->has_rest) {
+            refuse(part.name.span, "nothing can follow `...`, which matches all remaining bytes");
+        } else if (!part.width) {
+            made->has_rest = true;
+            made->rest = local;
+        } else {
+            std::int64_t const width = width_of(*part.width);
+            if (width == 0 || width > max_bit_width) {
+                refuse(part.width->span, "the width must be between 1 and 64 bits");
+            }
+            total += width;
+            parts.push_back({local, width, constant});
+        }
+    }
+    if (fits && total % 8 != 0) {
+        refuse(syntax.span,
+               fmt::format("the widths add up to {} bits, which is not a whole number of bytes",
+                           total));
+    }
+    TypeRef const scrutinee = resolve(type);
+    if (scrutinee != bytes && scrutinee->kind != TypeKind::error) {
+        return report_mismatch(syntax.span,
+                               fmt::format("a bit pattern matches `Bytes`, not {}", show(type)));
+    }
+    made->parts = list(parts);
+    return fits ? made : wildcard(syntax.span, environment_.error_type());
 }
 
 } // namespace janus::semantics

@@ -3,7 +3,7 @@
 #include "ide/editing/former_names.hpp"
 #include "ide/navigation/references.hpp"
 #include "ide/tokens.hpp"
-#include "semantics/check/control/closing_methods.hpp"
+#include "semantics/environment/library.hpp"
 
 #include <filesystem>
 #include <fmt/format.h>

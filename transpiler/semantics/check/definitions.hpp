@@ -1,0 +1,72 @@
+//! Checks the code that belongs to a declaration, each piece once and on demand: the bodies of
+//! functions, default values, and the initialisers of module-level values.
+#pragma once
+
+#include "semantics/declare/declarations.hpp"
+#include "semantics/environment/environment.hpp"
+#include "syntax/ast.hpp"
+
+namespace janus::semantics {
+
+struct CheckedBody;
+struct Environment;
+struct Function;
+
+/// Checks the body of a function now, because the current code needs its inferred result type, or
+/// must know whether it changes `self`.
+void check_callee(Environment& environment, Function& function);
+/// Checks the body of a function, unless it has been checked or is being checked.
+void check_function(Environment& environment, Function& function);
+void check_test(Environment& environment, CheckedBody& body, ast::Block const& code);
+
+/// Records the default values of all fields. Call it before `check_default_fields`, because one
+/// default may use another.
+void record_default_fields(Environment& environment, Declarations const& declarations);
+void check_default_fields(Environment& environment, Declarations const& declarations);
+
+/// Reports S2002 and returns true if this parameter's default value is needed while it is being
+/// checked.
+bool report_cyclic_default(Environment& environment, FunctionSyntax const& syntax, std::size_t at);
+/// Returns the default value of parameter `at`, checking it on first use.
+Expr* default_argument(Environment& environment, Function& function, std::size_t at);
+/// Checks all default values of the function, including those that no call uses.
+void check_default_arguments(Environment& environment, Function& function);
+
+/// Reads the type and checks the initialiser of a `let` or `var`, and stores both in `global`.
+void check_value(Environment& environment, GlobalSyntax const& syntax, Global& global);
+
+/// Checks the initialiser and infers the type, once. A recursive call, for a value that depends on
+/// itself, leaves the type unknown.
+void check_global(Environment& environment, Global& global);
+
+// -- script globals
+// A top-level `let` or `var` of a script is local to the script's statements, unless a function,
+// actor or test in the file refers to it. It then becomes a module-level value, but is still
+// initialised when the script reaches its statement.
+
+/// Checks, once, the statement that binds this name in a script, and makes its names module-level.
+void check_script_global(Environment& environment, Global& global);
+
+/// Removes from the module the script's names that no declaration referred to, and declares the
+/// others as globals. Call it after everything except the script itself has been checked.
+void finalize_script_globals(Environment& environment, ModuleScope& scope,
+                             std::vector<ast::Stmt const*> const& script);
+
+/// Returns the statement that initialises these globals in the script, or null if they are
+/// initialised before the script starts.
+Stmt* make_script_values(Environment& environment, ScriptValue& value);
+
+/// Records that `method` changes the local or a part of it, and reports an immutable local. If the
+/// local is the `self` of a method, `caller` is that method, which then changes its receiver too.
+void record_mutation(Environment& environment, Local& local, Function* caller,
+                     std::string_view method, Span receiver);
+
+/// Reports a change of a `let` or a parameter. Returns true if `--lenient` makes it a `var`
+/// instead.
+bool report_immutable(Environment& environment, Local& local, Diagnostic problem);
+
+/// Revisits `receiver_uses` until a fixed point is reached, and records the calls whose method
+/// turned out to change its receiver.
+void propagate_receiver_mutations(Environment& environment);
+
+} // namespace janus::semantics
