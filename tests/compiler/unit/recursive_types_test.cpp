@@ -1,4 +1,4 @@
-#include "semantics/analyse/recursive_types.hpp"
+#include "semantics/analyse/passes.hpp"
 
 #include "program_builder.hpp"
 

@@ -1,4 +1,4 @@
-#include "semantics/analyse/effects/suspension.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 
 #include "program_builder.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "lowering/bodies/body.hpp"
 #include "lowering/values/local_usage.hpp"
-#include "semantics/analyse/aliasing/task_sharing.hpp"
+#include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "ownership/storage.hpp"
 #include "semantics/analyse/aliasing/overlap.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 
 #include <algorithm>

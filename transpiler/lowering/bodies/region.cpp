@@ -7,7 +7,7 @@
 
 #include "lowering/bodies/parts.hpp"
 #include "lowering/values/effects.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/walk.hpp"
 
 namespace janus::lowering {

@@ -3,7 +3,7 @@
 #include "lowering/bodies/parts.hpp"
 #include "lowering/declarations/field_defaults.hpp"
 #include "lowering/values/effects.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #include "lowering/bodies/value.hpp"
 #include "lowering/declarations/actor_members.hpp"
 #include "lowering/declarations/functions.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/grains/read_only_code.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/grains/passes.hpp"
 #include "semantics/declare/exposure.hpp"
 #include "semantics/program/value_parts.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "lowering/module_context.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"

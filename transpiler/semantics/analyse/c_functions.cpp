@@ -1,11 +1,12 @@
-#include "semantics/analyse/c_functions.hpp"
+// The signatures of the C functions that janusc declares itself.
+
+#include "semantics/analyse/passes.hpp"
 
 #include "semantics/program/view.hpp"
 
-#include <span>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <span>
 
 namespace janus::semantics {
 

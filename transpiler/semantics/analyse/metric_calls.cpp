@@ -1,11 +1,14 @@
-#include "semantics/analyse/metric_calls.hpp"
+// Checks the declarations and updates of a program's metrics, as far as their arguments are
+// literals. The runtime has the same rules for all other arguments, and
+// tests/tools/driver/metrics.sh checks that the two agree.
+
+#include "semantics/analyse/passes.hpp"
 
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
 #include <map>
 #include <optional>
 #include <set>

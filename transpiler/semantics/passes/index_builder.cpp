@@ -1,6 +1,6 @@
 #include "semantics/passes/index_builder.hpp"
 
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 
 namespace janus::semantics {
 

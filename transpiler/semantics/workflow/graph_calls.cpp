@@ -2,7 +2,6 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"

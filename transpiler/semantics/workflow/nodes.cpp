@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 
 namespace janus::semantics::workflow {

@@ -4,9 +4,8 @@
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/effects/waits.hpp"
-#include "semantics/analyse/grains/repeatable_values.hpp"
+#include "semantics/analyse/effects/passes.hpp"
+#include "semantics/analyse/grains/passes.hpp"
 #include "semantics/environment/environment.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/sendable.hpp"

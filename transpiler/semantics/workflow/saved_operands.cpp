@@ -1,7 +1,7 @@
 #include "semantics/workflow/saved_operands.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/posts.hpp"

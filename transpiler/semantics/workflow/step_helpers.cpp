@@ -1,6 +1,6 @@
 #include "semantics/workflow/step_helpers.hpp"
 
-#include "semantics/analyse/grains/posted_messages.hpp"
+#include "semantics/analyse/grains/passes.hpp"
 #include "semantics/program/posts.hpp"
 #include "semantics/workflow/step_users.hpp"
 

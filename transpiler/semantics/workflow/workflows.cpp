@@ -1,7 +1,7 @@
 #include "semantics/workflow/workflows.hpp"
 
-#include "semantics/analyse/effects/captures.hpp"
-#include "semantics/analyse/effects/function_accesses.hpp"
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/workflow/installation.hpp"
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/splitter.hpp"

@@ -1,13 +1,84 @@
-//! Detects lost updates. `total += f()` reads `total` before `f` waits, so it overwrites what
-//! another task, another actor or a `@reentrant` arm writes meanwhile. Not thread-safe for one
-//! program.
+//! Detects lost updates, in which code reads a place, waits, and then writes a result back.
 #pragma once
 
 #include "diagnostics/diagnostics.hpp"
-#include "semantics/analyse/aliasing/shared_changes.hpp"
 #include "semantics/program/program.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <compare>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- changes
+// Collects the changes that code makes to variables, and the updates that read a place, wait, and
+// then write a result back. The suspension analysis must have run. Not thread-safe for one
+// program.
+
+/// A variable, or a part of it that is reached through fields.
+struct ChangedPlace {
+    Local* local = nullptr;
+    Global* global = nullptr; // Both pointers are null if the place has no variable.
+    std::vector<Field const*> fields;
+
+    explicit operator bool() const { return local || global; }
+    friend auto operator<=>(ChangedPlace const&, ChangedPlace const&) = default;
+};
+
+/// Returns the variable of a place, with the fields that precede its first other step.
+ChangedPlace changed_place(Expr const& place);
+
+/// Returns whether the places are equal, or one is a part of the other.
+bool overlap(ChangedPlace const& a, ChangedPlace const& b);
+
+/// An update that waits between reading and writing its place, such as `total += f()`, `x = x +
+/// f()` or `names.push(names.len() + f())`.
+struct WaitingUpdate {
+    Span span;
+    Expr const* place = nullptr;
+    std::optional<BinaryOp> adds; // the operator of a compound assignment such as `+=`
+};
+
+struct Changes {
+    std::set<ChangedPlace> places;
+    /// Keyed by place and source position.
+    std::map<std::pair<ChangedPlace, std::uint64_t>, WaitingUpdate> waiting;
+
+    void add(ChangedPlace const& place, WaitingUpdate const& update);
+    void merge(Changes other);
+};
+
+/// What each function changes, directly or through its callees: the state of its actor,
+/// module-level variables and borrowed parameters.
+using FunctionChanges = std::map<Function const*, Changes>;
+FunctionChanges find_function_changes(Program& program);
+
+/// Collects what a piece of code changes, its closures and tasks included.
+class ChangeCollector : public Visitor {
+public:
+    explicit ChangeCollector(FunctionChanges const& functions) : functions_(functions) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+
+    Changes found;
+    std::set<Function const*> called;
+
+private:
+    void call(Call& call);
+
+    FunctionChanges const& functions_;
+    std::set<Function const*> nested_; // nested functions that were already visited
+};
+
+// -- warnings
+// Detects lost updates. `total += f()` reads `total` before `f` waits, so it overwrites what
+// another task, another actor or a `@reentrant` arm writes meanwhile. Not thread-safe for one
+// program.
 
 /// Reports W0015 for each such update that can be seen in `owner` alone. Call it once captures and
 /// suspension are known. Returns the module-level variables that the owner changes if it is an

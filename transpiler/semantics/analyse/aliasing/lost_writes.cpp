@@ -1,14 +1,16 @@
-#include "semantics/analyse/aliasing/lost_writes.hpp"
+// Enforces that a write is never silently lost (decision 103).
 
-#include "semantics/analyse/aliasing/field_views.hpp"
+#include "semantics/analyse/aliasing/passes.hpp"
+
 #include "semantics/analyse/aliasing/overlap.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <fmt/format.h>
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
@@ -16,6 +18,81 @@
 #include <vector>
 
 namespace janus::semantics {
+
+// -- field views
+// Follows the views of an actor's `let` fields through variables and calls, so that a write
+// through such a view can be rejected. Not thread-safe.
+
+/// Maps each variable that may hold a view of a `let` field to that field.
+using FieldViews = std::unordered_map<Local const*, Local const*>;
+
+namespace {
+
+class FieldViewSearch final : public Visitor {
+public:
+    explicit FieldViewSearch(FieldViews const& known) : known_(known) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        auto const is_view = [](TypeRef part) { return part->kind == TypeKind::slice; };
+        // An expression of the type `never` may be or contain a `return`.
+        if (found || !slot->type ||
+            (slot->type->kind != TypeKind::never && !any_part(slot->type, is_view))) {
+            return;
+        }
+        Expr const* const viewed = viewed_by(*slot);
+        Local const* const root = viewed ? changed_local(*viewed) : nullptr;
+        if (root && root->kind == LocalKind::state && !root->mutable_) {
+            found = root;
+        } else if (slot->kind == ExprKind::local && known_.contains(as<LocalRef>(*slot).local)) {
+            found = known_.at(as<LocalRef>(*slot).local);
+        } else if (slot->kind == ExprKind::call) {
+            Function& callee = *as<Call>(*slot).function;
+            if (callee.actor && callee.body && entered_.insert(&callee).second) {
+                visit(callee.body);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+    Local const* found = nullptr;
+
+private:
+    FieldViews const& known_;
+    std::unordered_set<Function const*> entered_;
+};
+
+} // namespace
+
+/// Returns a `let` field of which the value may be or hold a view, or null. The result of a call
+/// counts as holding the views that the call was given.
+static Local const* viewed_field(Expr const& value, FieldViews const& known)
+{
+    FieldViewSearch search{known};
+    auto* root = const_cast<Expr*>(&value);
+    search.visit(root);
+    return search.found;
+}
+
+/// Records the view that a `let`, a `var` or an assignment puts into a variable, if there is one.
+static void note_field_view(Stmt const& statement, FieldViews& known)
+{
+    auto const note = [&](Local const* holder, Expr const* value) {
+        if (Local const* const field = holder && value ? viewed_field(*value, known) : nullptr) {
+            known[holder] = field;
+        }
+    };
+    if (statement.kind == StmtKind::let) {
+        note(as<Let>(statement).local, as<Let>(statement).value);
+    } else if (statement.kind == StmtKind::assign) {
+        note(changed_local(*as<Assign>(statement).target), as<Assign>(statement).value);
+    }
+}
+
+// -- lost writes
+// Enforces that a write is never silently lost: reports every write that would go into a copy of
+// the place that the programmer meant (decision 103). Not thread-safe for one program.
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;

@@ -1,10 +1,17 @@
-#include "semantics/analyse/aliasing/shared_variables.hpp"
+// Finds code that shares mutable variables with other code, so that the runtime can run both on
+// one strand and never in parallel. Not thread-safe for one program.
+// - `Actor::shares_variables` marks an actor that uses a module-level variable, directly or
+//   through calls. Such actors run on the strand of `main`.
+// - `SpawnTask::shares` marks a task that uses such a variable, or a `var`, the state, a view or a
+//   function value of its spawner. Such a task runs on the strand of its spawner.
+// - `Function::uses_variables` marks a function that uses a module-level variable.
+// - `confined` marks a function value that may be stored and that uses any of these. It may only
+//   be called where it was created.
 
-#include "semantics/analyse/aliasing/task_sharing.hpp"
-#include "semantics/analyse/effects/captures.hpp"
+#include "semantics/analyse/aliasing/passes.hpp"
+
 #include "semantics/analyse/effects/node_effects.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/effects/unseen_code.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/environment/type_properties.hpp"
 #include "semantics/program/places.hpp"

@@ -1,6 +1,8 @@
-#include "semantics/analyse/aliasing/stored_objects.hpp"
+// Finds where a value that contains trait objects is stored. A `&dyn` that is passed on refers to
+// the same object, whereas a stored one is a copy (decision 103). Not thread-safe for one program.
 
-#include "semantics/analyse/aliasing/sent_values.hpp"
+#include "semantics/analyse/aliasing/passes.hpp"
+
 #include "semantics/program/access.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"

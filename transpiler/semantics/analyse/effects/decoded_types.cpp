@@ -1,14 +1,18 @@
-#include "semantics/analyse/effects/decoded_types.hpp"
+// Checks the code that the runtime runs when it decodes a message, an error or the state of a
+// grain: the defaults of fields, and the impls that hash and compare the keys of collections. That
+// code runs on any thread, outside any actor, and possibly before `main`. A default is evaluated
+// even if the bytes have a value for its field. Not thread-safe for one program.
 
-#include "semantics/analyse/aliasing/shared_variables.hpp"
+#include "semantics/analyse/effects/passes.hpp"
+
+#include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/environment/traits.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/workflow.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <fmt/format.h>
 #include <unordered_set>
 
 namespace janus::semantics {

@@ -1,10 +1,14 @@
+// Makes sure that a module-level variable is initialised before its first use. The variables of a
+// module are sorted by their dependencies. Where that proves nothing, because of an indirect call
+// or because modules see each other, the first use initialises the variable.
+//
 // Sibling modules may be translated by separate runs, each of which loads them in another order and
 // may not know `main`. The results here must be the same in all those runs.
-#include "semantics/analyse/effects/global_order.hpp"
+
+#include "semantics/analyse/effects/passes.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,6 +1,10 @@
+// Finds the replies whose `AskError` may keep saying "not executed". The runtime makes every other
+// error of a handler say that the request may have had an effect, so a missed reply is harmless.
+//
 // A reply is a refusal if it ends its arm, and if nothing on the way to it has an effect. The one
 // exception is the `ask` whose error it passes on, because that error speaks for the `ask`.
-#include "semantics/analyse/effects/refusals.hpp"
+
+#include "semantics/analyse/effects/passes.hpp"
 
 #include "semantics/analyse/effects/accesses.hpp"
 #include "semantics/program/value_parts.hpp"

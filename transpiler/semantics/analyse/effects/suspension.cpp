@@ -1,18 +1,712 @@
-#include "semantics/analyse/effects/suspension.hpp"
+// Infers which code suspends. One walk collects the sites that wait or call, and a fixed point over
+// the calls follows.
+
+#include "semantics/analyse/effects/passes.hpp"
 
 #include "diagnostics/quoted.hpp"
-
-#include "semantics/analyse/effects/suspension_sites.hpp"
 #include "semantics/check/waiting_variants.hpp"
 #include "semantics/program/places.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
 
+#include <algorithm>
+#include <deque>
 #include <fmt/format.h>
-
 #include <map>
+#include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 namespace janus::semantics {
+
+// -- waits
+
+static bool waits_as_intrinsic(IntrinsicCall const& call)
+{
+    switch (call.intrinsic) {
+    case Intrinsic::ask:
+    case Intrinsic::query:
+    case Intrinsic::start_supervisor:
+    case Intrinsic::spawn_remote:
+    case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
+    case Intrinsic::cluster_idle:
+    case Intrinsic::cluster_run:
+    case Intrinsic::await_task:
+    case Intrinsic::receive_message:
+        return true;
+    case Intrinsic::send:
+        return call.in_loop;
+    default:
+        return false;
+    }
+}
+
+bool receives(Stmt const& loop)
+{
+    if (loop.kind != StmtKind::for_) {
+        return false;
+    }
+    TypeRef const type = as<For>(loop).iterable->type;
+    return is_library_type(type, {"Channel"});
+}
+
+bool waits(Expr const& expression)
+{
+    switch (expression.kind) {
+    case ExprKind::call:
+        return as<Call>(expression).function->suspends;
+    case ExprKind::call_value:
+        return as<CallValue>(expression).callee->type->flag;
+    case ExprKind::nursery:
+    case ExprKind::select:
+        return true;
+    case ExprKind::intrinsic:
+        return waits_as_intrinsic(as<IntrinsicCall>(expression));
+    default:
+        return false;
+    }
+}
+
+// -- wait sites
+// The input of the suspension analysis: every unit of code, with the sites in it that wait or call
+// a function. One walk collects them, and suspension.cpp computes the fixed point. Not thread-safe
+// for one program.
+
+/// A place where code may suspend: an operation that always waits, a call, or a loop.
+struct WaitSite {
+    Span span;
+    std::string what;           // describes the site in a message, for example "`ask`"
+    Function* callee = nullptr; // the function that is called; null unless the site is a call
+    bool* may_yield = nullptr;  // receives whether the loop yields; null unless the site is a loop
+};
+
+/// Code that suspends as a whole or not at all.
+struct WaitUnit {
+    Function* function = nullptr; // the function whose body this is, or null
+    bool* suspends = nullptr;     // receives the result; null if the code must not wait
+    std::string place;            // describes code that must not wait, for example "a guard"
+    std::string help;
+    bool may_yield = false; // whether its loops may end the turn
+    std::vector<WaitSite> sites;
+    WaitSite const* cause = nullptr;
+};
+
+/// A function used as a value.
+struct FunctionValue {
+    Expr** slot = nullptr; // a `Closure`, a `FunctionRef`, or the `LocalRef` of a nested function
+    Function* function = nullptr;
+    Function const* passed_to = nullptr; // the function that receives it as an argument, or null
+    Expr** conversion = nullptr;         // the `plain_function` conversion around it, or null
+    Local* owner = nullptr;              // the local that holds it, if it is a nested function
+    bool called = false;                 // whether it is called immediately
+};
+
+/// A call of a function that has parameters of a plain function type.
+struct HigherOrderCall {
+    Call* call = nullptr;
+    Module* user = nullptr; // the module that contains the call
+};
+
+struct WaitSites {
+    std::deque<WaitUnit> units;
+    std::vector<FunctionValue> values;
+    std::vector<HigherOrderCall> higher_order_calls;
+    /// The callees in calls of nested functions. Their types change if the function suspends.
+    std::vector<LocalRef*> nested_calls;
+};
+
+void WaitSiteCollector::collect_function(Function& function)
+{
+    if (function.kind != FunctionKind::closure) {
+        module_ = function.module;
+    }
+    for (Expr*& value : function.defaults) {
+        collect_forbidden(value, "a default value", "pass the value at the call");
+    }
+    if (!function.body) {
+        return;
+    }
+    WaitUnit unit;
+    unit.function = &function;
+    bool const of_actor = function.kind == FunctionKind::actor_method && !function.supervisor;
+    unit.may_yield = of_actor || function.async || function.task_body || function.is_step_effect ||
+                     function.reductions.has_value();
+    if (auto trait = trait_methods_.find(&function);
+        trait != trait_methods_.end() && !trait->second->async) {
+        unit.place = "a trait method that is not `async`";
+        unit.help = fmt::format("declare `{}` as `async func` in the trait", function.name);
+    } else {
+        unit.suspends = &function.suspends;
+    }
+    collect_code(function.body, std::move(unit));
+}
+
+void WaitSiteCollector::collect_hook(Hook& hook)
+{
+    if (hook.kind == ast::HookKind::on_crash) {
+        collect_forbidden(hook.body, "`on_crash`",
+                          "move it to `on_start`, which runs when a supervisor restarts the actor");
+        return;
+    }
+    if (hook.kind == ast::HookKind::on_authorize) {
+        collect_forbidden(hook.body, "`on_authorize`",
+                          "keep what the decision needs in a field, or let `identify` put it into "
+                          "the caller's `roles`");
+        return;
+    }
+    WaitUnit unit;
+    unit.suspends = &hook.suspends;
+    unit.may_yield = true;
+    collect_code(hook.body, std::move(unit));
+}
+
+void WaitSiteCollector::collect_actor(Actor& actor)
+{
+    module_ = actor.module;
+    for (Field& field : actor.state) {
+        collect_forbidden(field.initial, "the initial value of a state field",
+                          "set the field in `on_start`");
+    }
+    auto const collect_turn = [&](Expr*& body, bool& suspends) {
+        WaitUnit unit;
+        unit.suspends = &suspends;
+        unit.may_yield = true;
+        suspends = false;
+        collect_code(body, std::move(unit));
+    };
+    for (Hook& hook : actor.hooks) {
+        collect_hook(hook);
+    }
+    for (auto& migration : actor.migrations) {
+        collect_forbidden(migration.body, "a schema migration", "move it to `on_activate`");
+    }
+    for (Arm& arm : actor.arms) {
+        collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
+        if (serves_view(actor, arm)) {
+            collect_forbidden(arm.body, "the arm of a live view",
+                              "do it in a call, and keep its result in a field");
+        } else {
+            collect_turn(arm.body, arm.suspends);
+        }
+    }
+    collect_turn(actor.message_body, actor.message_suspends);
+    collect_forbidden(actor.after_timeout, "the timeout of an `after`",
+                      "keep the timeout in a state field");
+    collect_turn(actor.after_body, actor.after_suspends);
+}
+
+void WaitSiteCollector::collect_supervisor(Supervisor& supervisor)
+{
+    auto option = [this](Expr*& value) {
+        collect_forbidden(value, "a supervisor's option", "pass the value as a parameter");
+    };
+    option(supervisor.max_restarts);
+    option(supervisor.max_seconds);
+    for (Expr*& part : supervisor.backoff) {
+        option(part);
+    }
+    option(supervisor.backoff_jitter);
+    option(supervisor.backoff_reset_ms);
+    for (ChildSpec& child : supervisor.children) {
+        for (Expr*& argument : child.arguments) {
+            collect_forbidden(argument, "an argument of a supervisor's child",
+                              "pass the value as a parameter of the supervisor");
+        }
+        option(child.node.name);
+        option(child.shutdown_ms);
+        option(child.start_timeout_ms);
+    }
+}
+
+/// Marks every implementation of an `async` trait method as suspending, because a caller cannot
+/// know which implementation runs.
+void WaitSiteCollector::find_trait_methods(Program& program)
+{
+    for (Trait& trait : program.traits) {
+        for (Function* method : trait.methods) {
+            trait_methods_[method] = method;
+            method->suspends = method->suspends || method->async;
+        }
+    }
+    for (Impl& impl : program.impls) {
+        if (!impl.trait) {
+            continue;
+        }
+        for (std::size_t i = 0; i < impl.methods.size() && i < impl.trait->methods.size(); ++i) {
+            Function* declared = impl.trait->methods[i];
+            if (!impl.methods[i]) {
+                continue;
+            }
+            trait_methods_.emplace(impl.methods[i], declared);
+            impl.methods[i]->suspends = impl.methods[i]->suspends || declared->async;
+        }
+    }
+}
+
+void WaitSiteCollector::collect_initial_values(Program& program)
+{
+    for (Struct& structure : program.structs) {
+        for (Field& field : structure.fields) {
+            collect_forbidden(field.initial, "a default value", "set the field explicitly");
+        }
+    }
+    for (Variants& variants : program.variants) {
+        for (Case& case_ : variants.cases) {
+            for (Field& field : case_.fields) {
+                collect_forbidden(field.initial, "a default value", "set the field explicitly");
+            }
+        }
+    }
+    for (Global& global : program.globals) {
+        collect_forbidden(global.initial, "a module-level initialiser", "compute it in `main`");
+    }
+}
+
+void WaitSiteCollector::collect(Program& program)
+{
+    find_trait_methods(program);
+    collect_initial_values(program);
+    for (Function& function : program.functions) {
+        if (function.kind == FunctionKind::extern_ && function.blocking) {
+            function.suspends = true;
+        }
+        if (function.kind != FunctionKind::closure) {
+            collect_function(function);
+        }
+    }
+    for (Actor& actor : program.actors) {
+        collect_actor(actor);
+    }
+    for (Supervisor& supervisor : program.supervisors) {
+        collect_supervisor(supervisor);
+    }
+}
+
+/// Walks the program. Also sets `in_loop` of sends. Reports nothing.
+static WaitSites collect_wait_sites(Program& program)
+{
+    WaitSites sites;
+    WaitSiteCollector{sites}.collect(program);
+    return sites;
+}
+
+// -- the walk
+// The walk that fills in `WaitSites`. Internal to the suspension analysis. suspension_sites.cpp
+// enumerates the units of code, and wait_site_collector.cpp visits their contents.
+
+class WaitSiteCollector : public Visitor {
+public:
+    explicit WaitSiteCollector(WaitSites& sites) : sites_(sites) {}
+
+    void collect(Program& program);
+
+    void visit(Expr*& slot) override;
+    void visit(Stmt*& slot) override;
+    void visit_function(Function& function) override;
+    using Visitor::visit;
+
+private:
+    struct Region {
+        WaitUnit* unit;
+        int loops;
+        std::int64_t iterations;
+        int deferred;
+    };
+    /// How the parent expression uses a function value; see `FunctionValue`.
+    struct Surroundings {
+        Function const* passed_to = nullptr;
+        Expr** conversion = nullptr;
+        Local* owner = nullptr;
+        bool called = false;
+    };
+    Region enter(WaitUnit unit);
+    void leave(Region outer);
+    void collect_code(Expr*& body, WaitUnit unit);
+    void collect_forbidden(Expr*& value, std::string_view place, std::string_view help);
+    void collect_function(Function& function);
+    void collect_initial_values(Program& program);
+    void collect_actor(Actor& actor);
+    void collect_hook(Hook& hook);
+    void collect_supervisor(Supervisor& supervisor);
+    void find_trait_methods(Program& program);
+
+    void add_site(Span span, std::string what, Function* callee = nullptr);
+    void visit_call(Call& call);
+    void visit_call_value(CallValue& call);
+    void visit_match(Match& match);
+    void visit_spawn(SpawnTask& spawn);
+    void visit_for(For& loop);
+    void visit_while(While& loop);
+    void add_yield_site(Stmt const& loop, bool& may_yield);
+    void visit_let(Let& let);
+    void collect_closure(Expr*& slot, Surroundings around);
+    void add_value(Expr*& slot, Function* function, Surroundings around);
+
+    WaitSites& sites_;
+    WaitUnit* unit_ = nullptr;
+    Module* module_ = nullptr; // the module that is being visited
+    int loops_ = 0;
+    std::int64_t iterations_ = 1; // product of the trip counts of the enclosing short loops
+    int deferred_ = 0;            // number of enclosing `defer`s
+    Surroundings around_;         // applies to the expression that is visited next
+    /// Maps a method to its declaration in the trait.
+    std::map<Function const*, Function const*> trait_methods_;
+};
+
+using diagnostics::quoted;
+
+namespace {
+
+/// A loop nest with at most this many iterations is short enough to run without yielding.
+constexpr std::int64_t max_iterations_without_yield = 1000;
+
+std::string_view waiting_intrinsic(IntrinsicCall const& call)
+{
+    switch (call.intrinsic) {
+    case Intrinsic::ask:
+        return "`ask`";
+    case Intrinsic::query:
+        return "a query";
+    case Intrinsic::start_supervisor:
+        return "starting a supervisor";
+    case Intrinsic::spawn_remote:
+        return "a `spawn` that chooses a node";
+    case Intrinsic::start_child:
+    case Intrinsic::start_remote_child:
+        return "`start_child`";
+    case Intrinsic::cluster_idle:
+        return "`cluster.idle`";
+    case Intrinsic::receive_message:
+        return "`receive`";
+    case Intrinsic::cluster_run:
+        return "`cluster.run`";
+    case Intrinsic::await_task:
+        return "`await`";
+    case Intrinsic::send:
+        if (!call.in_loop) {
+            return "";
+        }
+        return call.text == "publish" ? "a `publish` inside a loop" : "a `send` inside a loop";
+    default:
+        return "";
+    }
+}
+
+bool is_channel(TypeRef type)
+{
+    return type && type->kind == TypeKind::structure && type->structure->builtin &&
+           type->structure->name == "Channel";
+}
+
+std::optional<std::int64_t> literal_value(Expr const* bound)
+{
+    while (bound && bound->kind == ExprKind::convert) {
+        bound = as<Convert>(*bound).operand;
+    }
+    if (!bound || bound->kind != ExprKind::integer) {
+        return std::nullopt;
+    }
+    return static_cast<std::int64_t>(as<Integer>(*bound).low);
+}
+
+/// Returns the number of iterations of a loop such as `for i in 0..<10` or `for name in ["a",
+/// "b"]`. Returns nothing if the number is unknown or too large.
+std::optional<std::int64_t> constant_trip_count(For const& loop)
+{
+    Expr const& iterable = *loop.iterable;
+    if (iterable.kind == ExprKind::list) {
+        auto const count = static_cast<std::int64_t>(as<Many>(iterable).elements.size());
+        return count > max_iterations_without_yield ? std::nullopt : std::optional(count);
+    }
+    if (iterable.kind != ExprKind::range) {
+        return std::nullopt;
+    }
+    auto low = literal_value(as<RangeValue>(iterable).low);
+    auto high = literal_value(as<RangeValue>(iterable).high);
+    // The bounds are tested first, so that the difference cannot overflow.
+    if (!low || !high || *high > max_iterations_without_yield ||
+        *low < -max_iterations_without_yield || *high - *low > max_iterations_without_yield) {
+        return std::nullopt;
+    }
+    return std::max<std::int64_t>(*high - *low, 1);
+}
+
+} // namespace
+
+WaitSiteCollector::Region WaitSiteCollector::enter(WaitUnit unit)
+{
+    Region outer{unit_, loops_, iterations_, deferred_};
+    unit_ = &sites_.units.emplace_back(std::move(unit));
+    loops_ = 0;
+    iterations_ = 1;
+    deferred_ = 0;
+    return outer;
+}
+
+void WaitSiteCollector::leave(Region outer)
+{
+    unit_ = outer.unit;
+    loops_ = outer.loops;
+    iterations_ = outer.iterations;
+    deferred_ = outer.deferred;
+}
+
+void WaitSiteCollector::collect_code(Expr*& body, WaitUnit unit)
+{
+    if (!body) {
+        return;
+    }
+    Region outer = enter(std::move(unit));
+    visit(body);
+    leave(outer);
+}
+
+void WaitSiteCollector::collect_forbidden(Expr*& value, std::string_view place,
+                                          std::string_view help)
+{
+    WaitUnit unit;
+    unit.place = place;
+    unit.help = help;
+    collect_code(value, std::move(unit));
+}
+
+void WaitSiteCollector::add_site(Span span, std::string what, Function* callee)
+{
+    if (unit_) {
+        unit_->sites.push_back({span, std::move(what), callee});
+    }
+}
+
+void WaitSiteCollector::visit(Expr*& slot)
+{
+    Expr& node = *slot;
+    Surroundings around = std::exchange(around_, {});
+    switch (node.kind) {
+    case ExprKind::call:
+        visit_call(as<Call>(node));
+        break;
+    case ExprKind::call_value:
+        visit_call_value(as<CallValue>(node));
+        break;
+    case ExprKind::match:
+        visit_match(as<Match>(node));
+        break;
+    case ExprKind::closure:
+        collect_closure(slot, around);
+        break;
+    case ExprKind::convert:
+        if (as<Convert>(node).conversion == Conversion::plain_function) {
+            around.conversion = &slot;
+        }
+        around_ = around;
+        visit(as<Convert>(node).operand);
+        break;
+    case ExprKind::function_reference:
+        add_value(slot, as<FunctionRef>(node).function, around);
+        break;
+    case ExprKind::local:
+        add_value(slot, as<LocalRef>(node).local->function, around);
+        break;
+    case ExprKind::nursery:
+    case ExprKind::select:
+        for_each_child(node, *this);
+        add_site(node.span, node.kind == ExprKind::nursery ? "a nursery" : "`select`");
+        break;
+    case ExprKind::spawn_task:
+        visit_spawn(as<SpawnTask>(node));
+        break;
+    case ExprKind::intrinsic: {
+        for_each_child(node, *this);
+        auto& call = as<IntrinsicCall>(node);
+        call.in_loop = call.intrinsic == Intrinsic::send && loops_ > 0;
+        if (auto what = waiting_intrinsic(call); !what.empty()) {
+            add_site(call.span, std::string{what});
+        }
+        break;
+    }
+    default:
+        for_each_child(node, *this);
+        break;
+    }
+}
+
+/// Returns whether the parameter has a function type that is not `async`.
+static bool takes_plain_function(Local const* parameter)
+{
+    return parameter->type && parameter->type->kind == TypeKind::function && !parameter->type->flag;
+}
+
+void WaitSiteCollector::visit_call(Call& call)
+{
+    auto const& parameters = call.function->parameters;
+    if (std::any_of(parameters.begin(), parameters.end(), takes_plain_function)) {
+        sites_.higher_order_calls.push_back({&call, module_});
+    }
+    for (Expr*& argument : call.arguments) {
+        around_.passed_to = call.function;
+        visit(argument);
+    }
+    add_site(call.span, quoted(call.function->name), call.function);
+}
+
+void WaitSiteCollector::visit_call_value(CallValue& call)
+{
+    Expr& callee = *call.callee;
+    Function* known = nullptr;
+    if (callee.kind == ExprKind::local && as<LocalRef>(callee).local->function) {
+        known = as<LocalRef>(callee).local->function;
+        sites_.nested_calls.push_back(&as<LocalRef>(callee));
+    } else {
+        around_.called = true;
+        visit(call.callee);
+        around_ = {};
+    }
+    for (Expr*& argument : call.arguments) {
+        visit(argument);
+    }
+    if (known) {
+        add_site(call.span, quoted(as<LocalRef>(callee).local->name), known);
+    } else if (callee.kind == ExprKind::closure) {
+        add_site(call.span, "this closure", as<Closure>(callee).function);
+    } else if (callee.type && callee.type->flag) {
+        add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
+    }
+}
+
+/// Visits a spawn. Spawning never waits, even if the task does.
+void WaitSiteCollector::visit_spawn(SpawnTask& spawn)
+{
+    for (Let* evaluated : spawn.evaluated) {
+        Stmt* slot = evaluated;
+        visit(slot);
+    }
+    if (spawn.nursery) {
+        visit(spawn.nursery);
+    }
+    around_.called = true;
+    visit(spawn.closure);
+}
+
+void WaitSiteCollector::visit_match(Match& match)
+{
+    visit(match.value);
+    for (MatchArm& arm : match.arms) {
+        visit(arm.pattern);
+        collect_forbidden(arm.guard, "a guard", "do it before the `match` and test the result");
+        visit(arm.body);
+    }
+}
+
+void WaitSiteCollector::add_value(Expr*& slot, Function* function, Surroundings around)
+{
+    if (function) {
+        sites_.values.push_back(
+            {&slot, function, around.passed_to, around.conversion, around.owner, around.called});
+    }
+}
+
+void WaitSiteCollector::collect_closure(Expr*& slot, Surroundings around)
+{
+    Function& function = *as<Closure>(*slot).function;
+    // A closure of a suspending type is called as one, whether it waits or not.
+    if (slot->type && slot->type->flag) {
+        function.suspends = true;
+    }
+    add_value(slot, &function, around);
+    collect_function(function);
+}
+
+void WaitSiteCollector::visit_function(Function& function)
+{
+    collect_function(function);
+}
+
+void WaitSiteCollector::visit(Stmt*& slot)
+{
+    switch (slot->kind) {
+    case StmtKind::let:
+        return visit_let(as<Let>(*slot));
+    case StmtKind::while_:
+        return visit_while(as<While>(*slot));
+    case StmtKind::for_:
+        return visit_for(as<For>(*slot));
+    case StmtKind::defer:
+        ++deferred_;
+        for_each_child(*slot, *this);
+        --deferred_;
+        return;
+    default:
+        return for_each_child(*slot, *this);
+    }
+}
+
+void WaitSiteCollector::visit_let(Let& let)
+{
+    if (let.value && let.value->kind == ExprKind::closure && let.local && let.local->function) {
+        around_.owner = let.local;
+    }
+    for_each_child(let, *this);
+}
+
+/// Records a loop that may yield. Loops in a `defer` never yield, because it must run to its end.
+void WaitSiteCollector::add_yield_site(Stmt const& loop, bool& may_yield)
+{
+    if (unit_ && unit_->may_yield && deferred_ == 0) {
+        unit_->sites.push_back({loop.span, "this loop", nullptr, &may_yield});
+    }
+}
+
+void WaitSiteCollector::visit_while(While& loop)
+{
+    ++loops_;
+    std::int64_t const outer = std::exchange(iterations_, 1);
+    for_each_child(loop, *this);
+    iterations_ = outer;
+    --loops_;
+    add_yield_site(loop, loop.may_yield);
+}
+
+void WaitSiteCollector::visit_for(For& loop)
+{
+    visit(loop.iterable);
+    std::int64_t const outer = iterations_;
+    std::int64_t const iterations =
+        constant_trip_count(loop).value_or(max_iterations_without_yield + 1) * outer;
+    bool const counted = iterations > max_iterations_without_yield;
+    iterations_ = counted ? 1 : iterations;
+    ++loops_;
+    visit(loop.pattern);
+    visit(loop.body);
+    --loops_;
+    iterations_ = outer;
+    if (is_channel(loop.iterable->type)) {
+        add_site(loop.iterable->span, "receiving from a channel");
+    }
+    if (counted) {
+        add_yield_site(loop, loop.may_yield);
+    }
+}
+
+// -- the fixed point
+// Infers, over the whole program, which functions, hooks and arms suspend. Code suspends if it
+// waits, or calls a function that suspends. The pass sets the `suspends` flags, and `in_loop` of
+// sends. It reports S0012 for a wait in code that cannot be suspended.
+//
+// A call that passes a suspending function is redirected to a variant of its callee that accepts
+// such a function.
+//
+// Handlers, hooks, tasks, actor functions and async functions yield now and then in loops of
+// unknown length, so that other actors can run. They therefore suspend too, unless they are used
+// where suspending is impossible. The pass sets `may_yield` of their loops, and
+// `Function::counts_calls`.
+//
+// Afterwards the type of a `FunctionRef`, of a closure and of a nested function's local is marked
+// as suspending exactly if a call of that value may suspend.
 
 using diagnostics::Code;
 using diagnostics::Diagnostic;

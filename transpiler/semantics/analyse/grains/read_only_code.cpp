@@ -1,16 +1,18 @@
-#include "semantics/analyse/grains/read_only_code.hpp"
+// Checks the code of an exposed grain that the runtime runs on behalf of callers who may have no
+// permission, or as often as it likes: `on_authorize`, the arms of views, and `on_activate`.
 
-#include "semantics/analyse/aliasing/sent_values.hpp"
+#include "semantics/analyse/grains/passes.hpp"
+
+#include "semantics/analyse/aliasing/passes.hpp"
 #include "semantics/analyse/effects/accesses.hpp"
-#include "semantics/analyse/effects/reached_code.hpp"
-#include "semantics/analyse/effects/waits.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/analyse/effects/passes.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <fmt/format.h>
 #include <set>
 
 namespace janus::semantics {

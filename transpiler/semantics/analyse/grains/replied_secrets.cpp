@@ -1,17 +1,20 @@
+// Follows each `@secret` through the program, so that none reaches a client of an exposed grain.
+// docs/guides/settings.md lists what counts as derived from a secret.
+//
 // A taint analysis of the whole program, which ignores the order of statements. Each variable, each
 // field of a message and the reply to each case is a cell that only grows. A function has one
 // activation for each call and each kind of arguments, so that one use of a helper with a secret
 // does not affect its other uses. A condition does not taint what it selects. A message from a
 // client refers to that client's cell, and a secret that is written there is an error.
-#include "semantics/analyse/grains/replied_secrets.hpp"
 
-#include "semantics/analyse/grains/taint_calls.hpp"
+#include "semantics/analyse/grains/passes.hpp"
+
+#include "semantics/analyse/grains/taint.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/value_parts.hpp"
 #include "semantics/program/walk.hpp"
 
 #include <fmt/format.h>
-
 #include <utility>
 
 namespace janus::semantics::taint {

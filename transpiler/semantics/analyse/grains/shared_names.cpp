@@ -1,9 +1,11 @@
-#include "semantics/analyse/grains/shared_names.hpp"
+// Reports types that have the same name in a store or between nodes, although they are declared in
+// different scopes. Not thread-safe for one program.
+
+#include "semantics/analyse/grains/passes.hpp"
 
 #include "semantics/program/text/stored_names.hpp"
 
 #include <fmt/format.h>
-
 #include <map>
 #include <set>
 

@@ -1,0 +1,91 @@
+//! The entry points of the passes that infer what code does, under the name of the file that
+//! explains each.
+#pragma once
+
+#include "diagnostics/diagnostics.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/program/components.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/walk.hpp"
+
+namespace janus::semantics {
+
+// -- captures.cpp
+
+/// Runs the pass. Reports S6001 for a closure that may outlive a `&mut` reference that it uses.
+void find_captures(Selection const& selection, diagnostics::Diagnostics& diagnostics);
+
+/// Returns whether argument `at` is a callback that the library does not keep after the call.
+bool is_borrowed(Call const& call, std::size_t at);
+
+/// Sets `Local::is_emptied` if the closure cannot be called after the variable's block has ended,
+/// and otherwise reports S6001. Needs `find_captures` to have run.
+void check_closure_cycles(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+// -- decoded_types.cpp
+
+/// Returns a phrase such as "uses the module-level variable `rate`" if the node names a variable
+/// that only the strand of `main` may use or that `main` initialises. Otherwise it returns "".
+std::string use_of_variable(Program& program, ReachedNode reached);
+
+/// Reports P0010 if that code uses such a variable, or if a default has an effect. Call it after
+/// the workflows have been translated, because their variables then belong to their state.
+void check_decoded_types(Program& program, diagnostics::Diagnostics& diagnostics);
+
+/// Does the same for stored variables and the results of steps, which `translate_workflows` finds.
+void check_decoded_types_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
+
+// -- global_order.cpp
+
+/// Sorts the values of each module so that each comes after the values that it reads, directly or
+/// through calls. Reports a certain cycle, and an initialiser that needs a running node.
+void order_globals(Program& program, diagnostics::Diagnostics& diagnostics);
+
+/// Sets `Global::is_on_demand`. Call it after a check of the whole program.
+void find_on_demand_globals(Program& program);
+
+// -- recursion.cpp
+
+/// What may call what. Some nodes stand for code, and the others only connect those.
+struct CallGraph {
+    /// A function, or an expression outside of functions, such as an arm or an initialiser.
+    struct Body {
+        std::size_t node = 0;
+        Expr* code = nullptr;
+        Function const* function = nullptr;
+    };
+    Edges edges;
+    std::vector<Body> bodies;
+};
+
+/// Fills in `Program::recursion`, and returns the graph in which it has searched. The program must
+/// be free of errors.
+CallGraph find_recursion(Program& program);
+
+/// Reports S2050 for each value and each chain of calls that is too large. The program must be free
+/// of errors.
+void check_stack_use(Program& program, CallGraph const& calls,
+                     diagnostics::Diagnostics& diagnostics);
+
+// -- refusals.cpp
+
+/// Sets `Call::is_refusal` and `Actor::has_effects_in_guards` in every actor and grain.
+void find_refusals(Program& program);
+
+// -- suspension.cpp
+
+class WaitingVariants;
+
+/// Runs the pass. If `variants` is null, no calls are redirected.
+void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
+                      WaitingVariants* variants = nullptr);
+
+// -- waits
+// Queries about where code waits. They are valid after `infer_suspension`, and thread-safe.
+
+/// Returns whether the expression itself can suspend. Its operands are not considered.
+bool waits(Expr const& expression);
+/// Returns whether the statement is a `for` loop over a channel.
+bool receives(Stmt const& loop);
+
+} // namespace janus::semantics

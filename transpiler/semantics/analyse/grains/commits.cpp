@@ -1,0 +1,620 @@
+// Checks the rules that tie the messages and replies of a grain to the commit of its turn.
+
+#include "semantics/analyse/grains/passes.hpp"
+
+#include "semantics/analyse/aliasing/passes.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/posts.hpp"
+#include "semantics/program/sendable.hpp"
+#include "semantics/program/text/schema.hpp"
+#include "semantics/program/value_parts.hpp"
+#include "semantics/program/walk.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace janus::semantics {
+
+// -- posted messages
+// Checks that each posted message can be stored, and that its sender and, where it is known, its
+// receiver store their state after every turn. Checks the same for an `ask` with a key.
+
+namespace {
+
+using diagnostics::Code;
+using diagnostics::Diagnostic;
+
+std::optional<Diagnostic> find_unfit_grain(Actor const& grain, Span span, std::string_view action)
+{
+    if (grain.options.persist == Persist::turn && stores_something(grain)) {
+        return std::nullopt;
+    }
+    return Diagnostic{Code::P0010, span,
+                      fmt::format("`{}` cannot {}, because it is not stored after every turn",
+                                  grain.name, action)}
+        .note("a grain records posts and keys in its row, so that each takes effect only once")
+        .suggest(fmt::format("write `@persist(.turn)` before `grain {}`", grain.name));
+}
+
+std::optional<Diagnostic> find_unfit_receiver(IntrinsicCall const& call, std::string_view action)
+{
+    Actor const* const receiver = named_receiver(call);
+    return receiver ? find_unfit_grain(*receiver, call.arguments[0]->span, action) : std::nullopt;
+}
+
+std::optional<Diagnostic> find_unfit_field(ConstructCase const& message, std::string_view action)
+{
+    for (Expr const* const field : message.fields) {
+        if (auto const reason = field ? why_not_storable(field->type) : std::nullopt) {
+            return Diagnostic{
+                Code::S3002, field->span,
+                fmt::format("this value cannot be {}, because it cannot be stored", action)}
+                .note(*reason);
+        }
+    }
+    return std::nullopt;
+}
+
+// The runtime checks a message whose case is not written in the call.
+std::optional<Diagnostic> find_unfit_message(Expr const& message)
+{
+    if (message.kind != ExprKind::construct_case) {
+        return std::nullopt;
+    }
+    auto const& made = as<ConstructCase>(message);
+    char const* const hint = "to get a response, put a `GrainRef` into the message, and let the "
+                             "receiver post to it";
+    if (made.case_->reply_field >= 0) {
+        return Diagnostic{Code::S3002, message.span, "a message with a `Reply` cannot be posted"}
+            .suggest(hint);
+    }
+    return find_unfit_field(made, "posted");
+}
+
+std::optional<Diagnostic> find_unfit_call(IntrinsicCall const& ask)
+{
+    if (auto problem = find_unfit_receiver(ask, "be asked with a key")) {
+        return problem;
+    }
+    if (auto const reason = why_not_storable(ask.type->arguments[0])) {
+        return Diagnostic{Code::S3002, ask.span,
+                          "this `ask` cannot have a key, because the reply cannot be stored"}
+            .note(*reason);
+    }
+    return find_unfit_field(as<ConstructCase>(*ask.arguments[1]), "sent with a key");
+}
+
+std::optional<Diagnostic> find_unfit_step(IntrinsicCall const& call)
+{
+    auto problem = find_unfit_receiver(call, "receive a `step.ask`");
+    return problem ? problem
+                   : find_unfit_field(as<ConstructCase>(*call.arguments[1]), "sent by a step");
+}
+
+class KeyedCallChecker final : public Visitor {
+public:
+    explicit KeyedCallChecker(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            if (auto problem = is_keyed_ask(call)      ? find_unfit_call(call)
+                               : is_durable_call(call) ? find_unfit_step(call)
+                                                       : std::nullopt) {
+                diagnostics_.add(*std::move(problem));
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+private:
+    diagnostics::Diagnostics& diagnostics_;
+};
+
+} // namespace
+
+void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics)
+{
+    KeyedCallChecker calls(diagnostics);
+    for_each_root(owner, calls);
+    Actor* const actor = owner_as<Actor>(owner);
+    Function* const function = owner_as<Function>(owner);
+    std::vector<IntrinsicCall const*> posts;
+    if (actor && actor->posts) {
+        posts = posts_of(*actor);
+    } else if (function && !function->actor) {
+        posts = posts_of(*function); // The sender is a workflow, which is stored after every turn.
+    }
+    for (IntrinsicCall const* const post : posts) {
+        if (is_durable_call(*post)) {
+            continue;
+        }
+        std::optional<Diagnostic> problem =
+            actor ? find_unfit_grain(*actor, post->span, "post") : std::nullopt;
+        problem = problem ? problem : find_unfit_receiver(*post, "receive posts");
+        problem = problem ? problem : find_unfit_message(*post->arguments[1]);
+        if (problem) {
+            diagnostics.add(*std::move(problem));
+        }
+    }
+}
+
+void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnostics& diagnostics)
+{
+    for (auto const& [post, type_arguments] : posts_of_helpers(types, workflow)) {
+        if (post->arguments[1]->kind != ExprKind::construct_case) {
+            continue;
+        }
+        for (Expr const* const field : as<ConstructCase>(*post->arguments[1]).fields) {
+            if (!field || why_not_storable(field->type)) {
+                continue; // `check_posted_messages` reports what is wrong for all type arguments.
+            }
+            TypeRef const type = substitute(types, field->type, type_arguments);
+            if (auto const reason = why_not_storable(type)) {
+                diagnostics.add(
+                    Diagnostic{Code::S3002, field->span,
+                               "this value cannot be posted, because it cannot be stored"}
+                        .at(workflow.span,
+                            fmt::format("it has the type `{}` in this workflow", to_string(type)))
+                        .note(*reason));
+            }
+        }
+    }
+}
+
+// -- early replies
+// Finds the replies that could leave a grain before its commit.
+
+namespace {
+
+bool starts_actor(Intrinsic intrinsic)
+{
+    return intrinsic == Intrinsic::spawn_actor || intrinsic == Intrinsic::spawn_remote ||
+           intrinsic == Intrinsic::start_child || intrinsic == Intrinsic::start_remote_child ||
+           intrinsic == Intrinsic::start_supervisor;
+}
+
+class EarlyReplies final : public Visitor {
+public:
+    explicit EarlyReplies(diagnostics::Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic && starts_actor(as<IntrinsicCall>(*slot).intrinsic)) {
+            for (Expr const* const argument : as<IntrinsicCall>(*slot).arguments) {
+                check(argument, "a new actor");
+            }
+        } else if (slot->kind == ExprKind::call) {
+            Call const& call = as<Call>(*slot);
+            if (is_runtime_method(*call.function, "Channel", "send") ||
+                is_runtime_method(*call.function, "Channel", "trySend")) {
+                check(call.arguments.back(), "the reader of a channel");
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+private:
+    void check(Expr const* value, std::string const& receiver)
+    {
+        if (value != nullptr && holds_reply(value->type)) {
+            diagnostics_.add(
+                diagnostics::Diagnostic{diagnostics::Code::W0037, value->span,
+                                        "this reply could be sent before the grain has committed"}
+                    .note(receiver +
+                          " gets it at once, and may acknowledge a change that is then lost")
+                    .suggest("pass the reply in a message, or reply from a task of the grain"));
+        }
+    }
+
+    diagnostics::Diagnostics& diagnostics_;
+};
+
+} // namespace
+
+void check_early_replies(Owner owner, diagnostics::Diagnostics& diagnostics)
+{
+    Function const* const function = owner_as<Function>(owner);
+    Actor const* const actor = function ? function->actor : owner_as<Actor>(owner);
+    if (actor != nullptr && actor->grain && actor->options.persist == Persist::turn) {
+        EarlyReplies visitor(diagnostics);
+        for_each_root(owner, visitor);
+    }
+}
+
+// -- atomic turns
+// Rejects an `ask` or a `save()` that follows a change in an atomic turn. Such a turn handles a
+// post, an exposed call or a call with a key, or runs `on_returned`. The wait would commit the
+// change, and a retry of the turn would then repeat it. The pass also rejects any `receive` in
+// such a turn, because undoing the turn would lose the message that it has taken.
+//
+// The pass sees the messages whose case is written in the call, and follows calls of named
+// functions. It reports a commit only if every path to it makes a change. The runtime checks the
+// rest.
+
+namespace {
+
+using diagnostics::Code;
+using diagnostics::Diagnostic;
+
+// Deeper calls are not followed, so that a long chain of functions cannot exhaust the stack.
+constexpr int max_call_depth = 64;
+
+/// Describes the turn at one point of its code.
+struct TurnState {
+    bool is_reachable = true;
+    std::optional<Span> change = {}; // is set if the state has changed on every path to this point
+};
+
+TurnState joined(TurnState const& one, TurnState const& other)
+{
+    if (!one.is_reachable || !other.is_reachable) {
+        return one.is_reachable ? one : other;
+    }
+    return {true, other.change ? one.change : std::nullopt};
+}
+
+/// Describes what a piece of code does if it starts with an unchanged state.
+struct TurnEffects {
+    TurnState at_end;
+    bool waits = false;                   // the code may commit the changes of its caller
+    std::optional<Span> late_wait;        // the first wait that certainly follows a change
+    std::optional<Span> change_before_it; // that change
+    std::optional<Span> receive;          // the first `receive`
+};
+using FunctionEffects = std::map<Function const*, TurnEffects>;
+
+/// Follows the control flow of one body.
+class FlowWalker final : public Visitor {
+public:
+    FlowWalker(Actor const& grain, FunctionEffects& functions, int call_depth = 0)
+        : grain_(grain), functions_(functions), call_depth_(call_depth)
+    {}
+
+    TurnEffects effects_of(Expr*& body)
+    {
+        visit(body);
+        found_.at_end = joined(state_, at_return_);
+        return found_;
+    }
+
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        switch (slot->kind) {
+        case ExprKind::closure: // It is unknown when the closure runs.
+            return;
+        case ExprKind::if_:
+            visit(as<If>(*slot).condition);
+            return visit_alternatives({as<If>(*slot).then, as<If>(*slot).otherwise});
+        case ExprKind::match:
+            return visit_match(as<Match>(*slot));
+        case ExprKind::select:
+            return visit_select(as<Select>(*slot));
+        case ExprKind::nursery:
+            return visit_alternatives({as<NurseryBlock>(*slot).body, nullptr});
+        case ExprKind::catch_:
+            return visit_optional(as<Catch>(*slot).operand, as<Catch>(*slot).handler);
+        case ExprKind::coalesce:
+            return visit_optional(as<Coalesce>(*slot).operand, as<Coalesce>(*slot).otherwise);
+        case ExprKind::option_chain:
+            return visit_optional(as<OptionChain>(*slot).operand, as<OptionChain>(*slot).body);
+        case ExprKind::and_:
+        case ExprKind::or_:
+            return visit_optional(as<Logical>(*slot).left, as<Logical>(*slot).right);
+        default:
+            for_each_child(*slot, *this);
+            apply(*slot);
+        }
+    }
+    void visit(Stmt*& slot) override
+    {
+        if (slot->kind == StmtKind::for_) {
+            visit(as<For>(*slot).iterable);
+            visit_loop(as<For>(*slot).body, Repeats::certainly);
+        } else if (slot->kind == StmtKind::while_) {
+            if (Expr*& condition = as<While>(*slot).condition) {
+                visit(condition);
+            }
+            visit_loop(as<While>(*slot).body, Repeats::unless_changed);
+        } else if (slot->kind != StmtKind::defer) {
+            for_each_child(*slot, *this);
+            if (slot->kind == StmtKind::assign && is_stored(*as<Assign>(*slot).target)) {
+                note_change(slot->span);
+            }
+        }
+    }
+
+private:
+    // A change may be what ends a `while` loop.
+    enum class Repeats : std::uint8_t { certainly, unless_changed };
+
+    // A null branch does nothing.
+    void visit_alternatives(std::vector<Expr*> branches)
+    {
+        TurnState const before = state_;
+        TurnState after{.is_reachable = false};
+        for (Expr*& branch : branches) {
+            state_ = before;
+            if (branch) {
+                visit(branch);
+            }
+            after = joined(after, state_);
+        }
+        state_ = after;
+    }
+
+    void visit_optional(Expr*& always, Expr* sometimes)
+    {
+        visit(always);
+        visit_alternatives({sometimes, nullptr});
+    }
+
+    void visit_match(Match& match)
+    {
+        visit(match.value);
+        std::vector<Expr*> bodies(match.exhaustive ? 0 : 1);
+        for (MatchArm const& arm : match.arms) {
+            bodies.push_back(arm.body);
+        }
+        visit_alternatives(std::move(bodies));
+    }
+
+    void visit_select(Select& select)
+    {
+        std::vector<Expr*> bodies{select.timeout_body, select.default_body};
+        for (SelectCase const& one : select.cases) {
+            bodies.push_back(one.body);
+        }
+        visit_alternatives(std::move(bodies));
+    }
+
+    // The loop may run no iteration, so only a change before it is certain afterwards.
+    void visit_loop(Expr*& body, Repeats repeats)
+    {
+        TurnState const before = state_;
+        visit(body);
+        if (repeats == Repeats::certainly && state_.is_reachable && state_.change &&
+            !before.change) {
+            visit(body);
+        }
+        state_ = {before.is_reachable, before.change};
+    }
+
+    void apply(Expr const& done)
+    {
+        if (done.kind == ExprKind::intrinsic) {
+            apply_intrinsic(as<IntrinsicCall>(done));
+        } else if (done.kind == ExprKind::call) {
+            apply_call(as<Call>(done));
+        } else if (done.kind == ExprKind::propagate || done.kind == ExprKind::return_) {
+            at_return_ = joined(at_return_, state_);
+        }
+        if (done.type && done.type->kind == TypeKind::never) {
+            state_.is_reachable = false;
+        }
+    }
+
+    void apply_intrinsic(IntrinsicCall const& call)
+    {
+        using enum Intrinsic;
+        Intrinsic const which = call.intrinsic;
+        if (which == ask) {
+            note_wait(call.span);
+        } else if (which == receive_message) {
+            found_.receive = found_.receive.value_or(call.span);
+        } else if (which == post || which == remind) {
+            note_change(call.span);
+        }
+    }
+
+    void apply_call(Call const& call)
+    {
+        Function& function = *call.function;
+        if (function.declared_effects.has({EffectKind::saves})) {
+            note_wait(call.span);
+        } else if (function.declared_effects.has({EffectKind::erases})) {
+            note_change(call.span);
+        } else if (function.body && !function.is_broken && call_depth_ < max_call_depth) {
+            // A recursive call finds the empty entry, and so counts as having no effect.
+            auto const [entry, is_new] = functions_.try_emplace(&function);
+            if (is_new) {
+                entry->second =
+                    FlowWalker(grain_, functions_, call_depth_ + 1).effects_of(function.body);
+            }
+            apply_effects(entry->second, call.span);
+        }
+        // A result, such as that of `pop`, may report that nothing has changed.
+        if (call.type->kind == TypeKind::void_ &&
+            std::ranges::any_of(changed_arguments(call),
+                                [&](Expr const* argument) { return is_stored(*argument); })) {
+            note_change(call.span);
+        }
+    }
+
+    void apply_effects(TurnEffects const& callee, Span call)
+    {
+        if (callee.waits) {
+            note_wait(call);
+        }
+        if (!found_.late_wait && state_.is_reachable) {
+            found_.late_wait = callee.late_wait;
+            found_.change_before_it = callee.change_before_it;
+        }
+        if (!found_.receive) {
+            found_.receive = callee.receive;
+        }
+        if (callee.at_end.change) {
+            note_change(*callee.at_end.change);
+        }
+    }
+
+    void note_change(Span span) { state_.change = state_.change.value_or(span); }
+
+    void note_wait(Span span)
+    {
+        found_.waits = true;
+        if (state_.is_reachable && state_.change && !found_.late_wait) {
+            found_.late_wait = span;
+            found_.change_before_it = state_.change;
+        }
+    }
+
+    [[nodiscard]] bool is_stored(Expr const& place) const
+    {
+        Local const* const local = changed_local(place);
+        return local && local->kind == LocalKind::state &&
+               std::ranges::any_of(grain_.state, [&](Field const& field) {
+                   return field.name == local->name && !field.transient && !is_session_field(field);
+               });
+    }
+
+    Actor const& grain_;
+    FunctionEffects& functions_;
+    int const call_depth_;
+    TurnEffects found_;
+    TurnState state_;
+    TurnState at_return_{.is_reachable = false};
+};
+
+class AtomicCallFinder final : public Visitor {
+public:
+    using Visitor::visit;
+    void visit(Expr*& slot) override
+    {
+        if (slot->kind == ExprKind::intrinsic) {
+            auto const& call = as<IntrinsicCall>(*slot);
+            if ((call.intrinsic == Intrinsic::post || is_keyed_ask(call)) &&
+                call.arguments[1]->kind == ExprKind::construct_case) {
+                found.push_back(&call);
+            }
+        }
+        for_each_child(*slot, *this);
+    }
+
+    AtomicCalls found;
+};
+
+bool handles(Actor const& grain, Case const* message)
+{
+    return grain.grain && std::ranges::any_of(grain.arms, [&](Arm const& arm) {
+               return std::ranges::count(arm.cases, message) != 0;
+           });
+}
+
+ExposedCase const* find_exposed_call(Actor const& grain, Arm const& arm)
+{
+    auto const found = std::ranges::find_if(grain.exposed, [&](ExposedCase const& one) {
+        return !one.is_view && arm.body &&
+               std::ranges::count(arms_reached_by(grain, *one.message), &arm) != 0;
+    });
+    return found == grain.exposed.end() ? nullptr : &*found;
+}
+
+class AtomicTurnChecker {
+public:
+    AtomicTurnChecker(Program& program, AtomicCalls const& calls,
+                      diagnostics::Diagnostics& diagnostics)
+        : program_(program), diagnostics_(diagnostics)
+    {
+        for (IntrinsicCall const* const call : calls) {
+            calls_[as<ConstructCase>(*call->arguments[1]).case_].push_back(call);
+        }
+    }
+
+    void check(Actor& grain)
+    {
+        FunctionEffects functions;
+        for (Arm& arm : grain.arms) {
+            if (IntrinsicCall const* const call = arm.body ? find_call(grain, arm) : nullptr) {
+                report(FlowWalker(grain, functions).effects_of(arm.body), call->span,
+                       is_durable_call(*call) ? "this step must take effect exactly once"
+                       : call->intrinsic == Intrinsic::post ? "the message is posted here"
+                                                            : "the message gets a key here");
+            } else if (ExposedCase const* const exposed = find_exposed_call(grain, arm)) {
+                report(FlowWalker(grain, functions).effects_of(arm.body), exposed->span,
+                       "a client repeats this call until it gets a response");
+            }
+        }
+        for (Hook& hook : grain.hooks) {
+            if (hook.kind == ast::HookKind::on_returned) {
+                report(FlowWalker(grain, functions).effects_of(hook.body), hook.declaration,
+                       "this hook is retried after a crash");
+            }
+        }
+    }
+
+private:
+    // A call that does not name its receiver counts if no other grain handles its message.
+    [[nodiscard]] IntrinsicCall const* find_call(Actor const& grain, Arm const& arm)
+    {
+        for (Case const* const message : arm.cases) {
+            for (IntrinsicCall const* const call : calls_[message]) {
+                Actor const* const receiver = named_receiver(*call);
+                if (receiver ? receiver == &grain : count_handlers(message) == 1) {
+                    return call;
+                }
+            }
+        }
+        return nullptr;
+    }
+
+    [[nodiscard]] std::ptrdiff_t count_handlers(Case const* message) const
+    {
+        return std::ranges::count_if(program_.actors,
+                                     [&](Actor const& one) { return handles(one, message); });
+    }
+
+    void report(TurnEffects const& effects, Span cause, std::string explanation)
+    {
+        if (effects.receive) {
+            diagnostics_.add(
+                Diagnostic{Code::S3003, *effects.receive,
+                           "this would take another message in the middle of an atomic turn"}
+                    .at(cause, std::move(explanation))
+                    .suggest("keep the progress in a field, and handle that message in an arm of "
+                             "its own"));
+        } else if (effects.late_wait) {
+            diagnostics_.add(
+                Diagnostic{Code::S3003, *effects.late_wait,
+                           "this would commit a change in the middle of an atomic turn"}
+                    .at(*effects.change_before_it, "a retry would repeat this change")
+                    .at(cause, std::move(explanation))
+                    .suggest("do every `ask` first, and then change the state and post"));
+        }
+    }
+
+    Program& program_;
+    diagnostics::Diagnostics& diagnostics_;
+    std::unordered_map<Case const*, AtomicCalls> calls_;
+};
+
+} // namespace
+
+AtomicCalls find_atomic_calls(Owner owner)
+{
+    AtomicCallFinder finder;
+    for_each_root(owner, finder);
+    return std::move(finder.found);
+}
+
+void check_atomic_turns(Program& program, AtomicCalls const& calls,
+                        diagnostics::Diagnostics& diagnostics)
+{
+    AtomicTurnChecker checker(program, calls, diagnostics);
+    for (Actor& actor : program.actors) {
+        if (actor.grain && actor.options.persist == Persist::turn) {
+            checker.check(actor);
+        }
+    }
+}
+
+} // namespace janus::semantics

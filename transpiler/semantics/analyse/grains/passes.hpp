@@ -1,0 +1,124 @@
+//! The entry points of the passes that check grains, under the name of the file that explains each.
+#pragma once
+
+#include "diagnostics/diagnostics.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
+#include "semantics/program/program.hpp"
+#include "semantics/program/walk.hpp"
+
+namespace janus::semantics {
+
+// -- commits.cpp
+
+void check_posted_messages(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+/// Checks the posts of the generic functions that a workflow calls, with their type arguments.
+void check_generic_posts(TypeTable& types, Actor& workflow, diagnostics::Diagnostics& diagnostics);
+
+/// Warns where a durable grain passes a `Reply` to a new actor or into a channel. Unlike a message,
+/// neither waits for the commit, so the caller could get a reply for a change that is then lost.
+void check_early_replies(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+using AtomicCalls = std::vector<IntrinsicCall const*>;
+
+/// Returns the calls of `post`, and of `ask` with a key, that name the case of their message.
+AtomicCalls find_atomic_calls(Owner owner);
+
+/// Runs the pass. `calls` are those of the whole program.
+void check_atomic_turns(Program& program, AtomicCalls const& calls,
+                        diagnostics::Diagnostics& diagnostics);
+
+// -- hooks.cpp
+
+void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics);
+
+/// Reports S2001 for each call of these functions directly in `main` or in a test.
+void check_outside_actors(Owner owner, diagnostics::Diagnostics& diagnostics);
+
+// -- migrations.cpp
+
+/// Returns what the operation does to an actor, such as "sends a message", or an empty string.
+std::string_view effect_on_actors(ReachedNode operation);
+
+/// Sets `Migration::retypes`. Such a field gets its initial value unless the step assigns it.
+void find_retyped_fields(Program& program);
+
+void check_migration_steps(Program const& program, diagnostics::Diagnostics& diagnostics);
+
+void check_backfilled_fields(Program& program, diagnostics::Diagnostics& diagnostics);
+
+/// Sets `origin` and `stored_as` of each `ExposedField`. The program must have no errors, and
+/// `Migration::writes` and `retypes` must be known. The origin is 0 for a field that starts at zero
+/// or empty, and is changed by no schema migration.
+void find_column_origins(Program& program);
+
+// -- outliving_tasks.cpp
+
+/// Reports S3004. Captures must be known.
+void check_outliving_tasks(Program& program, diagnostics::Diagnostics& diagnostics);
+/// Reports S3004 for the stored variables of workflows. Call it after `translate_workflows`, which
+/// decides which variables are stored.
+void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagnostics);
+
+// -- read_only_code.cpp
+
+/// Returns whether only an active grain can run `on_authorize`: the hook may read a field that the
+/// activation writes, an initial value needs an actor, or one of the two uses a shared variable.
+/// Otherwise the runtime denies a message without running the grain's other hooks. Every grain for
+/// which this is true gets W0090.
+bool authorizes_after_activation(Program const& program, Actor const& grain);
+
+/// Reports S8003 if `on_authorize` or the arm of a view has an effect, or if that arm does not
+/// reply. Reports W0090 if a denied message may have an effect, and W0091 if the panic of a call
+/// may discard the changes of other calls. The suspension analysis has already reported the places
+/// at which such code waits.
+void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics);
+
+// -- replied_secrets.cpp
+
+/// Reports S8002 wherever the reply to an exposed case, or an error that is sent in its place, may
+/// be derived from a secret. Call it before `mask_logged_secrets`.
+void check_replied_secrets(Program& program, diagnostics::Diagnostics& diagnostics);
+
+// -- shared_names.cpp
+
+/// Checks the grains, remote actors, messages and errors of all modules. Call it once all bodies
+/// have been checked, because they decide which actors are remote.
+void check_shared_names(Program const& program, diagnostics::Diagnostics& diagnostics);
+
+// -- stored_state.cpp
+
+/// An operation that may give another result at another time or on another node.
+struct Variation {
+    Span span;
+    std::string_view reason; ///< Completes "the initial value …", such as "is random".
+};
+
+/// Returns why the initial value of the field may differ between two activations with the same key,
+/// or nothing if it cannot. Without `initial`, the field defaults in its zero value count.
+std::optional<Variation> find_variation(Program const& program, Actor const& grain,
+                                        Field const& field);
+
+/// Returns whether the field certainly gets the same initial value in every activation.
+inline bool has_repeatable_initial_value(Program const& program, Actor const& grain,
+                                         Field const& field)
+{
+    return !find_variation(program, grain, field);
+}
+
+/// Returns whether the default of a field of a struct or a case may vary in that way.
+bool default_may_vary(Program const& program, Field const& field);
+
+/// Sets `Actor::state_variation`, `Field::default_varies` and `Local::reports_use`.
+void find_varying_state(Program& program);
+
+/// Reports W0032 for each `let` of a grain whose value is random or depends on the time.
+void warn_of_varying_constants(Program const& program, diagnostics::Diagnostics& diagnostics);
+
+/// Sets `Arm::keeps_state` and `Arm::may_write` in every grain that is persisted after each turn.
+void find_unchanged_state(Program& program);
+
+/// Sets `Actor::in_place` and `Actor::edited`. Call it after a check of the whole program.
+void find_replaced_state(Program& program);
+
+} // namespace janus::semantics
