@@ -9,7 +9,6 @@
 #include "semantics/analyse/passes.hpp"
 #include "semantics/check/actors.hpp"
 #include "semantics/generics/requirements.hpp"
-#include "semantics/workflow/step_helpers.hpp"
 #include "semantics/workflow/workflows.hpp"
 
 #include <fmt/format.h>

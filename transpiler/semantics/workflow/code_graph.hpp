@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "semantics/workflow/digest.hpp"
+#include "semantics/workflow/code_labels.hpp"
 #include "semantics/workflow/machine.hpp"
 
 namespace janus::semantics::workflow {

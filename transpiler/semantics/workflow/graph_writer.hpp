@@ -1,9 +1,12 @@
-//! Appends nodes and terms to a code graph, at a position that moves along as it does so.
+//! The parts from which code_graph.cpp builds a graph: its nodes, its variables and its calls.
 #pragma once
 
 #include "semantics/workflow/code_graph.hpp"
 
 namespace janus::semantics::workflow {
+
+// -- nodes and terms
+// Appends nodes and terms to a code graph, at a position that moves along as it does so.
 
 class GraphWriter {
 public:
@@ -69,6 +72,79 @@ private:
 
     GraphNode* current_ = nullptr;
     bool is_reachable_ = true;
+};
+
+// -- variables
+// Maps the locals of the program to the variables of a code graph.
+
+/// Returns whether a value of the type is independent of everything that changes later.
+bool is_plain_data(TypeRef type);
+
+class GraphVariables {
+public:
+    GraphVariables(GraphWriter& out, Actor const& grain) : out_(out), grain_(grain) {}
+
+    /// Adds a variable of the machine, which stays the same in all of its declarations.
+    GraphVariable* add_stored(Local const& local);
+    /// Adds a variable that lives outside the graph.
+    GraphVariable* add_named(Digest name);
+    /// Appends the declaration of a local, unless that is null.
+    void declare(Local const* local, Term const* first);
+
+    GraphVariable* of(Local const& local);
+    [[nodiscard]] bool has(Local const& local) const
+    {
+        return stored_.contains(&local) || locals_.contains(&local);
+    }
+    /// Returns null unless the local is a field of the grain.
+    [[nodiscard]] Field const* field_of(Local const& local) const;
+
+private:
+    GraphVariable* add_local(Local const& local);
+
+    GraphWriter& out_;
+    Actor const& grain_;
+    std::unordered_map<Local const*, GraphVariable*> stored_;
+    std::unordered_map<Local const*, GraphVariable*> locals_; // by their latest declaration
+};
+
+// -- calls
+// Decides which calls a code graph inlines, and makes the terms for all other code that it runs.
+
+/// Returns the variable of which the expression names a field at any depth, or null.
+Local const* root_of_path(Expr const& path);
+
+class GraphCalls {
+public:
+    using Terms = GraphWriter::Terms;
+
+    GraphCalls(GraphWriter& out, GraphContext& context, GraphContext::Summarise const& summarise)
+        : out_(out), context_(context), summarise_(summarise)
+    {}
+
+    bool can_inline(Call const& node);
+    /// Returns the term that stands for the code.
+    Term const* add(CalledCode code);
+    /// Adds the impls and the defaults that an operation on values of these types may run.
+    void add_implicit_code(std::vector<TypeRef> const& types, bool runs_defaults, Terms& terms);
+    /// Adds the callee of the node, and the impls and the defaults that the node may run.
+    void add_implicit_code(Expr& node, Terms& terms);
+    /// Returns the term for a collection, together with all that decides the order of a `for`.
+    Term const* iteration_of(Term const* collection, TypeRef type);
+    Term const* zero_of(TypeRef type);
+    /// Returns the term for a read of a field or of a module-level variable, together with the
+    /// hooks and the `migrate` steps that may have changed it without a message.
+    Term const* with_hooks(Term const* read, Local const* field, Global const* global);
+    /// Returns the term for the code with which a script declares the variable, or else unit.
+    Term const* declaration_in_script(Global const& global);
+
+    /// Users must be free to repair an effect, so the code that it calls counts only by its name.
+    bool is_in_effect = false;
+
+private:
+    GraphWriter& out_;
+    GraphContext& context_;
+    GraphContext::Summarise const& summarise_;
 };
 
 } // namespace janus::semantics::workflow

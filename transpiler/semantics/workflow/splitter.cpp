@@ -1,11 +1,17 @@
 #include "semantics/workflow/splitter.hpp"
 
-#include <fmt/format.h>
-
+#include "semantics/analyse/effects/accesses.hpp"
+#include "semantics/analyse/effects/node_effects.hpp"
 #include "semantics/analyse/logged_secrets.hpp"
-#include "semantics/workflow/aliases.hpp"
-#include "semantics/workflow/plain_code.hpp"
+#include "semantics/program/places.hpp"
+#include "semantics/program/posts.hpp"
+#include "semantics/program/sendable.hpp"
+#include "semantics/program/walk.hpp"
 #include "semantics/workflow/rules.hpp"
+#include "semantics/workflow/variables.hpp"
+
+#include <fmt/format.h>
+#include <unordered_set>
 
 namespace janus::semantics::workflow {
 
@@ -538,6 +544,375 @@ void Splitter::split_for(For& loop)
                                        BinaryOp::add}));
     });
     flow_.pop(outer);
+}
+
+// -- plain code
+
+namespace {
+
+class JumpRewriter final : public Visitor {
+public:
+    explicit JumpRewriter(Flow& flow) : flow_(flow), nodes_(flow.nodes) {}
+
+    using Visitor::visit;
+    void visit_function(Function&) override {}
+
+    void visit(Expr*& slot) override
+    {
+        switch (slot->kind) {
+        case ExprKind::block:
+            return visit_block(as<Block>(*slot));
+        case ExprKind::return_:
+            slot = rewrite_return(as<Jump>(*slot).value, slot->span);
+            return;
+        case ExprKind::break_:
+        case ExprKind::continue_:
+            slot = rewrite_loop_jump(as<Jump>(*slot));
+            return;
+        case ExprKind::propagate:
+            slot = rewrite_propagate(as<Propagate>(*slot));
+            return;
+        case ExprKind::intrinsic:
+            // A segment holds its messages until the commit, so it has no mailbox to wait for.
+            as<IntrinsicCall>(*slot).in_loop = false;
+            break;
+        default:
+            break;
+        }
+        check_segment_node(nodes_.environment.program, *slot, flow_.machine.problems);
+        for_each_child(*slot, *this);
+    }
+
+    void visit(Stmt*& slot) override
+    {
+        check_segment_statement(*slot, flow_.machine.problems);
+        Span const outer = std::exchange(flow_.span, slot->span.empty() ? flow_.span : slot->span);
+        statements_.insert(slot);
+        for_each_child(*slot, *this);
+        flow_.span = outer;
+    }
+
+private:
+    /// A transition is a `continue`, which an `errdefer` would not take for an error. The block
+    /// therefore becomes a `defer` that tests a flag.
+    struct ErrorFlag {
+        Local* local;
+        bool is_set = false;
+    };
+
+    void visit_block(Block& block)
+    {
+        std::size_t const outer = flags_.size();
+        Statements statements;
+        for (Stmt* statement : block.statements) {
+            if (statement->kind == StmtKind::defer) {
+                visit_defer(as<Defer>(*statement), statements);
+            } else {
+                visit(statement);
+            }
+            statements.push_back(statement);
+        }
+        block.statements = nodes_.list(statements);
+        if (block.value) {
+            visit(block.value);
+        }
+        for (; flags_.size() > outer; flags_.pop_back()) {
+            if (!flags_.back().is_set && !flow_.routine().block) {
+                flow_.machine.idle_errdefers.push_back(flags_.back().local->span);
+            }
+        }
+    }
+
+    void visit_defer(Defer& deferred, Statements& before)
+    {
+        for (Stmt* argument : deferred.evaluated) {
+            visit(argument);
+        }
+        Routine block;
+        flow_.push(&block);
+        JumpRewriter(flow_).visit(deferred.body);
+        flow_.pop(flow_.depth() - 1);
+        if (std::exchange(deferred.on_error, false)) {
+            Local* const flag =
+                nodes_.variable("has_failed", nodes_.type(TypeKind::boolean), deferred.span);
+            before.push_back(nodes_.let(flag, nodes_.boolean(false)));
+            deferred.body = nodes_.if_(nodes_.read(flag), deferred.body);
+            flags_.push_back({flag});
+        }
+    }
+
+    Expr* refuse_jump(Span span)
+    {
+        flow_.machine.problems.push_back(
+            Diagnostic{Code::S7007, span, "this would jump out of a deferred block"}.suggest(
+                "put the rest of the block into an `if`"));
+        return nodes_.call("unreachable");
+    }
+
+    Expr* rewrite_loop_jump(Jump& jump)
+    {
+        if (statements_.contains(jump.loop)) {
+            return &jump;
+        }
+        Exit const exit{jump.kind == ExprKind::break_ ? Exit::Kind::break_ : Exit::Kind::continue_,
+                        flow_.find_loop(jump.loop)};
+        return exit.loop ? flow_.nested([&] { flow_.leave(exit, Transition::Kind::nested); })
+                         : refuse_jump(jump.span);
+    }
+
+    Expr* fail(Expr* error)
+    {
+        Variable const* const held = flow_.routine().error;
+        TypeRef const wanted = held ? held->local->type : nodes_.environment.open_error();
+        if (error->type != wanted) {
+            error = nodes_.convert(Conversion::error_widen, error, wanted);
+        }
+        if (!held) {
+            return nodes_.runtime("workflow_deferred_failed", {error},
+                                  nodes_.type(TypeKind::never));
+        }
+        return flow_.nested([&] {
+            flow_.note_failure();
+            if (flags_.empty() && flow_.ends_workflow({Exit::Kind::error})) {
+                return flow_.end_workflow({Exit::Kind::error}, error);
+            }
+            flow_.append(nodes_.let(held->local, error));
+            for (ErrorFlag& flag : flags_) {
+                flag.is_set = true;
+                flow_.append(nodes_.assign(nodes_.read(flag.local), nodes_.boolean(true)));
+            }
+            flow_.leave({Exit::Kind::error}, Transition::Kind::nested);
+        });
+    }
+
+    Expr* succeed(Expr* value, Span span)
+    {
+        Routine const& routine = flow_.routine();
+        if (!routine.result) {
+            return refuse_jump(span);
+        }
+        return flow_.nested([&] {
+            if (value && routine.value && has_value(value->type)) {
+                if (flow_.ends_workflow({Exit::Kind::return_})) {
+                    return flow_.end_workflow({Exit::Kind::return_}, value);
+                }
+                flow_.append(nodes_.let(routine.value->local, value));
+            } else if (value) {
+                flow_.append(value);
+            }
+            flow_.leave({Exit::Kind::return_}, Transition::Kind::nested);
+        });
+    }
+
+    /// Moves a `return` into the branches of its value, so that their `errdefer`s see an error.
+    /// Returns false if the value has no branches.
+    bool move_return_into(Expr& value)
+    {
+        if (value.kind == ExprKind::block && as<Block>(value).value) {
+            as<Block>(value).value = nodes_.return_(as<Block>(value).value);
+        } else if (value.kind == ExprKind::if_) {
+            as<If>(value).then = nodes_.return_(as<If>(value).then);
+            as<If>(value).otherwise = nodes_.return_(as<If>(value).otherwise);
+        } else if (value.kind == ExprKind::match && as<Match>(value).exhaustive) {
+            for (MatchArm& arm : as<Match>(value).arms) {
+                arm.body = nodes_.return_(arm.body);
+            }
+        } else {
+            return false;
+        }
+        value.type = nodes_.type(TypeKind::never);
+        return true;
+    }
+
+    Expr* rewrite_return(Expr* value, Span span)
+    {
+        if (!value) {
+            return succeed(nullptr, span);
+        }
+        if (value->type->kind == TypeKind::result && !move_return_into(*value)) {
+            auto* const wrapped = value->kind == ExprKind::convert ? &as<Convert>(*value) : nullptr;
+            if (wrapped && wrapped->conversion == Conversion::fail) {
+                visit(wrapped->operand);
+                return fail(wrapped->operand);
+            }
+            value = wrapped && wrapped->conversion == Conversion::ok
+                        ? wrapped->operand
+                        : nodes_.add(Propagate{
+                              {ExprKind::propagate, span, value->type->arguments[0]}, value});
+        }
+        visit(value);
+        return is_never(value->type) ? value : succeed(value, span);
+    }
+
+    Expr* rewrite_propagate(Propagate& node)
+    {
+        visit(node.operand);
+        if (node.option) {
+            Expr* const none = nodes_.add(Expr{ExprKind::none, {}, flow_.routine().result});
+            return nodes_.add(Coalesce{{ExprKind::coalesce, node.span, node.type},
+                                       node.operand,
+                                       succeed(none, node.span)});
+        }
+        Local* const error = nodes_.constant("failure", node.operand->type->arguments[1]);
+        return nodes_.add(Catch{{ExprKind::catch_, node.span, node.type},
+                                node.operand,
+                                error,
+                                fail(nodes_.read(error))});
+    }
+
+    Flow& flow_;
+    Nodes& nodes_;
+    std::unordered_set<Stmt const*> statements_; // include the loops that stay as they are
+    std::vector<ErrorFlag> flags_;
+};
+
+} // namespace
+
+Expr* adapt_plain(Flow& flow, Expr* code)
+{
+    JumpRewriter(flow).visit(code);
+    return code;
+}
+
+void append_plain(Flow& flow, Stmt* statement)
+{
+    JumpRewriter(flow).visit(statement);
+    flow.append(statement);
+}
+
+// -- saved operands
+
+/// Returns whether the expression names code, a constant of the module, or a resource of the grain.
+static bool is_always_available(Expr const& value)
+{
+    switch (value.kind) {
+    case ExprKind::closure:
+    case ExprKind::function_reference:
+        return true;
+    case ExprKind::global:
+        return !as<GlobalRef>(value).global->mutable_;
+    case ExprKind::local: {
+        Local const& local = *as<LocalRef>(value).local;
+        return local.kind == LocalKind::state && !local.mutable_ && why_not_storable(local.type);
+    }
+    default:
+        return false;
+    }
+}
+
+SavedOperands::SavedOperands(Flow& flow, Expr& operation) : flow_(flow)
+{
+    add_operands(operation);
+}
+
+SavedOperands::SavedOperands(Flow& flow, Assign& assignment) : flow_(flow)
+{
+    add_place(assignment.target);
+    values_.push_back(&assignment.value);
+}
+
+void SavedOperands::add_operands(Expr& operation)
+{
+    std::vector<Expr*> const changed = changed_arguments(operation);
+    for (Expr** const operand : operands_in_order(operation)) {
+        if (std::ranges::count(changed, *operand) != 0 || (*operand)->is_matched_in_place ||
+            viewed_by(**operand)) {
+            add_place(*operand);
+        } else {
+            add_value(*operand);
+        }
+    }
+}
+
+/// Neither a request with its `Reply` nor an `ActorRef` can be stored, but their parts can.
+void SavedOperands::add_value(Expr*& slot)
+{
+    bool const is_assembled_later =
+        slot->kind == ExprKind::construct_case || makes_reference(*slot) ||
+        (slot->kind == ExprKind::intrinsic && is_durable_call(as<IntrinsicCall>(*slot))) ||
+        (slot->kind == ExprKind::convert &&
+         (as<Convert>(*slot).conversion == Conversion::plain_function ||
+          as<Convert>(*slot).conversion == Conversion::one_of));
+    if (is_assembled_later) {
+        add_operands(*slot);
+    } else {
+        values_.push_back(&slot);
+    }
+}
+
+void SavedOperands::add_place(Expr*& slot)
+{
+    if (slot->kind == ExprKind::local || slot->kind == ExprKind::global) {
+        return;
+    }
+    if (!around(*slot)) {
+        return values_.push_back(&slot);
+    }
+    std::vector<Expr**> const operands = operands_of(*slot);
+    add_place(*operands.front());
+    values_.insert(values_.end(), operands.begin() + 1, operands.end());
+}
+
+std::size_t SavedOperands::count_until_last(std::function<bool(Expr*)> const& test) const
+{
+    std::size_t count = values_.size();
+    while (count != 0 && !test(*values_[count - 1])) {
+        --count;
+    }
+    return count;
+}
+
+void SavedOperands::split_steps(std::function<bool(Expr*)> const& has_step,
+                                std::function<Expr*(Expr*)> const& split, bool is_retried)
+{
+    std::size_t const count = count_until_last(has_step);
+    for (std::size_t at = 0; at < count; ++at) {
+        *values_[at] = split(*values_[at]);
+        if (at + 1 < count || is_retried) {
+            save(at);
+        }
+    }
+}
+
+void SavedOperands::save_side_effects()
+{
+    // Effects outside the store may be repeated, as they are whenever a segment runs again.
+    auto const acts = [](ReachedNode reached) {
+        return reached.effects.has({EffectKind::sends, EffectKind::changes_grain,
+                                    EffectKind::starts_actor, EffectKind::starts_task});
+    };
+    CodeSearch const search{flow_.nodes.environment.program, Reach::possible_calls, nullptr, false};
+    std::size_t const count = count_until_last([&](Expr* value) {
+        return !is_always_available(*value) &&
+               (leaves(*value) || writes_anything(accesses_of(*value)) ||
+                find_reached(search, {value}, acts));
+    });
+    for (std::size_t at = 0; at < count; ++at) {
+        save(at);
+    }
+}
+
+void SavedOperands::save(std::size_t position)
+{
+    Nodes& nodes = flow_.nodes;
+    Expr*& value = *values_[position];
+    std::vector<Expr*> later;
+    for (Expr** const slot : std::span(values_).subspan(position + 1)) {
+        later.push_back(*slot);
+    }
+    if (is_always_available(*value) || is_invariant(flow_, *value, &later)) {
+        return;
+    }
+    if (!has_value(value->type)) {
+        append_plain(flow_, nodes.statement(value));
+        value = is_never(value->type) ? nodes.call("unreachable") : nodes.unit();
+        return;
+    }
+    Local* const saved = nodes.constant("", value->type, value->span);
+    saved->is_secret = find_node(value, reveals_secret) != nullptr;
+    append_plain(flow_, nodes.let(saved, value));
+    flow_.declare(saved);
+    value = nodes.read(saved, value->span);
 }
 
 } // namespace janus::semantics::workflow

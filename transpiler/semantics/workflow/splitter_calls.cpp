@@ -4,11 +4,10 @@
 #include "semantics/analyse/logged_secrets.hpp"
 #include "semantics/program/places.hpp"
 #include "semantics/program/walk.hpp"
-#include "semantics/workflow/aliases.hpp"
-#include "semantics/workflow/effect.hpp"
-#include "semantics/workflow/plain_code.hpp"
+#include "semantics/workflow/nodes.hpp"
 #include "semantics/workflow/rules.hpp"
 #include "semantics/workflow/splitter.hpp"
+#include "semantics/workflow/variables.hpp"
 
 namespace janus::semantics::workflow {
 

@@ -7,7 +7,7 @@
 #include "semantics/declare/declarations.hpp"
 #include "semantics/program/text/schema.hpp"
 #include "semantics/program/walk.hpp"
-#include "semantics/workflow/step_users.hpp"
+#include "semantics/workflow/rules.hpp"
 
 #include <fmt/format.h>
 #include <set>

@@ -1,7 +1,6 @@
-#include "semantics/workflow/flow.hpp"
+#include "semantics/workflow/machine.hpp"
 
 #include <cassert>
-
 #include <fmt/format.h>
 
 namespace janus::semantics::workflow {
