@@ -41,7 +41,7 @@ Stmt* Receives::receive(ast::Receive const& syntax, Want want)
 
 namespace {
 
-bool leaves(MatchArm const& arm)
+bool never_ends(MatchArm const& arm)
 {
     return arm.body->type->kind == TypeKind::never;
 }
@@ -73,7 +73,7 @@ Expr* Receives::receive_with_timeout(ast::Receive const& syntax, Local* option, 
     made->arms = list(std::vector<MatchArm>{
         arm(some, handled),
         arm(parts_.patterns.wildcard(syntax.after->span, option->type), nothing)});
-    if (std::all_of(made->arms.begin(), made->arms.end(), leaves)) {
+    if (std::all_of(made->arms.begin(), made->arms.end(), never_ends)) {
         made->type = scalar(TypeKind::never);
     }
     return made;
@@ -117,7 +117,7 @@ Expr* Receives::received_message(ast::Receive const& syntax, Local* message, Typ
     }
     if (covers_protocol(arms, type)) {
         made->arms = list(arms);
-        if (std::all_of(arms.begin(), arms.end(), leaves)) {
+        if (std::all_of(arms.begin(), arms.end(), never_ends)) {
             made->type = scalar(TypeKind::never);
         }
         return made;
